@@ -1,8 +1,8 @@
 /** What activations and purges share: both begin with a command in `default`, and then go through every group. */
 import { ENCRYPTION_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { CommandBody } from '../../state/types.ts';
-import { refusalOf } from '../../services/write/refusals.ts';
-import { type AppliedWrite, writeCommand } from '../../services/write/write-command.ts';
+import { writeOrThrow } from '../../services/write/refusals.ts';
+import type { AppliedWrite } from '../../services/write/write-command.ts';
 import type { Call, WriteCall } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
@@ -20,10 +20,9 @@ export async function beginInDefault(
   call: WriteCall,
   body: Extract<CommandBody, { type: 'activate-key' | 'begin-purge' }>,
 ): Promise<AppliedWrite> {
-  const written = await writeCommand(services, call, { namespace: null, body, frees: body.type === 'begin-purge' });
+  const written = await writeOrThrow(services, call, { namespace: null, body, frees: body.type === 'begin-purge' });
   const { data } = written;
   if (data.kind === 'registry-refused')
     throw new ServiceError('move-in-progress', data.detail, { epoch: data.epoch }, { decidedAt: written });
-  if (data.kind === 'refused') throw await refusalOf(services, call, written, data, { namespace: '', keys: [] });
   return written;
 }

@@ -4,8 +4,7 @@ import { formatVersion } from '../../../lib/contract/token.ts';
 import type { WriteCall, WriteResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { requireNamespace } from '../../services/guards.ts';
-import { refusalOf } from '../../services/write/refusals.ts';
-import { writeCommand } from '../../services/write/write-command.ts';
+import { writeOrThrow } from '../../services/write/refusals.ts';
 
 export async function deleteNamespace(
   services: Services,
@@ -13,9 +12,8 @@ export async function deleteNamespace(
   { namespace }: { readonly namespace: string },
 ): Promise<WriteResult<DeleteNamespaceAnswer>> {
   requireNamespace(call.principal, 'admin', namespace);
-  const written = await writeCommand(services, call, { namespace, body: { type: 'delete-namespace', namespace }, frees: true });
+  const written = await writeOrThrow(services, call, { namespace, body: { type: 'delete-namespace', namespace }, frees: true });
   const { data } = written;
-  if (data.kind === 'refused') throw await refusalOf(services, call, written, data, { namespace, keys: [] });
   if (data.kind !== 'namespace-deleted') throw new TypeError(`the deletion of a namespace was answered with ${data.kind}`);
   return { ...written, data: { version: formatVersion(written.group, written.position), namespace, entriesDeleted: data.entriesDeleted } };
 }

@@ -5,9 +5,8 @@ import { formatVersion } from '../../../lib/contract/token.ts';
 import type { WriteCall, WriteResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { requireNamespace } from '../../services/guards.ts';
-import { refusalOf } from '../../services/write/refusals.ts';
+import { writeOrThrow } from '../../services/write/refusals.ts';
 import { timeOf } from '../../services/rows.ts';
-import { writeCommand } from '../../services/write/write-command.ts';
 
 export interface NamespacePut {
   readonly namespace: Namespace;
@@ -22,9 +21,8 @@ export async function putNamespace(
   const { namespace, body } = input;
   requireNamespace(call.principal, 'admin', namespace);
   const command = { type: 'put-namespace', namespace, description: body.description ?? null, owner: body.owner ?? null } as const;
-  const written = await writeCommand(services, call, { namespace, body: command, frees: false });
+  const written = await writeOrThrow(services, call, { namespace, body: command, frees: false });
   const { data } = written;
-  if (data.kind === 'refused') throw await refusalOf(services, call, written, data, { namespace, keys: [] });
   if (data.kind !== 'namespace') throw new TypeError(`a namespace was answered with ${data.kind}`);
   const { created, description, owner, createdAtMs, updatedAtMs, entries } = data;
   const version = formatVersion(written.group, written.position);

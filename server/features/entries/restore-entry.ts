@@ -6,7 +6,7 @@ import type { WriteCall, WriteResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { entryWriteResponse } from './put-entry.ts';
-import { refusalOf } from '../../services/write/refusals.ts';
+import { writeOrThrow } from '../../services/write/refusals.ts';
 import { writeCommand, writeDeadline } from '../../services/write/write-command.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 import { ServiceError } from '../../services/errors.ts';
@@ -25,9 +25,8 @@ export async function restoreEntry(services: Services, call: WriteCall, input: R
   const command = { type: 'restore', namespace, key, revision, message, ...precondition } as const;
   const deadlineMs = writeDeadline(services, call);
   if (!services.settings.strictNamespaces) await recreateNamespace(services, call, input, command, deadlineMs);
-  const written = await writeCommand(services, call, { namespace, body: command, frees: false }, deadlineMs);
+  const written = await writeOrThrow(services, call, { namespace, body: command, frees: false }, deadlineMs);
   const { data } = written;
-  if (data.kind === 'refused') throw await refusalOf(services, call, written, data, { namespace, keys: [key] });
   if (data.kind !== 'written') throw new TypeError(`a restore was answered with ${data.kind}`);
   return { ...written, data: entryWriteResponse(written.group, namespace, data.changes, data.namespaceCreated) };
 }

@@ -18,8 +18,8 @@ import type { LocalUserRow, UserCommandBody } from '../../state/identity/users/t
 import { linearizable } from '../../services/routing/linearizable.ts';
 import { requireMayGrant, requireMayIssue, requireScopeLevel } from '../../services/credential-guards.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
-import { refusalOf } from '../../services/write/refusals.ts';
-import { type AppliedWrite, writeCommand } from '../../services/write/write-command.ts';
+import { writeOrThrow } from '../../services/write/refusals.ts';
+import type { AppliedWrite } from '../../services/write/write-command.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/call.ts';
 import { checkRuleUnused } from '../change-requests/review-policy.ts';
 import type { Services } from '../../services/context.ts';
@@ -66,8 +66,7 @@ export async function listUsers(services: Services, call: Call): Promise<ReadRes
 /** @param beginsEpoch whether the command begins a new epoch of the rules, which every group has to learn */
 async function writeUserCommand(services: Services, call: WriteCall, body: UserCommandBody, beginsEpoch: boolean): Promise<AppliedWrite> {
   await requireCommandLevel(services, call, REVIEW_LEVEL);
-  const written = await writeCommand(services, call, { namespace: null, body, frees: beginsEpoch });
-  if (written.data.kind === 'refused') throw await refusalOf(services, call, written, written.data, { namespace: '', keys: [] });
+  const written = await writeOrThrow(services, call, { namespace: null, body, frees: beginsEpoch });
   if (beginsEpoch) await propagateEpoch(services, call, written.position.index, written.deadlineMs);
   return written;
 }

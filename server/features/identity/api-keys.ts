@@ -9,8 +9,8 @@ import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { decodeCursor, encodeCursor, isText, withCursorVersion } from '../../services/lists/cursor.ts';
 import { ServiceError, invalidField } from '../../services/errors.ts';
 import { requireCluster } from '../../services/guards.ts';
-import { refusalOf } from '../../services/write/refusals.ts';
-import { writeCommand, writeDeadline } from '../../services/write/write-command.ts';
+import { writeOrThrow } from '../../services/write/refusals.ts';
+import { writeDeadline } from '../../services/write/write-command.ts';
 import { propagateEpoch } from '../../services/rules/documents.ts';
 import type { ApiKey } from '../../../lib/contract/model.ts';
 import type { Claims } from '../../auth/access-rules.ts';
@@ -21,7 +21,6 @@ import { pendingNodes } from './pending-nodes.ts';
 import type { PageQuery } from '../../../lib/contract/schemas/queries.ts';
 
 const GROUP = CLUSTER_GROUP;
-const NO_SUBJECT = { namespace: '', keys: [] };
 
 /** A key as the API shows it: without its hash, and for a personal access token with its owner and effective permissions. */
 export function describeKey({ engine, accessRules }: Services, { secretHash: _secretHash, person, ...key }: ApiKeyRow): ApiKey {
@@ -100,9 +99,8 @@ export async function makeKey(
     ...revealField(body.reveal),
     ...(person === undefined ? {} : { person }),
   } as const;
-  const written = await writeCommand(services, call, { namespace: null, body: command, frees: false });
+  const written = await writeOrThrow(services, call, { namespace: null, body: command, frees: false });
   const { data } = written;
-  if (data.kind === 'refused') throw await refusalOf(services, call, written, data, NO_SUBJECT);
   if (data.kind !== 'key') throw new TypeError(`a new key was answered with ${data.kind}`);
   const key = describeKey(services, { ...data.key, secretHash: command.secretHash, person: person ?? null });
   // The stored result has no secret, so the key of an earlier request cannot be shown again.
@@ -121,9 +119,7 @@ export async function revokeKey(
 /** Revokes an API key. Returns once no group accepts writes by it any more, or at the deadline. */
 export async function revokeAndPropagate(services: Services, call: WriteCall, id: string): Promise<WriteResult<RevokeKeyAnswer>> {
   const deadlineMs = writeDeadline(services, call);
-  const written = await writeCommand(services, call, { namespace: null, body: { type: 'revoke-key', id }, frees: true }, deadlineMs);
-  const { data } = written;
-  if (data.kind === 'refused') throw await refusalOf(services, call, written, data, NO_SUBJECT);
+  const written = await writeOrThrow(services, call, { namespace: null, body: { type: 'revoke-key', id }, frees: true }, deadlineMs);
   if (services.engine.view(GROUP).level >= PEOPLE_LEVEL) await propagateEpoch(services, call, written.position.index, deadlineMs);
   return {
     ...written,

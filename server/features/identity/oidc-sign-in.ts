@@ -10,8 +10,7 @@ import type { SignInSecrets, VerifiedIdentity } from '../../auth/provider.ts';
 import type { RuleTable } from '../../auth/rule-table.ts';
 import { type SessionSealer, sessionCookieName } from '../../auth/session-cookie.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
-import { refusalOf } from '../../services/write/refusals.ts';
-import { writeCommand } from '../../services/write/write-command.ts';
+import { writeOrThrow } from '../../services/write/refusals.ts';
 import { clusterIdOf } from './session.ts';
 import type { WriteCall } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
@@ -170,13 +169,12 @@ async function storeUser(
   user: Pick<PersonRow, 'id' | 'issuer' | 'subject' | 'name' | 'email' | 'claims'>,
 ): Promise<Omit<PersonRow, 'claims'>> {
   const principal = { ...call.principal, keyId: user.id, name: user.name };
-  const written = await writeCommand(
+  const written = await writeOrThrow(
     services,
     { ...call, principal },
     { namespace: null, body: { type: 'sign-in', ...user }, frees: true },
   );
   const { data } = written;
-  if (data.kind === 'refused') throw await refusalOf(services, call, written, data, { namespace: '', keys: [] });
   if (data.kind !== 'person') throw new TypeError(`a sign-in was answered with ${data.kind}`);
   if (data.epoch !== undefined) await propagateEpoch(services, call, data.epoch, written.deadlineMs);
   return data.person;

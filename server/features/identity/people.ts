@@ -2,8 +2,7 @@
 import type { EndSessionsAnswer, PersonList } from '../../../lib/contract/schemas/people.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
 import type { Claims } from '../../auth/access-rules.ts';
-import { refusalOf } from '../../services/write/refusals.ts';
-import { writeCommand } from '../../services/write/write-command.ts';
+import { writeOrThrow } from '../../services/write/refusals.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
@@ -39,9 +38,8 @@ export async function listPeople(
 export async function endSessions(services: Services, call: WriteCall, person: string): Promise<WriteResult<EndSessionsAnswer>> {
   requireCluster(call.principal);
   const body = { type: 'end-sessions', person, everywhere: true } as const;
-  const written = await writeCommand(services, call, { namespace: null, body, frees: true });
+  const written = await writeOrThrow(services, call, { namespace: null, body, frees: true });
   const { data } = written;
-  if (data.kind === 'refused') throw await refusalOf(services, call, written, data, { namespace: '', keys: [] });
   if (data.kind === 'person' && data.epoch !== undefined) await propagateEpoch(services, call, data.epoch, written.deadlineMs);
   return { ...written, data: { id: person, version: formatVersion(CLUSTER_GROUP, written.position) } };
 }

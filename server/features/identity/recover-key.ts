@@ -3,8 +3,7 @@ import type { RecoverKeyAnswer, RecoverKeyRequest } from '../../../lib/contract/
 import { formatVersion } from '../../../lib/contract/token.ts';
 import { isSameProof, recoveryProof } from '../../auth/join-proof.ts';
 import { mintKeyId } from '../../auth/secret.ts';
-import { refusalOf } from '../../services/write/refusals.ts';
-import { writeCommand } from '../../services/write/write-command.ts';
+import { writeOrThrow } from '../../services/write/refusals.ts';
 import type { WriteCall, WriteResult } from '../../services/call.ts';
 import type { JoinDependencies } from '../cluster/members.ts';
 import type { Services } from '../../services/context.ts';
@@ -31,9 +30,8 @@ export async function recoverKey(
   const id = mintKeyId(sources.randomBytes);
   const command = { type: 'create-key', id, name, role: 'admin', scope: null, expiresAtMs: null, secretHash } as const;
   const recoveryCall = { ...call, principal: { ...call.principal, name: ACTOR } };
-  const written = await writeCommand(services, recoveryCall, { namespace: null, body: command, frees: false });
+  const written = await writeOrThrow(services, recoveryCall, { namespace: null, body: command, frees: false });
   const { data } = written;
-  if (data.kind === 'refused') throw await refusalOf(services, call, written, data, { namespace: '', keys: [] });
   if (data.kind !== 'key') throw new TypeError(`a new key was answered with ${data.kind}`);
   return { ...written, data: { ...data.key, version: formatVersion(CLUSTER_GROUP, written.position) } };
 }

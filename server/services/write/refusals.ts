@@ -5,7 +5,7 @@ import type { Call, WriteCall } from '../call.ts';
 import type { Services } from '../context.ts';
 import { type DecidedAt, type ProblemExtras, ServiceError, asServiceError } from '../errors.ts';
 import { stateToEntry } from '../rows.ts';
-import type { RefusedResult, AppliedWrite } from './write-command.ts';
+import { type RefusedResult, type AppliedWrite, writeCommand, type CommandInput } from './write-command.ts';
 import { withRestricted } from '../reveal-permission.ts';
 
 /** Names in a command, for the texts of its problems. */
@@ -16,6 +16,14 @@ export interface Subject {
 }
 
 const CURRENT_WAIT_MS = 1_000;
+
+/** Writes a command without a list of operations. A refusal is thrown as its problem. */
+export async function writeOrThrow(services: Services, call: WriteCall, input: CommandInput, deadlineMs?: number): Promise<AppliedWrite> {
+  const written = await writeCommand(services, call, input, deadlineMs);
+  if (written.data.kind !== 'refused') return written;
+  const keys = input.body.type === 'restore' ? [input.body.key] : [];
+  throw await refusalOf(services, call, written, written.data, { namespace: input.namespace ?? '', keys });
+}
 
 /** The problem for a refusal. A version conflict comes with the entry as it was when the command was applied. */
 export async function refusalOf(
