@@ -2,7 +2,6 @@
 import type { IncomingMessage } from 'node:http';
 import Fastify, { type FastifyInstance, LogController } from 'fastify';
 import { withNamesInPath } from '../../lib/contract/api-paths.ts';
-import type { RelayResponse, RelayRequest } from '../engine/types.ts';
 import { ServiceError } from '../services/errors.ts';
 import { authenticateRequest } from './authenticate-request.ts';
 import { handleClientError } from './client-error.ts';
@@ -61,11 +60,6 @@ export function createApp<A extends ApiRuntime>(
   });
   addRoutes(app, api, routes);
   return app;
-}
-
-/** Handles requests that other nodes relay to this one. For `Engine.serveRelays`. */
-export function createRelayHandler(app: FastifyInstance): (request: RelayRequest) => Promise<RelayResponse> {
-  return app.relay;
 }
 
 /** Says that a path does not exist. If a name seems to contain an unencoded slash, it also says how to write that. */

@@ -56,7 +56,7 @@ async function start(): Promise<void> {
     peerAddress: settings.advertisePeer,
     url: settings.advertiseUrl,
     initialMembers: settings.initialMembers.map(({ node: name, peer }) => ({ name, peer })),
-    join: settings.join.length === 0 ? null : findPeers({ settings, secret }),
+    join: settings.join.length === 0 ? null : findPeers(settings, secret),
     votersMax: settings.votersMax,
     version,
     timing: timing(),

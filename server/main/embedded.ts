@@ -11,7 +11,6 @@ import { nodeLogger } from './logger.ts';
 import { programVersion } from './run-node.ts';
 import { NodeThreads } from './threads.ts';
 import { Keyring } from '../libraries/encryption/keyring.ts';
-import { createRelayHandler } from '../http/create-app.ts';
 
 /** Starts a one-node cluster on CONFMAN_DATA and puts its handle on `globalThis`. Next serves its API through the route handler. */
 export async function startEmbedded(): Promise<void> {
@@ -39,7 +38,7 @@ export async function startEmbedded(): Promise<void> {
   const engine = createEngineClient(await threads.createPorts());
   if (settings.adminKey === null) showFirstKey(engine, settings.data, adminKey, (text) => process.stdout.write(text));
   const api = nodeApi(engine, settings, secret, version, logger, true);
-  engine.serveRelays(createRelayHandler(api));
+  engine.serveRelays(api.relay);
   await api.ready();
   publishHandle(engine, api, settings, null);
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.once(signal, () => void threads.stop(1_000));

@@ -13,13 +13,7 @@ const REQUEST_TIMEOUT_MS = 5000;
 const RESPONSE_BYTES_MAX = 64 * 1024;
 
 /** @returns a function that asks one address after the other; it rejects with the responses or errors of all of them */
-export function findPeers({
-  settings,
-  secret,
-}: {
-  readonly settings: Pick<NodeSettings, 'id' | 'join' | 'peerTls'>;
-  readonly secret: string;
-}): FindPeers {
+export function findPeers(settings: Pick<NodeSettings, 'id' | 'join' | 'peerTls'>, secret: string): FindPeers {
   const key = joinKey(secret);
   return async (signal) => {
     // Only a node that joins needs the schemas, which take a while to load.

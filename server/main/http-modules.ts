@@ -2,7 +2,6 @@
  * Modules that serve requests. They are large, so the main thread loads them while the other threads start, and the web thread when a page
  * needs the API.
  */
-export { createRelayHandler } from '../http/create-app.ts';
 export { nodeApi } from './api.ts';
 export { createEngineClient } from './create-engine-client.ts';
 export { PublicServer } from './public-server.ts';

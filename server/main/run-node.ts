@@ -58,14 +58,14 @@ export async function runNode({ settings, recheck }: CheckedSettings, keyring: K
     onLog: ({ level, event, fields }) => logger[level](fields, event),
     ...events,
   });
-  const [{ createRelayHandler, createEngineClient, nodeApi, PublicServer, WebProxy }] = await Promise.all([
+  const [{ createEngineClient, nodeApi, PublicServer, WebProxy }] = await Promise.all([
     import('./http-modules.ts'),
     threads.waitUntilStarted(),
   ]);
   const engine = createEngineClient(await threads.createPorts());
   if (generatedKey !== null) showFirstKey(engine, settings.data, generatedKey, (text) => process.stdout.write(text));
   const api = nodeApi(engine, settings, secret, version, logger, true);
-  engine.serveRelays(createRelayHandler(api));
+  engine.serveRelays(api.relay);
   await api.ready();
   const web = settings.web
     ? new WebProxy({

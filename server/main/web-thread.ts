@@ -24,9 +24,9 @@ function fail(error: unknown): void {
 async function run(): Promise<void> {
   const engine = createEngineClient(ports);
   const load = async (): Promise<PageApi> => {
-    const { createRelayHandler, nodeApi } = await import('./http-modules.ts');
+    const { nodeApi } = await import('./http-modules.ts');
     const api = nodeApi(engine, settings, sessionSecret, version, nodeLogger(settings), false);
-    if (settings.apiDoor === 'next') engine.serveRelays(createRelayHandler(api));
+    if (settings.apiDoor === 'next') engine.serveRelays(api.relay);
     await api.ready();
     return api;
   };

@@ -20,7 +20,7 @@ export const memberRoutes = [
       200: { description: 'It had already been added with the same addresses, and has not caught up yet', schema: cluster.AddMemberAnswer },
     },
     handle: async ({ api, writeCall, body }) => {
-      const added = await addMember(api.services, writeCall(), { body });
+      const added = await addMember(api.services, writeCall(), body);
       return writeResponse(added, added.repeated ? 200 : 201);
     },
   }),
@@ -46,7 +46,7 @@ export const memberRoutes = [
     summary: 'Remove a member permanently',
     description: 'Responds after the commit. The process of the member stops by itself.',
     responses: { 200: { description: 'Removed', schema: cluster.RemoveMemberAnswer } },
-    handle: async ({ api, writeCall, params }) => writeResponse(await removeMember(api.services, writeCall(), { id: params.id })),
+    handle: async ({ api, writeCall, params }) => writeResponse(await removeMember(api.services, writeCall(), params.id)),
   }),
   route<Record<string, never>, cluster.JoinRequest>({
     id: 'join',

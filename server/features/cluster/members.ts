@@ -17,7 +17,7 @@ import type { MemberChange, MemberChangeOutcome } from '../../engine/types.ts';
 import type { WriteCall, WriteResult } from '../../services/call.ts';
 import { requireStillAuthorized } from '../../services/reauthorize.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
-import { type Services } from '../../services/context.ts';
+import type { Services } from '../../services/context.ts';
 import { noLeader, ServiceError } from '../../services/errors.ts';
 import { requireCluster } from '../../services/guards.ts';
 import { placementOfWrite, writeDeadline } from '../../services/write/write-command.ts';
@@ -29,7 +29,7 @@ export interface AddedMember extends WriteResult<AddMemberAnswer> {
   readonly repeated: boolean;
 }
 
-export async function addMember(services: Services, call: WriteCall, { body }: { readonly body: AddMemberRequest }): Promise<AddedMember> {
+export async function addMember(services: Services, call: WriteCall, body: AddMemberRequest): Promise<AddedMember> {
   requireCluster(call.principal);
   const { id, peer, url, replaces = null } = body;
   if (body.readReplica === true) await requireCommandLevel(services, call, READ_REPLICAS_LEVEL);
@@ -65,11 +65,7 @@ export async function setMemberRole(
   return resultOf(outcome, { id, role, changed: !outcome.repeated, version: formatVersion(CLUSTER_GROUP, outcome.position) });
 }
 
-export async function removeMember(
-  services: Services,
-  call: WriteCall,
-  { id }: { readonly id: string },
-): Promise<WriteResult<RemoveMemberAnswer>> {
+export async function removeMember(services: Services, call: WriteCall, id: string): Promise<WriteResult<RemoveMemberAnswer>> {
   requireCluster(call.principal);
   const outcome = await applyChange(services, call, { type: 'remove', name: id });
   return resultOf(outcome, { id, incarnation: outcome.member.incarnation, version: formatVersion(CLUSTER_GROUP, outcome.position) });

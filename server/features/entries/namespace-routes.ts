@@ -2,9 +2,7 @@
 import { withSourcesHeader } from './sources-header.ts';
 import * as entries from '../../../lib/contract/schemas/entries.ts';
 import * as queries from '../../../lib/contract/schemas/queries.ts';
-import { deleteNamespace } from './delete-namespace.ts';
-import { getNamespace, listNamespaces } from './list-namespaces.ts';
-import { putNamespace } from './put-namespace.ts';
+import { deleteNamespace, getNamespace, listNamespaces, putNamespace } from './namespaces.ts';
 import { readResponse, writeResponse } from '../../http/response.ts';
 import { route } from '../../http/route.ts';
 
@@ -33,7 +31,9 @@ export const namespaceRoutes = [
     description: 'Returns its description, owner and number of entries.',
     responses: { 200: { description: 'The namespace', schema: entries.Namespace } },
     handle: async (context) => {
-      const { read, headers } = await withSourcesHeader(context, async (call) => getNamespace(context.api.services, call, context.params));
+      const { read, headers } = await withSourcesHeader(context, async (call) =>
+        getNamespace(context.api.services, call, context.params.namespace),
+      );
       return readResponse(read, headers);
     },
   }),
@@ -62,6 +62,6 @@ export const namespaceRoutes = [
     description: 'Deletes its entries too; history and audit are retained. A protected namespace needs `confirm` with its name.',
     query: queries.ConfirmQuery,
     responses: { 200: { description: 'Deleted', schema: entries.DeleteNamespaceAnswer } },
-    handle: async ({ api, writeCall, params }) => writeResponse(await deleteNamespace(api.services, writeCall(), params)),
+    handle: async ({ api, writeCall, params }) => writeResponse(await deleteNamespace(api.services, writeCall(), params.namespace)),
   }),
 ];

@@ -8,7 +8,7 @@ import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { listEntries } from './list-entries.ts';
 import { asServiceError } from '../../services/errors.ts';
-import { listNamespaces } from './list-namespaces.ts';
+import { listNamespaces } from './namespaces.ts';
 
 const NAMESPACES_MAX = 1000;
 

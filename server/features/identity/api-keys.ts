@@ -52,11 +52,7 @@ export async function listKeys(services: Services, call: Call, input: PageQuery)
   return { ...read, data: { items: rows.map((row) => describeKey(services, row)), nextCursor } };
 }
 
-export async function createKey(
-  services: Services,
-  call: WriteCall,
-  { body }: { readonly body: CreateKeyRequest },
-): Promise<WriteResult<CreateKeyAnswer>> {
+export async function createKey(services: Services, call: WriteCall, body: CreateKeyRequest): Promise<WriteResult<CreateKeyAnswer>> {
   requireCluster(call.principal);
   requireMayIssue(services, call.principal, typeof body.expiresAt === 'string' ? Date.parse(body.expiresAt) : null);
   if (body.backupOnly !== true) return makeKey(services, call, body);
@@ -107,11 +103,7 @@ export async function makeKey(
   return { ...written, data: { ...key, version: formatVersion(GROUP, written.position), secret: data.key.id === id ? secret : null } };
 }
 
-export async function revokeKey(
-  services: Services,
-  call: WriteCall,
-  { id }: { readonly id: string },
-): Promise<WriteResult<RevokeKeyAnswer>> {
+export async function revokeKey(services: Services, call: WriteCall, id: string): Promise<WriteResult<RevokeKeyAnswer>> {
   requireCluster(call.principal);
   return revokeAndPropagate(services, call, id);
 }

@@ -82,7 +82,7 @@ export const keyRoutes = [
     description: 'The response is the only place where the secret appears.',
     body: access.CreateKeyRequest,
     responses: { 201: { description: 'Created', schema: access.CreateKeyAnswer } },
-    handle: async ({ api, writeCall, body }) => writeResponse(await createKey(api.services, writeCall(), { body }), 201),
+    handle: async ({ api, writeCall, body }) => writeResponse(await createKey(api.services, writeCall(), body), 201),
   }),
   identityRoute<Record<string, never>, access.RecoverKeyRequest>({
     id: 'recoverKey',
@@ -109,7 +109,7 @@ export const keyRoutes = [
     summary: 'Revoke an API key',
     description: 'Its streams and sessions end. The last admin key cannot be revoked.',
     responses: { 200: { description: 'Revoked', schema: access.RevokeKeyAnswer } },
-    handle: async ({ api, writeCall, params }) => writeResponse(await revokeKey(api.services, writeCall(), { id: params.id })),
+    handle: async ({ api, writeCall, params }) => writeResponse(await revokeKey(api.services, writeCall(), params.id)),
   }),
   identityRoute({
     id: 'whoAmI',

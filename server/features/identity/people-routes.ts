@@ -141,7 +141,7 @@ export const peopleRoutes = [
     description: 'Users who have signed in, with their permissions.',
     query: PageQuery,
     responses: { 200: { description: 'A page of people', schema: people.PersonList } },
-    handle: async ({ api, call, query }) => readResponse(await listPeople(api.services, api.people, call, query)),
+    handle: async ({ api, call, query }) => readResponse(await listPeople(api.services, call, query)),
   }),
   identityRoute({
     id: 'endSessions',
@@ -175,7 +175,7 @@ export const peopleRoutes = [
     description: 'It acts as its owner and never has more permissions. The secret is shown once.',
     body: access.CreateOwnKeyRequest,
     responses: { 201: { description: 'Created', schema: access.CreateKeyAnswer } },
-    handle: async ({ api, writeCall, body }) => writeResponse(await createOwnKey(api.services, writeCall(), { body }), 201),
+    handle: async ({ api, writeCall, body }) => writeResponse(await createOwnKey(api.services, writeCall(), body), 201),
   }),
   identityRoute({
     id: 'revokeOwnKey',
@@ -186,6 +186,6 @@ export const peopleRoutes = [
     summary: 'Revoke a personal access token',
     description: 'Only tokens of the caller.',
     responses: { 200: { description: 'Revoked', schema: access.RevokeKeyAnswer } },
-    handle: async ({ api, writeCall, params }) => writeResponse(await revokeOwnKey(api.services, writeCall(), params)),
+    handle: async ({ api, writeCall, params }) => writeResponse(await revokeOwnKey(api.services, writeCall(), params.id)),
   }),
 ];

@@ -10,16 +10,15 @@ import { requireCluster } from '../../services/guards.ts';
 import { decodeCursor, encodeCursor, isText, withCursorVersion } from '../../services/lists/cursor.ts';
 import { timeOf } from '../../services/rows.ts';
 import { mutableGrant } from './access-rules.ts';
-import type { PeopleDependencies } from './oidc-sign-in.ts';
 import { propagateEpoch } from '../../services/rules/documents.ts';
+import type { PageQuery } from '../../../lib/contract/schemas/queries.ts';
 
 const LIST_KEY = ['people'];
 
 export async function listPeople(
-  { engine, map, reads }: Services,
-  { rules }: Pick<PeopleDependencies, 'rules'>,
+  { accessRules, engine, map, reads }: Services,
   call: Call,
-  input: { readonly limit: number; readonly cursor: string | null },
+  input: PageQuery,
 ): Promise<ReadResult<PersonList>> {
   requireCluster(call.principal);
   const cursor = input.cursor === null ? null : decodeCursor(engine, LIST_KEY, input.cursor, isText);
@@ -28,7 +27,7 @@ export async function listPeople(
   const { rows, more } = read.data;
   const last = rows.at(-1);
   const items = rows.map(({ id, name, email, issuer, subject, signedInMs, claims }) => {
-    const grants = rules.grants(issuer, JSON.parse(claims) as Claims).map(mutableGrant);
+    const grants = accessRules.grants(issuer, JSON.parse(claims) as Claims).map(mutableGrant);
     return { id, name, email, issuer, subject, signedInAt: timeOf(signedInMs), grants };
   });
   const nextCursor = more && last !== undefined ? encodeCursor({ engine, map }, CLUSTER_GROUP, LIST_KEY, read.applied, last.id) : null;

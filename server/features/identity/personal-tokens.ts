@@ -36,20 +36,12 @@ export async function listOwnKeys(services: Services, call: Call): Promise<ReadR
   };
 }
 
-export async function createOwnKey(
-  services: Services,
-  call: WriteCall,
-  { body }: { readonly body: CreateOwnKeyRequest },
-): Promise<WriteResult<CreateKeyAnswer>> {
+export async function createOwnKey(services: Services, call: WriteCall, body: CreateOwnKeyRequest): Promise<WriteResult<CreateKeyAnswer>> {
   const person = sessionOwnerOf(call);
   return makeKey(services, call, { ...body, role: body.role ?? 'admin' }, person);
 }
 
-export async function revokeOwnKey(
-  services: Services,
-  call: WriteCall,
-  { id }: { readonly id: string },
-): Promise<WriteResult<RevokeKeyAnswer>> {
+export async function revokeOwnKey(services: Services, call: WriteCall, id: string): Promise<WriteResult<RevokeKeyAnswer>> {
   const person = sessionOwnerOf(call);
   const { data } = await services.reads.readCluster({ type: 'keyById', id }, linearizable(call));
   if (data?.person !== person) throw new ServiceError('key-not-found', `you have no key ${id}`);

@@ -15,7 +15,7 @@ import { type Layer, readLayer } from '../../services/lists/read-layer.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import { previewChanges } from '../../services/rules/preview-changes.ts';
-import { putNamespace } from '../entries/put-namespace.ts';
+import { putNamespace } from '../entries/namespaces.ts';
 import type { RolloutServices } from '../rollouts/runtime.ts';
 import { schemaErrors } from '../schemas/match.ts';
 import { type LinkEdit, policiesAfter } from './link-rules.ts';

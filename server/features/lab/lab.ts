@@ -11,7 +11,7 @@ export async function labState({ engine }: Services, call: Call): Promise<LabSta
   return toLabState(await requireLab(engine, call).state());
 }
 
-export async function setLab({ engine }: Services, call: Call, { body }: { readonly body: LabRequest }): Promise<LabState> {
+export async function setLab({ engine }: Services, call: Call, body: LabRequest): Promise<LabState> {
   const lab = requireLab(engine, call);
   const change = {
     ...(body.holdApply === undefined ? {} : { holdApply: body.holdApply }),

@@ -26,6 +26,6 @@ export const labRoutes = [
     description: 'Holds apply, drops peers or shifts the clock of this node. Exists only with `CONFMAN_LAB=1`.',
     body: LabRequest,
     responses: { 200: { description: 'The faults from now on', schema: LabState } },
-    handle: async ({ api, call, body }) => plainResponse(await setLab(api.services, call, { body })),
+    handle: async ({ api, call, body }) => plainResponse(await setLab(api.services, call, body)),
   }),
 ];

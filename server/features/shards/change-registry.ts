@@ -41,10 +41,8 @@ export type ChangeOutcome =
   | { readonly kind: 'done'; readonly result: WriteResult<ShardChange> }
   | { readonly kind: 'plan'; readonly read: ReadResult<ShardPlan> };
 
-interface Change {
-  /** Returns the command that makes the change, or the routing that it results in. */
-  readonly from: (registry: Registry) => CommandBody | Routing;
-}
+/** Returns the command that makes a change, or the routing that it results in. */
+type Change = (registry: Registry) => CommandBody | Routing;
 
 export async function createGroup(services: Services, call: WriteCall, body: CreateGroupRequest, dryRun: boolean): Promise<ChangeOutcome> {
   if (services.engine.hasOneGroup)
@@ -55,13 +53,16 @@ export async function createGroup(services: Services, call: WriteCall, body: Cre
   if (unknownMember !== undefined)
     throw new ServiceError('member-not-found', `there is no member ${unknownMember}; the members are ${memberIds.toSorted().join(', ')}`);
   const uniqueMembers = members === undefined ? null : [...new Set(members)];
-  return changeRegistry(services, call, dryRun, {
-    from: ({ epoch }) => ({ type: 'create-group', expectedEpoch: epoch, id, members: uniqueMembers }),
-  });
+  return changeRegistry(services, call, dryRun, ({ epoch }) => ({
+    type: 'create-group',
+    expectedEpoch: epoch,
+    id,
+    members: uniqueMembers,
+  }));
 }
 
 export async function retireGroup(services: Services, call: WriteCall, id: string, dryRun: boolean): Promise<ChangeOutcome> {
-  return changeRegistry(services, call, dryRun, { from: ({ epoch }) => ({ type: 'retire-group', expectedEpoch: epoch, id }) });
+  return changeRegistry(services, call, dryRun, ({ epoch }) => ({ type: 'retire-group', expectedEpoch: epoch, id }));
 }
 
 export async function putRoute(
@@ -70,17 +71,16 @@ export async function putRoute(
   { prefix, group }: PutRouteRequest,
   dryRun: boolean,
 ): Promise<ChangeOutcome> {
-  return changeRegistry(services, call, dryRun, {
-    from: ({ routes, partitions }) => ({ routes: [...routes.filter((route) => route.prefix !== prefix), { prefix, group }], partitions }),
-  });
+  return changeRegistry(services, call, dryRun, ({ routes, partitions }) => ({
+    routes: [...routes.filter((route) => route.prefix !== prefix), { prefix, group }],
+    partitions,
+  }));
 }
 
 export async function deleteRoute(services: Services, call: WriteCall, prefix: string, dryRun: boolean): Promise<ChangeOutcome> {
-  return changeRegistry(services, call, dryRun, {
-    from: ({ routes, partitions }) => {
-      if (!routes.some((route) => route.prefix === prefix)) throw new ServiceError('route-not-found', `there is no route for ${prefix}`);
-      return { routes: routes.filter((route) => route.prefix !== prefix), partitions };
-    },
+  return changeRegistry(services, call, dryRun, ({ routes, partitions }) => {
+    if (!routes.some((route) => route.prefix === prefix)) throw new ServiceError('route-not-found', `there is no route for ${prefix}`);
+    return { routes: routes.filter((route) => route.prefix !== prefix), partitions };
   });
 }
 
@@ -91,29 +91,25 @@ export async function movePartitions(
   dryRun: boolean,
 ): Promise<ChangeOutcome> {
   const moved = new Set(partitions);
-  return changeRegistry(services, call, dryRun, {
-    from: (registry) => ({
-      routes: registry.routes,
-      partitions: registry.partitions.map((group, partition) => (moved.has(partition) ? to : group)),
-    }),
-  });
+  return changeRegistry(services, call, dryRun, (registry) => ({
+    routes: registry.routes,
+    partitions: registry.partitions.map((group, partition) => (moved.has(partition) ? to : group)),
+  }));
 }
 
 /** Spreads the partitions evenly over all active groups, and moves as few as possible. */
 export async function rebalance(services: Services, call: WriteCall, dryRun: boolean): Promise<ChangeOutcome> {
-  return changeRegistry(services, call, dryRun, {
-    from: ({ groups, routes, partitions }) => {
-      const active = groups.filter(({ state }) => state === 'active').map(({ id }) => id);
-      return { routes, partitions: balance(partitions, active) };
-    },
+  return changeRegistry(services, call, dryRun, ({ groups, routes, partitions }) => {
+    const active = groups.filter(({ state }) => state === 'active').map(({ id }) => id);
+    return { routes, partitions: balance(partitions, active) };
   });
 }
 
 export async function abortMove(services: Services, call: WriteCall, move: string, dryRun: boolean): Promise<ChangeOutcome> {
-  return changeRegistry(services, call, dryRun, { from: () => ({ type: 'abort-move', move }) });
+  return changeRegistry(services, call, dryRun, () => ({ type: 'abort-move', move }));
 }
 
-async function changeRegistry(services: Services, call: WriteCall, dryRun: boolean, { from }: Change): Promise<ChangeOutcome> {
+async function changeRegistry(services: Services, call: WriteCall, dryRun: boolean, change: Change): Promise<ChangeOutcome> {
   requireCluster(call.principal);
   const deadlineMs = writeDeadline(services, call);
   for (let attempt = 1; ; attempt += 1) {
@@ -121,7 +117,7 @@ async function changeRegistry(services: Services, call: WriteCall, dryRun: boole
     const linearizableCall: Call = { ...call, consistency: { ...call.consistency, mode: 'linearizable' } };
     const read = await services.reads.readCluster({ type: 'registry' }, linearizableCall);
     const registry = read.data;
-    const desired = from(registry);
+    const desired = change(registry);
     const body = 'type' in desired ? desired : routesCommand(registry, desired);
     if (dryRun) {
       await requireLevel(services);

@@ -91,11 +91,7 @@ async function readMoveRecord(services: Services, call: Call, group: string, mov
   }
 }
 
-export async function placementOf(
-  services: Services,
-  call: Call,
-  { namespace }: { readonly namespace: string },
-): Promise<ReadResult<ShardPlacement>> {
+export async function placementOf(services: Services, call: Call, namespace: string): Promise<ReadResult<ShardPlacement>> {
   requireNamespace(call.principal, 'read', namespace);
   const read = await currentRegistry(services, call);
   const { map } = services;

@@ -44,7 +44,7 @@ export const shardRoutes = [
     description: 'Returns its group, and the route or partition that decides it.',
     query: shards.PlacementQuery,
     responses: { 200: { description: 'Where it lives', schema: shards.ShardPlacement } },
-    handle: async ({ api, call, query }) => readResponse(await placementOf(api.services, call, query)),
+    handle: async ({ api, call, query }) => readResponse(await placementOf(api.services, call, query.namespace)),
   }),
   route<DryRunQuery, shards.CreateGroupRequest>({
     ...CHANGE_ROUTE,

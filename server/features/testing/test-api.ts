@@ -6,7 +6,6 @@ import { LOG_REDACTION } from '../../http/logging.ts';
 import type { Sources } from '../../services/settings.ts';
 import { createApi } from '../create-api.ts';
 import type { ApiSettings } from '../../http/runtime.ts';
-import { createRelayHandler } from '../../http/create-app.ts';
 
 export interface TestApis {
   readonly cluster: TestCluster;
@@ -65,7 +64,7 @@ export function startTestApis(options: TestApiOptions = {}): TestApis {
       sources: options.sources,
       runsJobs: options.runsJobs,
     });
-    engine.serveRelays(createRelayHandler(app));
+    engine.serveRelays(app.relay);
     return app;
   });
   return {

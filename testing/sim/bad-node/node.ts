@@ -8,7 +8,6 @@ import { hashSecret } from '../../../server/auth/secret.ts';
 import { TEST_ADMIN_SECRET } from '../../../server/engine/testing/test-cluster.ts';
 import { createApi } from '../../../server/features/create-api.ts';
 import { TEST_SETTINGS } from '../../../server/features/testing/test-api.ts';
-import { createRelayHandler } from '../../../server/http/create-app.ts';
 import { Keyring } from '../../../server/libraries/encryption/keyring.ts';
 import { MemoryDisk } from '../../../server/log/testing/memory-device.ts';
 import { MemoryLogStore } from '../../../server/log/testing/memory-log-store.ts';
@@ -97,7 +96,7 @@ export class Node {
       sources: { ...SYSTEM_SOURCES, randomBytes: (count) => Buffer.from(crypto.getRandomValues(new Uint8Array(count))) },
       runsJobs: true,
     });
-    this.engine.serveRelays(createRelayHandler(api));
+    this.engine.serveRelays(api.relay);
     this.app = api as unknown as App;
     void consensus.start().then(() => this.app.ready());
   }

@@ -4,7 +4,6 @@ import { must } from '../../../lib/kernel/assert.ts';
 import { TestCluster } from '../../../server/engine/testing/test-cluster.ts';
 import { createApi } from '../../../server/features/create-api.ts';
 import { TEST_SETTINGS } from '../../../server/features/testing/test-api.ts';
-import { createRelayHandler } from '../../../server/http/create-app.ts';
 import { SYSTEM_SOURCES } from '../../../server/services/settings.ts';
 import type { Disturbance } from './scenario.ts';
 import type { App } from './system/fastify.ts';
@@ -90,7 +89,7 @@ export class Cluster {
       runsJobs: true,
     });
     const app = api as unknown as App;
-    engine.serveRelays(createRelayHandler(api));
+    engine.serveRelays(api.relay);
     app.ready();
     this.#nodes.set(node, { app, open: new Set() });
   }

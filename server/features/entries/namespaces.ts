@@ -1,8 +1,8 @@
-/** Reads one namespace, or lists all that the caller may see. */
+/** Lists, reads, writes and deletes namespaces. */
 import type { Namespace } from '../../../lib/contract/model.ts';
-import type { NamespaceList } from '../../../lib/contract/schemas/entries.ts';
+import type { NamespaceList, PutNamespaceRequest, DeleteNamespaceAnswer } from '../../../lib/contract/schemas/entries.ts';
 import type { NamespaceRow } from '../../state/types.ts';
-import type { Call, ReadResult } from '../../services/call.ts';
+import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { decodeCursor, encodeVectorCursor, isText, withCursorVersion } from '../../services/lists/cursor.ts';
 import { ServiceError } from '../../services/errors.ts';
@@ -10,8 +10,10 @@ import { mergeReadFacts } from '../../services/lists/fan-out.ts';
 import { fanOutPage } from '../../services/lists/fan-out-page.ts';
 import { GroupsOfNamespaces } from '../../services/lists/needed-groups.ts';
 import { requireNamespace, requireRight } from '../../services/guards.ts';
-import { toNamespace } from '../../services/rows.ts';
+import { toNamespace, timeOf } from '../../services/rows.ts';
 import type { PrefixQuery } from '../../../lib/contract/schemas/queries.ts';
+import { formatVersion } from '../../../lib/contract/token.ts';
+import { writeOrThrow } from '../../services/write/refusals.ts';
 
 export async function listNamespaces(
   services: Services,
@@ -37,13 +39,46 @@ export async function listNamespaces(
   return { ...mergeReadFacts(parts), data: { items, nextCursor } };
 }
 
-export async function getNamespace(
-  services: Services,
-  call: Call,
-  { namespace }: { readonly namespace: string },
-): Promise<ReadResult<Namespace>> {
+export async function getNamespace(services: Services, call: Call, namespace: string): Promise<ReadResult<Namespace>> {
   requireNamespace(call.principal, 'read', namespace);
   const read = await services.reads.read(namespace, { type: 'namespace', namespace }, call);
   if (read.data === null) throw new ServiceError('namespace-not-found', `there is no namespace ${namespace}`, {}, { read });
   return { ...read, data: toNamespace(read.group, read.data) };
+}
+
+export interface NamespacePut {
+  readonly namespace: Namespace;
+  readonly created: boolean;
+}
+
+/** Creates or changes a namespace. Fields that the request leaves out stay as they are. */
+export async function putNamespace(
+  services: Services,
+  call: WriteCall,
+  input: { readonly namespace: string; readonly body: PutNamespaceRequest },
+): Promise<WriteResult<NamespacePut>> {
+  const { namespace, body } = input;
+  requireNamespace(call.principal, 'admin', namespace);
+  const command = { type: 'put-namespace', namespace, description: body.description ?? null, owner: body.owner ?? null } as const;
+  const written = await writeOrThrow(services, call, { namespace, body: command, frees: false });
+  const { data } = written;
+  if (data.kind !== 'namespace') throw new TypeError(`a namespace was answered with ${data.kind}`);
+  const { created, description, owner, createdAtMs, updatedAtMs, entries } = data;
+  const version = formatVersion(written.group, written.position);
+  return {
+    ...written,
+    data: {
+      created,
+      namespace: { namespace, description, owner, createdAt: timeOf(createdAtMs), updatedAt: timeOf(updatedAtMs), version, entries },
+    },
+  };
+}
+
+/** Deletes a namespace with its entries. History and audit stay. */
+export async function deleteNamespace(services: Services, call: WriteCall, namespace: string): Promise<WriteResult<DeleteNamespaceAnswer>> {
+  requireNamespace(call.principal, 'admin', namespace);
+  const written = await writeOrThrow(services, call, { namespace, body: { type: 'delete-namespace', namespace }, frees: true });
+  const { data } = written;
+  if (data.kind !== 'namespace-deleted') throw new TypeError(`the deletion of a namespace was answered with ${data.kind}`);
+  return { ...written, data: { version: formatVersion(written.group, written.position), namespace, entriesDeleted: data.entriesDeleted } };
 }
