@@ -4,12 +4,7 @@ import type { Duplex } from 'node:stream';
 import { PROBLEMS, type ProblemCode } from '../../lib/contract/problems.ts';
 import { HEADERS_BYTES_MAX } from './limits.ts';
 import { PROBLEM_TYPE, problemOf } from './problem-body.ts';
-
-const REASON_PHRASES: Readonly<Record<number, string>> = {
-  400: 'Bad Request',
-  408: 'Request Timeout',
-  431: 'Request Header Fields Too Large',
-};
+import { STATUS_CODES } from 'node:http';
 
 const PROBLEM_BY_CODE: Readonly<Record<string, readonly [ProblemCode, string]>> = {
   HPE_HEADER_OVERFLOW: ['headers-too-large', `the headers of a request have at most ${HEADERS_BYTES_MAX} bytes`],
@@ -27,7 +22,7 @@ export function handleClientError(error: Error & { readonly code?: string | unde
   const requestId = randomUUID();
   const body = JSON.stringify(problemOf(code, detail, requestId));
   const head = [
-    `HTTP/1.1 ${status} ${REASON_PHRASES[status] ?? ''}`,
+    `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? ''}`,
     'Connection: close',
     `Content-Type: ${PROBLEM_TYPE}`,
     `Content-Length: ${Buffer.byteLength(body)}`,

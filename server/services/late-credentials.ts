@@ -14,6 +14,7 @@ import type { RelayResponse, RelayRequest } from '../engine/types.ts';
 import type { Call } from './call.ts';
 import { CLUSTER_GROUP } from './routing/placement.ts';
 import type { Routing } from './routing/routing.ts';
+import { relayJson } from './routing/node-call.ts';
 
 export const AUTHENTICATE_METHOD = 'AUTHENTICATE';
 /** Names a method between nodes that no command level announces. As a real method it would end a node up to 0.4.0; this way it gets 404. */
@@ -141,9 +142,8 @@ export class LateCredentials {
     const { engine, lag } = this.#routing;
     const body = Buffer.from(JSON.stringify({ claim, index }));
     const request = { method: 'POST', url: '/api/v1/none', headers: { [NODE_METHOD_HEADER]: AUTHENTICATE_METHOD }, body, principal: '{}' };
-    const outcome = await engine.relay(lag.otherLeader(CLUSTER_GROUP)?.node ?? '', request, { timeoutMs: LEADER_MS_MAX, signal });
-    if (outcome.kind !== 'answered' || outcome.answer.status !== 200) return null;
-    const result = JSON.parse(Buffer.from(outcome.answer.body).toString()) as AuthResult | null;
+    const leader = lag.otherLeader(CLUSTER_GROUP)?.node ?? '';
+    const result = await relayJson<AuthResult>(engine, leader, request, { timeoutMs: LEADER_MS_MAX, signal });
     // Only this node knows whether it still trusts the issuer of a token.
     return result?.kind === 'known' && claim.kind === 'token'
       ? { ...result, principal: { ...result.principal, isTrusted: claim.isTrusted } }

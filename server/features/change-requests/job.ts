@@ -6,12 +6,12 @@ import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { ChangeDetector } from '../../jobs/change-detector.ts';
 import type { GroupClient } from '../../jobs/group-client.ts';
 import type { ProblemCode } from '../../../lib/contract/problems.ts';
-import type { Query, RequestSortKey, RequestRow } from '../../state/types.ts';
+import type { RequestSortKey, RequestRow } from '../../state/types.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { Services } from '../../services/context.ts';
 import { asServiceError } from '../../services/errors.ts';
 import { Approvals } from './approvals.ts';
-import { sortKeyOf } from './read.ts';
+import { sortKeyOf, automaticRequests } from './read.ts';
 import { driverCall, publishBody, stepBody, submit } from './submit.ts';
 import type { StagedPublisher } from './staged-publisher.ts';
 
@@ -73,14 +73,7 @@ export class AutoPublishJob {
   async #publishIn(group: string): Promise<boolean> {
     let isSettled = true;
     for (let before: RequestSortKey | null = null; ;) {
-      const query: Query<'changeRequests'> = {
-        type: 'changeRequests',
-        namespace: null,
-        scope: null,
-        among: 'automatic',
-        before,
-        rowsMax: PAGE_ROWS,
-      };
+      const query = automaticRequests(before, PAGE_ROWS);
       const page = (await this.#groupClient.read(group, query, 0))?.data;
       if (page === undefined) return false;
       let approvals: Approvals | undefined;

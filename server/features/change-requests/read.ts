@@ -147,6 +147,11 @@ export function sortKeyOf({ createdMs, namespace, number }: RequestRow): Request
   return [createdMs, namespace, number];
 }
 
+/** Query for a page of the requests in all namespaces that are to be published when approved. */
+export function automaticRequests(before: RequestSortKey | null, rowsMax: number): Query<'changeRequests'> {
+  return { type: 'changeRequests', namespace: null, scope: null, among: 'automatic', before, rowsMax };
+}
+
 function isSortKey(value: unknown): value is RequestSortKey {
   return Array.isArray(value) && value.length === 3 && isRevision(value[0]) && isText(value[1]) && isRevision(value[2]);
 }

@@ -19,6 +19,7 @@ import { ServiceError } from '../../services/errors.ts';
 import { requireCluster } from '../../services/guards.ts';
 import { requireStillAuthorized } from '../../services/reauthorize.ts';
 import { requireCommandLevel } from '../../services/rules/documents.ts';
+import { countOf } from '../../../lib/kernel/count-of.ts';
 
 /**
  * Maximum number of searches of one group. A publication can copy a title while it is being masked, so the last search has to find nothing.
@@ -111,8 +112,6 @@ export async function dryRunRedaction(services: Services, call: Call, text: stri
   return { ...read, data: tally.result(true) };
 }
 
-const countText = (count: number): string => `${count} ${count === 1 ? 'text' : 'texts'}`;
-
 export async function redact(
   services: Services,
   call: Call,
@@ -147,7 +146,7 @@ export async function redact(
     }
     if (group !== DEFAULT_GROUP) also.push({ group, applied: await propose(group, [], ''), waitedMs: 0 });
   }
-  const position = await propose(DEFAULT_GROUP, [], `Finished, ${countText(tally.total)}${message === '' ? '' : `: ${message}`}`);
+  const position = await propose(DEFAULT_GROUP, [], `Finished, ${countOf(tally.total, 'text')}${message === '' ? '' : `: ${message}`}`);
   const latest = (await readGroups(services, call)).data;
   if (latest.epoch !== epoch)
     throw new ServiceError('move-in-progress', 'the groups changed meanwhile, and may still have the text: retry', { epoch: latest.epoch });

@@ -16,6 +16,7 @@ import { requireCluster } from '../../services/guards.ts';
 import { fanOut } from '../../services/lists/fan-out.ts';
 import { isKnownPaused } from '../webhooks/storage.ts';
 import { localUserId, userStateOf } from './local-users.ts';
+import { groupBy } from '../../../lib/kernel/group-by.ts';
 
 /** Maximum number of unfinished change requests that are searched in each group. */
 const REQUESTS_MAX = 10_000;
@@ -23,12 +24,7 @@ const REQUESTS_MAX = 10_000;
 /** Returns the usable API keys that `creatorIds` have created, and adds the ids of all their keys to it, since keys create keys. */
 function keysOf({ engine, sources }: Services, creatorIds: Set<string>, name: string | undefined, callerKeyId: string): Leftover[] {
   const creatorByKey = new Map(engine.read(CLUSTER_GROUP, { type: 'keyCreators' }).data.map(({ keyId, creatorId }) => [keyId, creatorId]));
-  const keysByCreator = new Map<string | null, string[]>();
-  for (const [keyId, creatorId] of creatorByKey)
-    keysByCreator
-      .set(creatorId, keysByCreator.get(creatorId) ?? [])
-      .get(creatorId)
-      ?.push(keyId);
+  const keysByCreator = groupBy(creatorByKey.keys(), (keyId) => creatorByKey.get(keyId));
   // The iteration of a set also visits what is added meanwhile.
   for (const creatorId of creatorIds) for (const keyId of keysByCreator.get(creatorId) ?? []) creatorIds.add(keyId);
   return engine

@@ -1,13 +1,13 @@
 /** Keeps a weaker policy from publishing requests that were to be published only once they are approved. */
 import { reviewInForce } from '../../../lib/contract/policy.ts';
-import type { Query, RequestSortKey, RequestRow } from '../../state/types.ts';
+import type { RequestSortKey, RequestRow } from '../../state/types.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { asServiceError } from '../../services/errors.ts';
 import { type PolicyEdit, weakeningsOf } from './weakened.ts';
 import { Approvals } from '../change-requests/approvals.ts';
-import { sortKeyOf, scanRequests } from '../change-requests/read.ts';
+import { sortKeyOf, scanRequests, automaticRequests } from '../change-requests/read.ts';
 import { driverCall, stepBody, submit } from '../change-requests/submit.ts';
 import { policyName } from '../../services/rules/policy-names.ts';
 
@@ -23,14 +23,7 @@ export async function releasedRequests(
   if (weakeningsOf(path, reviewFields(before), reviewFields(after)).length === 0) return [];
   const released: RequestRow[] = [];
   for (let cursor: RequestSortKey | null = null; ;) {
-    const query: Query<'changeRequests'> = {
-      type: 'changeRequests',
-      namespace: null,
-      scope: null,
-      among: 'automatic',
-      before: cursor,
-      rowsMax: PAGE_ROWS,
-    };
+    const query = automaticRequests(cursor, PAGE_ROWS);
     const { rows, more } = await scanRequests(services, linearizable(call), query);
     const approvals = new Approvals(services);
     for (const row of rows) {

@@ -1,8 +1,7 @@
 /** Settings of the commands that connect to a cluster. */
 import { CONSISTENCY_MODES } from '../../../lib/contract/model.ts';
-import { nodeIdError } from '../../../lib/contract/names.ts';
 import { parseToken, TokenError } from '../../../lib/contract/token.ts';
-import { list, nonEmpty, oneOf, optional, value } from './setting.ts';
+import { list, nonEmpty, oneOf, optional, value, parseNodeId } from './setting.ts';
 import { formatDuration, NotationError, parseBaseUrl, parseDurationMs, plainVersion } from './units.ts';
 
 export const ON_TIMEOUT = ['fail', 'redirect', 'forward'] as const;
@@ -25,12 +24,6 @@ function parseVersion(text: string): string {
   } catch (error) {
     throw error instanceof TokenError ? new NotationError(error.message, { cause: error }) : error;
   }
-}
-
-function parseNode(text: string): string {
-  const error = nodeIdError(text);
-  if (error !== null) throw new NotationError(error);
-  return text;
 }
 
 export const clientTable = {
@@ -72,7 +65,7 @@ export const clientTable = {
     parse: oneOf(ON_TIMEOUT),
     doc: 'Action when that wait ends: fail, redirect to the leader, or forward to it.',
   }),
-  node: optional({ placeholder: 'NAME', parse: parseNode, doc: 'Node that serves the request, whichever endpoint receives it.' }),
+  node: optional({ placeholder: 'NAME', parse: parseNodeId, doc: 'Node that serves the request, whichever endpoint receives it.' }),
   ca: optional({ placeholder: 'FILE', parse: nonEmpty, doc: 'Certificate authority (PEM) of the nodes’ certificates.' }),
   timeout: value({
     placeholder: 'DURATION',

@@ -1,6 +1,5 @@
 /** All settings of a node. To add one, add it here. */
 import { CONSISTENCY_MODES } from '../../../lib/contract/model.ts';
-import { nodeIdError } from '../../../lib/contract/names.ts';
 import { isTrustworthyUrl } from '../../auth/trustworthy-url.ts';
 import { prometheusTable } from './prometheus-table.ts';
 import { parseLogUrls } from './log-urls.ts';
@@ -16,6 +15,7 @@ import {
   booleanSwitch,
   value,
   wholeNumber,
+  parseNodeId,
 } from './setting.ts';
 import {
   type HostPort,
@@ -47,12 +47,6 @@ export interface InitialMember {
 export interface HistoryRetention {
   readonly revisionsMax: number;
   readonly ageMsMax: number;
-}
-
-function parseNodeId(text: string): string {
-  const error = nodeIdError(text);
-  if (error !== null) throw new NotationError(error);
-  return text;
 }
 
 function parseInitialMember(text: string): InitialMember {

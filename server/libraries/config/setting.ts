@@ -1,5 +1,6 @@
 /** Defines a setting. One row of a table determines its flag, variable, field in a file, help text and checks. */
 import { NotationError } from './units.ts';
+import { nodeIdError } from '../../../lib/contract/names.ts';
 
 /** Parses the text of a setting. @throws NotationError */
 export type Parse<T> = (text: string) => T;
@@ -117,5 +118,11 @@ export function wholeNumber(min: number, max: number): Parse<number> {
 /** Parses any text that is not empty. */
 export function nonEmpty(text: string): string {
   if (text === '') throw new NotationError('must not be empty');
+  return text;
+}
+
+export function parseNodeId(text: string): string {
+  const error = nodeIdError(text);
+  if (error !== null) throw new NotationError(error);
   return text;
 }

@@ -316,7 +316,7 @@ export function maxWaitOf(call: Call): number {
 }
 
 /** An index as a number. Indexes beyond 2^53-1 are clamped to it, which is larger than any log. */
-function safeIndex(index: bigint): number {
+export function safeIndex(index: bigint): number {
   return index > BigInt(Number.MAX_SAFE_INTEGER) ? Number.MAX_SAFE_INTEGER : Number(index);
 }
 

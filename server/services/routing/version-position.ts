@@ -5,7 +5,7 @@ import { type Token, TokenError, parseToken } from '../../../lib/contract/token.
 import type { Call } from '../call.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
-import { maxWaitOf } from './replica-reads.ts';
+import { maxWaitOf, safeIndex } from './replica-reads.ts';
 
 /**
  * Parses the version that a precondition names. An entry that came from another group keeps the version that it had there, so the element
@@ -22,7 +22,7 @@ export async function versionPosition(
 ): Promise<LogPosition & { readonly group: string }> {
   const [element, ...more] = parseVersion(text, location);
   if (element !== undefined && more.length === 0 && (await placements.knows(element, call, waits.monotonicMs() + maxWaitOf(call))))
-    return { group: element.group, term: toSafeInteger(element.term), index: toSafeInteger(element.index) };
+    return { group: element.group, term: safeIndex(element.term), index: safeIndex(element.index) };
   throw new ServiceError(
     'invalid-version-token',
     `${nameOf(location)} names the version of one entry, as its answer gave it, for example 5:42`,
@@ -48,9 +48,4 @@ export function parseVersion(text: string, location: Omit<ProblemDetailError, 'd
       { cause: error },
     );
   }
-}
-
-/** A number of a token, clamped to 2^53-1: no entry lies beyond it, so a larger one still names none. */
-function toSafeInteger(value: bigint): number {
-  return value > BigInt(Number.MAX_SAFE_INTEGER) ? Number.MAX_SAFE_INTEGER : Number(value);
 }
