@@ -5,10 +5,12 @@ import { writeIdentity } from '../../libraries/disk/identity-file.ts';
 import { FileLogStore } from '../../log/file-log-store.ts';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import { TERM_RAISE } from '../../replica/loop/genesis.ts';
-import { type NodeIdentity } from '../../replica/loop/identity.ts';
+import type { NodeIdentity } from '../../replica/loop/identity.ts';
 import { appendDurably } from '../../replica/loop/open-group.ts';
 import type { GroupStart } from '../../state/fork.ts';
 import { confOfMembers, type MemberInfo } from '../../state/member-info.ts';
+import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
+import { StateFormatError } from '../../state/errors.ts';
 
 /**
  * Range of the random part of a term. Two restores of the same backup get the same term only with a chance of one in a thousand million.
@@ -51,7 +53,7 @@ export function writeNewIdentity(
   dir: string,
   cluster: { readonly clusterId: string; readonly clusterName: string; readonly lineageId: string },
   member: MemberInfo,
-  groups: readonly string[],
+  groups: readonly Pick<GroupStart, 'group'>[],
 ): void {
   const identity: NodeIdentity = {
     nodeId: member.name,
@@ -61,7 +63,7 @@ export function writeNewIdentity(
     lineageId: cluster.lineageId,
     incarnation: member.incarnation,
     began: true,
-    begun: groups.filter((group) => group !== DEFAULT_GROUP),
+    begun: groups.map(({ group }) => group).filter((group) => group !== DEFAULT_GROUP),
     members: [member],
   };
   writeIdentity(dir, identity);
@@ -70,4 +72,11 @@ export function writeNewIdentity(
 /** Returns the folder of the states in a data directory, or in one that is being prepared. */
 export function stateDirOf(dir: string): string {
   return join(dir, 'state');
+}
+
+export function makeDurable(path: string, group: string): void {
+  const machine = SqliteStateMachine.open(path);
+  const durable = machine.checkpoint();
+  machine.close();
+  if (durable === null) throw new StateFormatError(`the state of group ${group} could not be made durable`);
 }

@@ -17,14 +17,13 @@ import type { NodeIdentity } from '../../replica/loop/identity.ts';
 import { readStatePointer, statePath, writeStatePointer } from '../../node/snapshots/state-pointer.ts';
 import { copyTo, keyUseOf, type SnapshotSummary, verifySnapshot } from '../../state/snapshot.ts';
 import { removeDatabase } from '../../state/database-files.ts';
-import { StateFormatError } from '../../state/errors.ts';
 import { forkState, recordForks } from '../../state/fork.ts';
 import { LostGroups } from '../../state/shards/lost-groups.ts';
 import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
 import type { ApplyInput } from '../../state/types.ts';
 import { Identity } from '../data-directory.ts';
 import { describeLoss } from './describe-loss.ts';
-import { newLineageId, newMember, raisedTerm, stateDirOf, writeLog, writeNewIdentity } from './new-lineage.ts';
+import { newLineageId, newMember, raisedTerm, stateDirOf, writeLog, writeNewIdentity, makeDurable } from './new-lineage.ts';
 import { lockOffline } from './offline-lock.ts';
 import { reconcile } from './reconcile.ts';
 import { beginStaging, isFullyStaged, dropStaging, finishStaging, hasUnfinishedStaging, commitStaging } from './staging.ts';
@@ -186,12 +185,7 @@ export class Recovery {
         writeStatePointer(stateDirOf(staging), group, { format: 1, generation: 1, installedAt: null });
       }
       await writeLog(join(staging, 'log'), starts, member);
-      writeNewIdentity(
-        staging,
-        { clusterId: clusterId ?? '', clusterName, lineageId },
-        member,
-        starts.map(({ group }) => group),
-      );
+      writeNewIdentity(staging, { clusterId: clusterId ?? '', clusterName, lineageId }, member, starts);
       this.#log?.close();
       const keptIn = `before-recover-${lineageId}`;
       commitStaging(this.#dir, keptIn);
@@ -360,11 +354,4 @@ function confChangeInput(machine: SqliteStateMachine, entry: Entry): ApplyInput 
   const confState = outcome.kind === 'changed' ? outcome.conf : machine.confState();
   const { members, by, stamp } = decodeConfContext(change.context);
   return { entry, confState, members: membersAfter(machine.members(), members, confState), by, stamp };
-}
-
-function makeDurable(path: string, group: string): void {
-  const machine = SqliteStateMachine.open(path);
-  const durable = machine.checkpoint();
-  machine.close();
-  if (durable === null) throw new StateFormatError(`the state of group ${group} could not be made durable`);
 }

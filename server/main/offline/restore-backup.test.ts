@@ -162,7 +162,8 @@ test('the recovery of a survivor whose group is behind default puts the restrict
     copyFileSync(join(dir, group), statePath(stateDirOf(data), group, 1));
     writeStatePointer(stateDirOf(data), group, { format: 1, generation: 1, installedAt: null });
   }
-  writeNewIdentity(data, header, newMember('n1', 'n1.invalid:1', 'http://n1.invalid'), groups);
+  const starts = groups.map((group) => ({ group }));
+  writeNewIdentity(data, header, newMember('n1', 'n1.invalid:1', 'http://n1.invalid'), starts);
   const recovery = Recovery.open(data) as Recovery;
   const { warnings } = await recovery.run().finally(() => recovery.close());
   expect([warnings, restoredPolicies()]).toEqual([[expect.stringContaining('shop (k)')], { shop: { restricted: ['k'] } }]);

@@ -9,12 +9,11 @@ import { freeBytes } from '../../libraries/disk/durable.ts';
 import { readKeyFile } from '../../libraries/encryption/key-file.ts';
 import { idOfKey } from '../../libraries/encryption/keyring.ts';
 import { statePath, writeStatePointer } from '../../node/snapshots/state-pointer.ts';
-import { StateFormatError } from '../../state/errors.ts';
 import { type Fork, forkState, recordForks } from '../../state/fork.ts';
 import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
 import type { MemberInfo } from '../../state/member-info.ts';
 import type { StateIdentity } from '../../state/types.ts';
-import { newLineageId, newMember, raisedTerm, stateDirOf, writeLog, writeNewIdentity } from './new-lineage.ts';
+import { newLineageId, newMember, raisedTerm, stateDirOf, writeLog, writeNewIdentity, makeDurable } from './new-lineage.ts';
 import { lockOffline } from './offline-lock.ts';
 import { reconcile } from './reconcile.ts';
 import { type RestoredAccess, restoredAccess } from './restored-access.ts';
@@ -55,7 +54,7 @@ export class RestoreRefusedError extends Error {
 export async function restoreBackup({ file, settings, progress = () => undefined }: RestoreOptions): Promise<RestoreResult> {
   const { data } = settings;
   const read = { done: 0 };
-  const header = await readBackup(file, {}, (bytes, total) => progress((read.done += bytes), 2 * total));
+  const header = await readBackup(file, (bytes, total) => progress((read.done += bytes), 2 * total));
   requireKeys(header, settings);
   const existingNames = existsSync(data) ? readdirSync(data).filter((name) => !IGNORED_NAMES.has(name)) : [];
   if (existingNames.length > 0) throw new RestoreRefusedError(`${data} is not empty: a restore needs a directory of its own`);
@@ -67,8 +66,8 @@ export async function restoreBackup({ file, settings, progress = () => undefined
     if (free < backupBytes(header))
       throw new RestoreRefusedError(`${data} has ${free} bytes free; the backup needs ${backupBytes(header)}`);
     const staging = beginStaging(data);
-    const states = await extract(file, stateDirOf(staging), (bytes, total) => progress((read.done += bytes), 2 * total));
-    const lineageId = newLineageId(states.flatMap(({ identity }) => identity.lineages.map(({ id }) => id)));
+    const identities = await extract(file, stateDirOf(staging), (bytes, total) => progress((read.done += bytes), 2 * total));
+    const lineageId = newLineageId(identities.flatMap(({ lineages }) => lineages.map(({ id }) => id)));
     const member = newMember(settings.id, settings.advertisePeer, settings.advertiseUrl);
     const message = `restored at ${new Date().toISOString()} from the backup that ${header.node} made at ${header.createdAt}`;
     const pathOf = (group: string): string => statePath(stateDirOf(staging), group, 1);
@@ -84,12 +83,7 @@ export async function restoreBackup({ file, settings, progress = () => undefined
     recordForks(pathOf(DEFAULT_GROUP), starts);
     for (const { group } of starts) forkDurably(group, stateDirOf(staging), { lineageId, member, message, restrictions });
     await writeLog(join(staging, 'log'), starts, member);
-    writeNewIdentity(
-      staging,
-      { ...header, lineageId },
-      member,
-      starts.map(({ group }) => group),
-    );
+    writeNewIdentity(staging, { ...header, lineageId }, member, starts);
     commitStaging(data, null);
     isRestored = true;
     return { header, lineageId, member, access, warnings };
@@ -113,12 +107,8 @@ function requireKeys({ keyIds = [] }: BackupHeader, { encryptionKeyFile: file, d
 }
 
 /** @throws BackupError */
-async function readBackup(
-  path: string,
-  sink: ConstructorParameters<typeof BackupReader>[0],
-  onRead: (bytes: number, total: number) => void,
-): Promise<BackupHeader> {
-  const reader = new BackupReader(sink);
+async function readBackup(path: string, onRead: (bytes: number, total: number) => void): Promise<BackupHeader> {
+  const reader = new BackupReader();
   const file = await open(path, 'r');
   try {
     const { size } = await file.stat();
@@ -134,12 +124,8 @@ async function readBackup(
   }
 }
 
-interface ExtractedState {
-  readonly identity: StateIdentity;
-}
-
 /** Writes every state and opens it once. This converts it to the format of this program, and checks that it is what the header says. */
-async function extract(path: string, dir: string, onRead: (bytes: number, total: number) => void): Promise<readonly ExtractedState[]> {
+async function extract(path: string, dir: string, onRead: (bytes: number, total: number) => void): Promise<readonly StateIdentity[]> {
   const chunks: { readonly group: string; readonly bytes: Buffer }[] = [];
   const files = new Map<string, FileHandle>();
   // The file has just been checked. If it has changed since, its checksums reveal that here.
@@ -168,7 +154,7 @@ async function extract(path: string, dir: string, onRead: (bytes: number, total:
   }
 }
 
-function verifyState({ clusterId, lineageId }: BackupHeader, { group, term, index }: BackupGroup, path: string): ExtractedState {
+function verifyState({ clusterId, lineageId }: BackupHeader, { group, term, index }: BackupGroup, path: string): StateIdentity {
   const machine = SqliteStateMachine.open(path, { quickCheck: true });
   try {
     const { identity } = machine;
@@ -176,7 +162,7 @@ function verifyState({ clusterId, lineageId }: BackupHeader, { group, term, inde
     const declared = `${group} of ${clusterId}.${lineageId} at ${term}:${index}`;
     const found = `${identity.group} of ${identity.clusterId}.${identity.lineages.at(-1)?.id ?? ''} at ${applied.term}:${applied.index}`;
     if (declared !== found) throw new BackupError('damaged', `the backup contradicts itself: it says ${declared}, and holds ${found}`);
-    return { identity };
+    return identity;
   } finally {
     machine.close();
   }
@@ -185,9 +171,6 @@ function verifyState({ clusterId, lineageId }: BackupHeader, { group, term, inde
 function forkDurably(group: string, dir: string, fork: Omit<Fork, 'atMs'>): void {
   const path = statePath(dir, group, 1);
   forkState(path, { ...fork, atMs: Date.now() });
-  const machine = SqliteStateMachine.open(path);
-  const durable = machine.checkpoint();
-  machine.close();
-  if (durable === null) throw new StateFormatError(`the state of group ${group} could not be made durable`);
+  makeDurable(path, group);
   writeStatePointer(dir, group, { format: 1, generation: 1, installedAt: null });
 }
