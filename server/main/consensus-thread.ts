@@ -1,5 +1,4 @@
 /** Entry of the consensus thread: Raft groups, the log, the state databases, peer sockets, the tick loop. */
-import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { workerData } from 'node:worker_threads';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
@@ -12,23 +11,13 @@ import { EngineHost } from '../node/threads/engine-host.ts';
 import { ConsensusNode } from '../replica/consensus-node.ts';
 import { LOG_TAIL_LIMITS } from '../replica/loop/log-compactor.ts';
 import { UnreadableLog } from '../replica/loop/unreadable-log.ts';
-import {
-  createBackups,
-  fatal,
-  logger,
-  openFiles,
-  retentionOf,
-  runtime,
-  onMainThreadMessage,
-  postToMainThread,
-  createNodeTransport,
-} from './engine-thread.ts';
+import { createBackups, fatal, logger, openFiles, runtime, onMainThreadMessage, postToMainThread, nodeOptions } from './engine-thread.ts';
 import { findPeers } from './find-peers.ts';
 import type { ConsensusThreadData } from './thread-messages.ts';
 import { startEncryption } from './start-encryption.ts';
 
 const data = workerData as ConsensusThreadData;
-const { settings, secret, seedKeyHash, version } = data;
+const { settings, secret } = data;
 
 function timing(): { electionTicks: number; heartbeatTicks: number; tickIntervalMs: number } {
   return { electionTicks: Math.round(settings.electionTimeoutMs / settings.tickMs), heartbeatTicks: 1, tickIntervalMs: settings.tickMs };
@@ -48,43 +37,26 @@ function openLog(dir: string): LogStore {
 
 async function start(): Promise<void> {
   const files = openFiles(data);
-  const { directory, disk, storage, backgroundCheckpoint, comparing } = files;
+  const { directory, disk } = files;
   const log = openLog(join(settings.data, 'log'));
   const node: ConsensusNode = new ConsensusNode({
-    name: settings.id,
-    clusterName: settings.clusterName,
-    peerAddress: settings.advertisePeer,
-    url: settings.advertiseUrl,
+    ...nodeOptions(data, files),
     initialMembers: settings.initialMembers.map(({ node: name, peer }) => ({ name, peer })),
     join: settings.join.length === 0 ? null : findPeers(settings, secret),
     votersMax: settings.votersMax,
-    version,
     timing: timing(),
-    readyLagEntriesMax: settings.readyLagEntriesMax,
-    seedKeyHash,
-    retention: retentionOf(settings),
     checkpoints: {
       ...CHECKPOINT_LIMITS,
       ...LOG_TAIL_LIMITS,
       intervalMs: settings.checkpointIntervalMs,
       tailEntries: settings.logTailEntries,
     },
-    backgroundCheckpoint,
-    comparing,
     encryption: startEncryption(data, files, () => engine, {
       node: () => node.host && { groups: node.host, log: node.host.scrubbedLog },
       status: () => node.status(),
     }),
-    runtime,
     log,
-    storage,
     identities: directory.identities,
-    clockStore: directory.clock,
-    createTransport: (handlers) => createNodeTransport(data, handlers),
-    logger,
-    drawId: () => randomBytes(4).toString('hex'),
-    disk: () => disk.state,
-    certificateReasons: () => files.certificates.reasons(),
     observer: {
       published: (group) => engine.publish(group),
       awaited: (group) => engine.hasWaiters(group),

@@ -3,19 +3,9 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from '../node/runtime.ts';
 import type { StateMachine } from '../state/types.ts';
+import type { DiskState } from '../node/node-options.ts';
 
 type SizedState = Pick<StateMachine, 'sizeBytes' | 'usedBytes' | 'spaceUsage'>;
-
-export interface DiskState {
-  readonly freeBytes: number;
-  readonly dataBytes: number;
-  /** Whether writes that need space are refused. */
-  readonly full: boolean;
-  /** Whether less than the reserve is free, so that the logs are kept short. */
-  readonly isShort?: boolean | undefined;
-  /** The limit that is crossed and what takes the space, in words. */
-  readonly limit?: string | undefined;
-}
 
 const POLL_MS = 500;
 /**

@@ -25,6 +25,8 @@ import { CertificateWatch } from './certificate-watch.ts';
 import { DiskWatch } from './disk-watch.ts';
 import { PeerCertificates, readTls } from './peer-tls.ts';
 import type { ConsensusThreadData, FromConsensus, ToConsensus } from './thread-messages.ts';
+import type { NodeOptions } from '../node/node-options.ts';
+import { randomBytes } from 'node:crypto';
 
 export function postToMainThread(message: FromConsensus): void {
   parentPort?.postMessage(message);
@@ -50,7 +52,7 @@ export const runtime: Runtime = {
   },
 };
 
-export function createNodeTransport(
+function createNodeTransport(
   { settings, secret }: Pick<ConsensusThreadData, 'settings' | 'secret'>,
   handlers: PeerHandlers,
 ): PeerTransport {
@@ -134,15 +136,6 @@ export function createBackups(
   });
 }
 
-/** Returns how long revisions and audit events are kept. */
-export function retentionOf({ historyKeep, auditKeepMs: auditMs }: NodeSettings): {
-  readonly revisionsPerKey: number;
-  readonly revisionsMs: number;
-  readonly auditMs: number;
-} {
-  return { revisionsPerKey: historyKeep.revisionsMax, revisionsMs: historyKeep.ageMsMax, auditMs };
-}
-
 /** Handles messages from the main thread, and notifies it that this thread has started. */
 export function onMainThreadMessage(
   settings: NodeSettings,
@@ -189,4 +182,31 @@ export function onMainThreadMessage(
     }
   });
   postToMainThread({ type: 'started', peer: formatHostPort(settings.peerListen) });
+}
+
+/** The options of a node that follow from its settings and files. */
+export function nodeOptions(data: ConsensusThreadData, files: NodeFiles): Omit<NodeOptions, 'encryption' | 'relayServer'> {
+  const { settings, seedKeyHash, version } = data;
+  const { historyKeep, auditKeepMs } = settings;
+  const { directory, disk, storage, backgroundCheckpoint, comparing } = files;
+  return {
+    name: settings.id,
+    clusterName: settings.clusterName,
+    peerAddress: settings.advertisePeer,
+    url: settings.advertiseUrl,
+    version,
+    readyLagEntriesMax: settings.readyLagEntriesMax,
+    seedKeyHash,
+    retention: { revisionsPerKey: historyKeep.revisionsMax, revisionsMs: historyKeep.ageMsMax, auditMs: auditKeepMs },
+    runtime,
+    storage,
+    clockStore: directory.clock,
+    createTransport: (handlers) => createNodeTransport(data, handlers),
+    logger,
+    drawId: () => randomBytes(4).toString('hex'),
+    disk: () => disk.state,
+    certificateReasons: () => files.certificates.reasons(),
+    backgroundCheckpoint,
+    comparing,
+  };
 }

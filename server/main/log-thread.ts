@@ -1,63 +1,35 @@
 /** Entry of the consensus thread with an external log: the store, the state database, peer sockets, the tick loop. */
-import { randomBytes } from 'node:crypto';
 import { workerData } from 'node:worker_threads';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import { CHECKPOINT_LIMITS } from '../node/snapshots/checkpoints.ts';
 import { EngineHost } from '../node/threads/engine-host.ts';
 import { LogNode } from '../external-log/log-node.ts';
 import { completenessOf } from './data-directory.ts';
-import {
-  createBackups,
-  fatal,
-  logger,
-  openFiles,
-  retentionOf,
-  runtime,
-  onMainThreadMessage,
-  postToMainThread,
-  createNodeTransport,
-} from './engine-thread.ts';
+import { createBackups, fatal, logger, openFiles, runtime, onMainThreadMessage, postToMainThread, nodeOptions } from './engine-thread.ts';
 import { openStore } from './open-store.ts';
 import { compression } from './compression.ts';
 import type { ConsensusThreadData } from './thread-messages.ts';
 import { startEncryption } from './start-encryption.ts';
 
 const data = workerData as ConsensusThreadData;
-const { settings, seedKeyHash, version } = data;
+const { settings } = data;
 
 async function start(): Promise<void> {
   const files = openFiles(data);
-  const { directory, disk, storage, backgroundCheckpoint, comparing } = files;
+  const { directory, disk } = files;
   const store = await openStore(settings);
   const node: LogNode = new LogNode({
-    name: settings.id,
-    clusterName: settings.clusterName,
-    peerAddress: settings.advertisePeer,
-    url: settings.advertiseUrl,
-    version,
+    ...nodeOptions(data, files),
     tickIntervalMs: settings.tickMs,
     staleAfterMs: settings.electionTimeoutMs,
-    readyLagEntriesMax: settings.readyLagEntriesMax,
-    seedKeyHash,
-    retention: retentionOf(settings),
     checkpoints: { ...CHECKPOINT_LIMITS, intervalMs: settings.checkpointIntervalMs },
-    backgroundCheckpoint,
-    comparing,
     encryption: startEncryption(data, files, () => engine, {
       node: () => ({ groups: node.group, log: node.snapshots }),
       status: () => node.status(),
     }),
-    runtime,
     store,
-    storage,
     completeness: completenessOf(directory),
     compression,
-    clockStore: directory.clock,
-    createTransport: (handlers) => createNodeTransport(data, handlers),
-    logger,
-    drawId: () => randomBytes(4).toString('hex'),
-    disk: () => disk.state,
-    certificateReasons: () => files.certificates.reasons(),
     observer: {
       published: (group) => engine.publish(group),
       reopened: (group, state) => {
