@@ -105,7 +105,7 @@ test('the service page restricts a key, adds an environment, masks a proposed se
   await expect(page.getByRole('columnheader', { name: /^qa/ })).toBeVisible();
 
   await page.getByRole('button', { name: 'Actions for dsn' }).click();
-  await page.getByRole('menuitem', { name: 'Restrict' }).click();
+  await page.getByRole('menuitemradio', { name: /^Restricted/ }).click();
   const settings = new SettingsPage(page);
   await expect(settings.field('Restricted keys')).toBeFocused();
   await expect(page.getByRole('main')).toContainText('dsn matches 2 keys');

@@ -63,12 +63,13 @@ test('no page loads a restricted value, and Reveal fetches one', async ({ as, ap
 test('the menu of a restricted key does not offer to unmask it', async ({ as, api, namespace }) => {
   await api.fill(`${namespace}/prod`, { password: MARKER });
   const page = await as('admin', { at: paths.service(namespace) });
-  for (const [key, marks] of [
-    ['password', ['Unmark as secret', 'Mark as environment-specific']],
-    ['pin', ['Mark as environment-specific']],
+  for (const [key, current, offered] of [
+    ['password', /^Masked.*only from onlookers/, 3],
+    ['pin', /^Restricted.*by pin\* in the settings/, 1],
   ] as const) {
     await page.getByRole('button', { name: `Actions for ${key}`, exact: true }).click();
-    await expect(page.getByRole('menuitem', { name: /mark as/i })).toHaveText(marks);
+    await expect(page.getByRole('menuitemradio', { checked: true })).toHaveText(current);
+    await expect(page.getByRole('menuitemradio')).toHaveCount(offered);
     await page.locator('[role=menu]:focus-within').press('Escape');
     await expect(page.getByRole('menu')).toHaveCount(0);
   }

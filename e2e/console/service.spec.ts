@@ -64,7 +64,8 @@ test('everyday jobs stay within their click budgets', async ({ as, api, namespac
     await dialog.getByRole('button', { name: 'Duplicate' }).click();
   });
   await expect(page).toHaveURL(paths.namespace(`${namespace}/qa`));
-  expect(await api.values(`${namespace}/qa`)).toEqual(await api.values(staging));
+  expect(await api.values(`${namespace}/qa`)).toEqual(ten('old'));
+  await api.fill(`${namespace}/qa`, { stripe: 'hunter2' });
 
   const editTen = await clicksOf(page, async () => {
     await page.getByRole('link', { name: 'Edit as text' }).click();
@@ -182,7 +183,7 @@ test('marks and describes a key, and a rename of its namespace keeps both', asyn
 
   await page.getByRole('link', { name: dev }).click();
   await page.getByRole('button', { name: 'Actions for licence' }).click();
-  await page.getByRole('menuitem', { name: 'Mark as secret' }).click();
+  await page.getByRole('menuitemradio', { name: /^Masked/ }).click();
   await expect(config.table).not.toContainText('ABC-1');
   await config.choose('Rename namespace');
   await config.dialog.getByLabel('New path').fill(prod);
