@@ -1,13 +1,19 @@
 /** A service is a path, and its environments are the namespaces directly below it. */
 
-/** Conventional names of environments, in the order in which changes pass through them. null stands for all other names. */
-const STAGES: readonly (RegExp | null)[] = [
-  /^(?:local|dev|develop|development|sandbox)(?![a-z])/i,
-  /^(?:test|testing|qa|uat|integration)(?![a-z])/i,
-  null,
-  /^(?:stage|staging|stg|pre|preview|preprod|canary)(?![a-z])/i,
-  /^(?:prod|production|prd|live|main)(?![a-z])/i,
+/** Conventional names of environments, in the order in which changes pass through them. */
+const STAGES = [
+  'local',
+  'dev|develop|development|sandbox',
+  'test|testing|qa|integration',
+  'uat|preview',
+  'non.?prod(?:uction)?',
+  'stage|staging|stg',
+  'pre.?prod(?:uction)?|pre(?!.st)|canary',
+  'prod|production|prd|^live|^main',
 ];
+/** The place of names that do not tell their stage. */
+const UNKNOWN_STAGE = 4;
+const STAGE_WORD = new RegExp(`(?<![a-z])(?:(${STAGES.join(')|(')}))(?![a-z])`, 'i');
 
 const byName = new Intl.Collator('en', { numeric: true }).compare;
 
@@ -21,8 +27,7 @@ export function serviceOf(namespace: string): string {
 }
 
 function stageOf(namespace: string): number {
-  const stage = STAGES.findIndex((name) => name?.test(leafOf(namespace)));
-  return stage === -1 ? STAGES.indexOf(null) : stage;
+  return STAGE_WORD.exec(leafOf(namespace))?.slice(1).findIndex(Boolean) ?? UNKNOWN_STAGE;
 }
 
 export function isProduction(namespace: string): boolean {
@@ -38,11 +43,28 @@ export function environmentsOf(service: string, names: readonly string[]): reado
   return names.filter((name) => serviceOf(name) === service).toSorted(byStage);
 }
 
-/** Returns the default promotion: to the next environment or, for the last one and for production, from the previous one. */
+/** Returns the first candidate, or its sibling in the region of `namespace`. */
+function nearestTo(namespace: string, candidates: readonly string[]): string | undefined {
+  const regionOf = (name: string): string => leafOf(name).replace(STAGE_WORD, '');
+  return (
+    candidates.find((name) => stageOf(name) === stageOf(candidates[0] ?? '') && regionOf(name) === regionOf(namespace)) ?? candidates[0]
+  );
+}
+
+/** Returns an environment of the next stage. Those of one stage are siblings. */
+export function promotionTarget(namespace: string, environments: readonly string[]): string | undefined {
+  const stage = stageOf(namespace);
+  if (stage === UNKNOWN_STAGE) return undefined;
+  const later = environments.filter((name) => stageOf(name) > stage && stageOf(name) !== UNKNOWN_STAGE);
+  return nearestTo(namespace, later);
+}
+
+/** Returns the default promotion: to the next stage, or else from an environment that is not production. */
 export function defaultPromotion(namespace: string, names: readonly string[]): { readonly from: string; readonly to: string } | null {
-  const others = environmentsOf(serviceOf(namespace), names).filter((name) => name !== namespace);
-  const next = isProduction(namespace) ? undefined : others.find((name) => byStage(namespace, name) < 0);
-  if (next !== undefined) return { from: namespace, to: next };
-  const from = others.findLast((name) => !isProduction(name)) ?? others[0];
+  const environments = environmentsOf(serviceOf(namespace), names);
+  const to = promotionTarget(namespace, environments);
+  if (to !== undefined) return { from: namespace, to };
+  const sources = environments.filter((name) => name !== namespace && !isProduction(name));
+  const from = nearestTo(namespace, sources.toReversed());
   return from === undefined ? null : { from, to: namespace };
 }

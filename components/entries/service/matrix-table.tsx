@@ -5,7 +5,7 @@ import { type KeyboardEvent, type ReactElement, type ReactNode, useEffect, useLa
 import type { ComparedRow } from '../../../lib/contract/schemas/compare.ts';
 import { MATRIX_STEP, type Matrix } from '../queries/matrix.ts';
 import { EnvironmentBadge, useNeedsApproval } from '../../policies/environment.tsx';
-import { leafOf } from '../../../lib/changes/stages.ts';
+import { leafOf, promotionTarget } from '../../../lib/changes/stages.ts';
 import { TYPE_LABELS } from '../labels.ts';
 import { SecretsAmong } from '../../policies/secret-masking.tsx';
 import { type CellEditing, type CellValue, ValueCell } from '../table/value-cell.tsx';
@@ -37,6 +37,7 @@ const HEAD = 'sticky top-0 h-10 border-b bg-sunken px-3 text-left text-xs font-m
 
 export interface MatrixTableProps {
   readonly service: string;
+  readonly environments: readonly string[];
   readonly matrix: Matrix;
   /** The only environment that a phone shows. */
   readonly phoneColumn: string | undefined;
@@ -55,8 +56,6 @@ export function MatrixTable(props: MatrixTableProps): ReactElement {
       offset,
       data: { namespaces, items, total },
     },
-    canWrite,
-    phoneColumn,
     onOffset,
   } = props;
   const proposals = useProposals();
@@ -116,7 +115,7 @@ export function MatrixTable(props: MatrixTableProps): ReactElement {
               Key
             </th>
             {namespaces.map((namespace, at) => (
-              <ColumnHead key={namespace} namespace={namespace} next={namespaces[at + 1]} canWrite={canWrite} phoneColumn={phoneColumn} />
+              <ColumnHead key={namespace} {...props} namespace={namespace} neighbour={namespaces[at + 1]} />
             ))}
           </>
         }
@@ -149,11 +148,13 @@ export function MatrixTable(props: MatrixTableProps): ReactElement {
 
 function ColumnHead({
   namespace,
-  next,
+  neighbour,
+  environments,
   canWrite,
   phoneColumn,
-}: Pick<MatrixTableProps, 'canWrite' | 'phoneColumn'> & { readonly namespace: string; readonly next: string | undefined }): ReactElement {
+}: MatrixTableProps & { readonly namespace: string; readonly neighbour: string | undefined }): ReactElement {
   const needsApproval = useNeedsApproval()(namespace);
+  const next = promotionTarget(namespace, environments);
   const promoteLabel = `Promote ${leafOf(namespace)} to ${leafOf(next ?? '')}`;
   return (
     <th scope="col" className={cx(HEAD, 'z-10 border-l pr-1', namespace !== phoneColumn && 'max-sm:hidden')}>
@@ -169,9 +170,10 @@ function ColumnHead({
             href={paths.compare(namespace, next)}
             aria-label={promoteLabel}
             title={promoteLabel}
-            className={cx(buttonStyle({ variant: 'quiet', size: 'sm' }), 'ml-auto')}
+            className={cx(buttonStyle({ variant: 'quiet', size: 'sm' }), 'ml-auto', next !== neighbour && '@max-[11rem]:hidden')}
           >
-            <span className="@max-[13rem]:hidden">Promote</span>
+            {/* A bare arrow would point at the wrong column. */}
+            {next === neighbour ? <span className="@max-[13rem]:hidden">Promote</span> : `To ${leafOf(next)}`}
             <ArrowRight aria-hidden />
           </Link>
         )}

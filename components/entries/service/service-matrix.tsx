@@ -60,7 +60,7 @@ export function ServiceMatrix({ service, environments, RequestsBar, onAction }: 
   const requestedColumns = environments.filter((namespace) => address.get('columns')?.split(',').includes(leafOf(namespace)));
   const columns = (requestedColumns.length === 0 ? environments : requestedColumns).slice(-COLUMNS_MAX);
   const phoneColumn = columns.find((namespace) => leafOf(namespace) === address.get('environment')) ?? columns.at(-1);
-  const writable = columns.filter((namespace) => may('editor', namespace));
+  const writable = environments.filter((namespace) => may('editor', namespace));
 
   const [requestedOffset, setRequestedOffset] = useState(0);
   const [offset, setOffset] = useState(0);
@@ -113,6 +113,7 @@ export function ServiceMatrix({ service, environments, RequestsBar, onAction }: 
         <MatrixTable
           key={filterKey}
           service={service}
+          environments={environments}
           matrix={matrix}
           phoneColumn={phoneColumn}
           editing={editing}
