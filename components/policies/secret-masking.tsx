@@ -34,7 +34,7 @@ export interface ListedValue {
   readonly value?: string | undefined;
 }
 
-const MasksContext = createContext<ReadonlyMap<string, Masks>>(new Map());
+export const MasksContext = createContext<ReadonlyMap<string, Masks>>(new Map());
 
 /** Makes its children mask also those values that contain a secret among `entries`. */
 export function SecretsAmong({

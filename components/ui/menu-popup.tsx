@@ -85,6 +85,7 @@ function Choice({ choice: { label, value, choices, onChoose } }: { readonly choi
             </span>
             <span className="flex min-w-0 flex-col">
               <span>{choice.label}</span>
+              <span className="text-xs wrap-anywhere text-ink-soft">{choice.hint}</span>
             </span>
           </Base.RadioItem>
         ))}

@@ -9,7 +9,7 @@ export interface MenuChoice {
   readonly kind: 'choice';
   readonly label: string;
   readonly value: string;
-  readonly choices: readonly { readonly value: string; readonly label: string }[];
+  readonly choices: readonly { readonly value: string; readonly label: string; readonly hint?: string }[];
   readonly onChoose: (value: string) => void;
 }
 

@@ -48,7 +48,7 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
   const recordWrite = useOwnWrite();
   const prefix = namespace.slice(0, namespace.lastIndexOf('/') + 1);
   const [target, setTarget] = useState(prefix);
-  const [withSecrets, setWithSecrets] = useState(true);
+  const [withSecrets, setWithSecrets] = useState(false);
   const may = useRoleCheck();
   const isAdmin = may('admin', target);
   const byPath = usePolicies();
@@ -70,7 +70,7 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
     obstacle ??
     namespaceError(target) ??
     (isTaken ? NAMESPACE_EXISTS : may(rename ? 'admin' : 'editor', target) ? null : `You do not have permission to create ${target}`);
-  const edits = useMemo((): readonly Edit[] => {
+  const allEdits = useMemo((): readonly Edit[] => {
     if (data === undefined || error !== null) return [];
     const [source, destination] = [masksAmong(policyOf(namespace), data.entries), masksAmong(policyOf(target), data.entries)];
     return data.entries.flatMap((entry) => {
@@ -82,10 +82,10 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
       const warning = secret && !isAdmin && !isSecretKey(destination, key, value) ? UNMASKED_WARNING : undefined;
       const stored = storedContentOf(entry);
       const copy: Edit = { namespace: target, key, before: null, after: stored, description, secret, warning, restrictedOrigin };
-      if (rename) return [copy, { namespace, key, before: stored, after: null }];
-      return secret && !withSecrets ? [] : [copy];
+      return rename ? [copy, { namespace, key, before: stored, after: null }] : [copy];
     });
-  }, [data, error, policyOf, namespace, target, isAdmin, rename, withSecrets]);
+  }, [data, error, policyOf, namespace, target, isAdmin, rename]);
+  const edits = useMemo(() => allEdits.filter(({ secret }) => rename || withSecrets || secret !== true), [allEdits, rename, withSecrets]);
 
   const prepare = async (report: (done: string) => void): Promise<void> => {
     if (!isAdmin || data === undefined) return;
@@ -133,7 +133,7 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
       <NameField first label="New path" value={target} error={target === prefix && obstacle === null ? null : error} onChange={setTarget} />
       {rename ? null : (
         <CheckField checked={withSecrets} onChange={setWithSecrets}>
-          Include secrets
+          Include secrets{edits.length < allEdits.length ? ` (${allEdits.length - edits.length} left out)` : null}
         </CheckField>
       )}
       {notice}

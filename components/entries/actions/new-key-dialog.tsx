@@ -4,7 +4,10 @@ import { type ReactElement, useState } from 'react';
 import { Review } from '../review/review.tsx';
 import { type Edit, editId } from '../../../lib/changes/edit.ts';
 import { useInheritedIn } from '../../inheritance/inherited.tsx';
-import { EnvironmentBadge } from '../../policies/environment.tsx';
+import { EnvironmentBadge, usePolicyOf } from '../../policies/environment.tsx';
+import { VISIBILITY_HINTS } from '../../policies/visibility.ts';
+import { isRestrictedKey } from '../../../lib/contract/policy.ts';
+import { isSecretKey } from '../../../lib/contract/secrets.ts';
 import { leafOf } from '../../../lib/changes/stages.ts';
 import { Field, NativeSelect, TextArea, TextInput } from '../../ui/field.tsx';
 import { CheckField, NameField } from '../../ui/form-fields.tsx';
@@ -16,7 +19,7 @@ import { paths } from '../../shell/paths.ts';
 import { cx } from '../../ui/cx.ts';
 import { Link } from '../../ui/link.tsx';
 
-/** Adds a key to one or more environments. One whose field is empty gets the value of the first. */
+/** Adds a key to one or more environments. One whose field is empty gets the value of the first, unless that is a secret. */
 export function NewKey({
   environments,
   onClose,
@@ -30,14 +33,19 @@ export function NewKey({
   const [values, setValues] = useState<ReadonlyMap<string, string>>(new Map());
   const [targets, setTargets] = useState(environments);
   const [firstTarget = ''] = targets;
-  const valueIn = (namespace: string): string => values.get(namespace) || (values.get(firstTarget) ?? '');
-  const suggestions = new Set(targets.map((namespace) => suggestType(valueIn(namespace))));
+  const policyOf = usePolicyOf();
   const { entries } = useInheritedIn(environments);
-  const [inherited] = targets.flatMap((namespace) => entries.get(editId({ namespace, key })) ?? []);
-  const suggestedType = inherited?.type ?? (suggestions.size === 1 ? suggestType(valueIn(firstTarget)) : 'text');
+  const inherited = targets.flatMap((namespace) => entries.get(editId({ namespace, key })) ?? []);
+  const typedValues = targets.map((namespace) => values.get(namespace));
+  const isSecret = inherited.some(({ secret }) => secret) || targets.some((one) => isSecretKey(policyOf(one), key, ...typedValues));
+  const valueIn = (namespace: string): string => values.get(namespace) || (isSecret ? '' : (values.get(firstTarget) ?? ''));
+  const filled = isSecret && targets.length > 1 ? targets.filter((namespace) => valueIn(namespace) !== '') : targets;
+  const [suggestion = 'text', ...others] = new Set(filled.map((namespace) => suggestType(valueIn(namespace))));
+  const suggestedType = inherited[0]?.type ?? (others.length === 0 ? suggestion : 'text');
+  const emptyText = isSecret ? 'Not set' : `Same as ${leafOf(firstTarget)}`;
   const type = chosenType || suggestedType;
   const edits = isKey(key)
-    ? targets.map((namespace): Edit => ({
+    ? filled.map((namespace): Edit => ({
         namespace,
         key,
         before: null,
@@ -62,7 +70,7 @@ export function NewKey({
               rows={1}
               aria-label={`Value in ${leafOf(namespace)}`}
               disabled={!targets.includes(namespace)}
-              placeholder={namespace === firstTarget ? 'Value' : targets.includes(namespace) ? `Same as ${leafOf(firstTarget)}` : ''}
+              placeholder={namespace === firstTarget ? 'Value' : targets.includes(namespace) ? emptyText : ''}
               value={values.get(namespace) ?? ''}
               onChange={(event) => setValues(new Map(values).set(namespace, event.target.value))}
               spellCheck={false}
@@ -72,6 +80,12 @@ export function NewKey({
           </div>
         ))}
       </div>
+      {isSecret ? (
+        <p className="text-xs text-ink-soft">
+          A secret is saved only where you enter it.{' '}
+          {VISIBILITY_HINTS[targets.every((one) => isRestrictedKey(policyOf(one), key)) ? 'Restricted' : 'Masked']}
+        </p>
+      ) : null}
       <div className="grid gap-3 sm:grid-cols-3">
         <Field label="Type">
           {(control) => (

@@ -10,12 +10,19 @@ import { useConsole } from '../../shell/console-provider.tsx';
 import { updatePolicy } from '../../policies/policy-writes.ts';
 import { useImport } from '../../import-export/use-import.ts';
 import { ImportPreview } from '../../import-export/import-preview.tsx';
-import { usePolicies } from '../../policies/environment.tsx';
+import { usePolicies, usePolicyOf } from '../../policies/environment.tsx';
+import { type Visibility, VISIBILITY_HINTS } from '../../policies/visibility.ts';
+import { isSecretKey } from '../../../lib/contract/secrets.ts';
+import { truncateList } from '../../../lib/kernel/truncate.ts';
+import { Field, NativeSelect } from '../../ui/field.tsx';
+import { RadioCards } from '../../ui/radio-cards.tsx';
 import { ImportSourceFields } from '../../import-export/import-source.tsx';
-import { isProduction, leafOf } from '../../../lib/changes/stages.ts';
+import { byStage, isProduction, leafOf } from '../../../lib/changes/stages.ts';
 import { paths } from '../../shell/paths.ts';
 import { CheckField, NameField } from '../../ui/form-fields.tsx';
 import { namespaceError } from '../../../lib/contract/names.ts';
+import type { Edit } from '../../../lib/changes/edit.ts';
+import type { ImportRow } from '../../../lib/changes/plan-import.ts';
 import { importEdits } from '../../../lib/changes/import-edits.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import { LATEST } from '../../shell/queries/console-api.ts';
@@ -33,7 +40,7 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
   const { source, setSource, ...preview } = useImport(null);
   const { data: existing, notice } = useSnapshot(async ({ client }) => client.namespaces.list({ ...LATEST, limit: 1000 }).all());
   const environments = useMemo(
-    () => [...new Set(namesText.split(/[\s,/]+/).filter(Boolean))].map((name) => `${service}/${name}`),
+    () => [...new Set(namesText.split(/[\s,/]+/).filter(Boolean))].map((name) => `${service}/${name}`).toSorted(byStage),
     [namesText, service],
   );
   const production = environments.filter(isProduction);
@@ -50,18 +57,18 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
         ? (environments.map(namespaceError).find(Boolean) ?? null)
         : null;
   const valid = existing !== undefined && nameError === null && listError === null;
-  const { separator } = preview;
-  const edits = useMemo(
-    () =>
-      valid ? environments.flatMap((namespace) => importEdits(namespace, preview.plan, { overwrite: false, separator, policies })) : [],
-    [valid, environments, preview.plan, separator, policies],
-  );
+  const { edits, restricted, secretFields } = useStartingValues(environments, valid ? preview.plan : null, preview.separator);
   const recordWrite = useOwnWrite();
   const prepare = async (report: (done: string) => void): Promise<void> => {
     // Production is protected before it exists, in case a later step fails.
     for (const namespace of shouldProtect ? production : []) {
       await updatePolicy(api, namespace, (policy) => ({ ...policy, label: 'production', colour: 'red', protected: true }));
       report(`Protected ${namespace}.`);
+      await showAcknowledged(queries, keys.policies());
+    }
+    for (const namespace of restricted.length > 0 ? production : []) {
+      await updatePolicy(api, namespace, (policy) => ({ ...policy, restricted: [...new Set(restricted.concat(policy.restricted ?? []))] }));
+      report(`Restricted the secrets of ${namespace}.`);
       await showAcknowledged(queries, keys.policies());
     }
     for (const namespace of environments.filter((name) => !existing?.some((one) => one.namespace === name))) {
@@ -75,7 +82,7 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
     <Review
       split
       title="New service"
-      lead="Paste a file to give every environment the same starting values, or start empty."
+      lead="Paste a file to give every environment its starting values, or start empty. Secrets go to only one."
       edits={edits}
       message="Initial configuration"
       submit="Create service"
@@ -104,7 +111,60 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
       )}
       <ImportSourceFields source={source} onSource={setSource} />
       <ImportPreview {...preview} />
+      {secretFields}
       {notice}
     </Review>
   );
+}
+
+/** Gives a file's values to all environments, but its secrets to only one. `restricted` has the keys to restrict in production. */
+function useStartingValues(
+  environments: readonly string[],
+  plan: readonly ImportRow[] | null,
+  separator: Edit['separator'],
+): { readonly edits: readonly Edit[]; readonly restricted: readonly string[]; readonly secretFields: ReactElement } {
+  const [chosenOwner, setOwner] = useState('');
+  const [visibility, setVisibility] = useState<Visibility>('Restricted');
+  const policies = usePolicies();
+  const policyOf = usePolicyOf();
+  const secretsOwner = environments.find((name) => leafOf(name) === chosenOwner) ?? environments[0] ?? '';
+  const { edits, secretKeys } = useMemo(() => {
+    const all = environments.flatMap((name) => importEdits(name, plan, { overwrite: false, separator, policies }));
+    const secrets = new Set(
+      all
+        .filter(({ namespace, key, after, secret }) => secret === true || isSecretKey(policyOf(namespace), key, after?.value))
+        .map(({ key }) => key),
+    );
+    return { edits: all.filter(({ namespace, key }) => namespace === secretsOwner || !secrets.has(key)), secretKeys: [...secrets] };
+  }, [environments, plan, separator, policies, policyOf, secretsOwner]);
+  const secretFields = (
+    <>
+      {' '}
+      {secretKeys.length === 0 || environments.length === 1 ? null : (
+        <Field
+          label="The file’s secrets belong to"
+          hint={`Left unset elsewhere: ${truncateList(secretKeys, 3).join(', ')}`}
+          className="wrap-anywhere"
+        >
+          {(control) => (
+            <NativeSelect {...control} value={leafOf(secretsOwner)} onChange={({ target }) => setOwner(target.value)}>
+              {environments.map((name) => (
+                <option key={name}>{leafOf(name)}</option>
+              ))}
+            </NativeSelect>
+          )}
+        </Field>
+      )}
+      {secretKeys.length === 0 || !environments.some(isProduction) ? null : (
+        <RadioCards
+          legend="Visibility of the file’s secret keys in production"
+          name="visibility"
+          options={(['Masked', 'Restricted'] as const).map((each) => [each, each, VISIBILITY_HINTS[each]])}
+          value={visibility}
+          onChange={setVisibility}
+        />
+      )}
+    </>
+  );
+  return { edits, restricted: visibility === 'Restricted' ? secretKeys : [], secretFields };
 }

@@ -2,8 +2,8 @@
 
 import { useQueryClient } from '@tanstack/react-query';
 import { useRouter } from 'next/navigation';
-import { type LucideIcon, Clipboard, Copy, Eye, EyeOff, Link2, Lock, PencilLine, Pin, Share2, Trash2, Undo2 } from 'lucide-react';
-import type { ReactElement } from 'react';
+import { type LucideIcon, Clipboard, Copy, Link2, PencilLine, Pin, Share2, Trash2, Undo2 } from 'lucide-react';
+import { type ReactElement, useContext } from 'react';
 import { DELETE_LEAD, deleteLabel, deleteTitle } from '../actions/action-messages.ts';
 import { openReview } from '../review/proposal.ts';
 import { afterSteps } from '../../shell/writes/after-steps.ts';
@@ -13,6 +13,8 @@ import { addPattern, updatePolicy } from '../../policies/policy-writes.ts';
 import { useRoleCheck } from '../../shell/permissions.ts';
 import { type Edit, editId, storedContentOf } from '../../../lib/changes/edit.ts';
 import { usePolicies, usePolicyOf } from '../../policies/environment.tsx';
+import { MasksContext } from '../../policies/secret-masking.tsx';
+import { type Visibility, VISIBILITY_HINTS } from '../../policies/visibility.ts';
 import { leafOf } from '../../../lib/changes/stages.ts';
 import { paths } from '../../shell/paths.ts';
 import { copyText } from '../../ui/copy-text.ts';
@@ -21,7 +23,7 @@ import type { MenuPart } from '../../ui/menu.tsx';
 import type { PopupProps } from '../../ui/on-demand.tsx';
 import { toast } from '../../ui/toast.ts';
 import { isWithin } from '../../../lib/contract/hierarchy.ts';
-import { isRestrictedKey } from '../../../lib/contract/policy.ts';
+import { isRestrictedKey, patternsOfKey } from '../../../lib/contract/policy.ts';
 import { matchesPattern } from '../../../lib/contract/patterns.ts';
 import { isSecretKey } from '../../../lib/contract/secrets.ts';
 import { currentEntries } from '../queries/change.ts';
@@ -31,15 +33,16 @@ import type { CellValue } from './value-cell.tsx';
 import type { RowMenuProps } from './row-menu.tsx';
 import { useInherited } from '../../inheritance/inherited.tsx';
 
+async function attempt(run: () => Promise<void> | void): Promise<void> {
+  try {
+    await run();
+  } catch (error) {
+    toast({ variant: 'bad', title: error instanceof Error ? error.message : String(error) });
+  }
+}
+
 function action(label: string, Icon: LucideIcon, run: () => Promise<void> | void): MenuPart {
-  const attempt = async (): Promise<void> => {
-    try {
-      await run();
-    } catch (error) {
-      toast({ variant: 'bad', title: error instanceof Error ? error.message : String(error) });
-    }
-  };
-  return { kind: 'action', label, Icon, onChoose: () => void attempt() };
+  return { kind: 'action', label, Icon, onChoose: () => void attempt(run) };
 }
 
 export function Popup({ trigger, ...row }: RowMenuProps & PopupProps): ReactElement {
@@ -118,16 +121,18 @@ function useSharingActions({ path, entryKey: key, cells }: RowMenuProps, ownCell
   );
 }
 
-/** Actions that mark a key as secret, restricted or environment-specific in the policy of the table's path. */
+/** Actions that set a key's visibility, or mark it as environment-specific, in the policy of the table's path. */
 function useMarkActions({ path, entryKey: key, cells }: RowMenuProps): readonly MenuPart[] {
   const { api } = useConsole();
   const queries = useQueryClient();
   const may = useRoleCheck();
   const policyOf = usePolicyOf();
   const router = useRouter();
+  const masks = useContext(MasksContext);
+  const inherited = useInherited().entries;
   // A pattern cannot name such a key without matching others.
   if (!may('admin', path) || /^!|\*/.test(key)) return [];
-  const saveIn = async (targets: readonly string[], write: (target: string) => Promise<void>): Promise<void> => {
+  const saveIn = async (targets: readonly string[], write: (target: string) => Promise<void>, detail?: string): Promise<void> => {
     const saved: string[] = [];
     for (const target of new Set(targets)) {
       await (saved.length === 0 ? write(target) : afterSteps(`Saved: ${saved.join(', ')}. ${target}:`, write(target)));
@@ -135,18 +140,39 @@ function useMarkActions({ path, entryKey: key, cells }: RowMenuProps): readonly 
       await showAcknowledged(queries, keys.policies());
     }
     void queries.invalidateQueries({ queryKey: keys.matrices() });
-    toast({ title: `Settings of ${targets[0] ?? path} saved` });
+    toast({ title: `Settings of ${targets[0] ?? path} saved`, ...(detail ? { detail } : {}) });
   };
-  const secret = cells.every(({ namespace, stored }) => stored === null || isSecretKey(policyOf(namespace), key, stored.value));
-  const markSecret = async (): Promise<void> => {
+  const states = cells.flatMap(({ namespace, stored }) => {
+    const offered = stored === null ? inherited.get(editId({ namespace, key })) : undefined;
+    const isRestricted = isRestrictedKey(policyOf(namespace), key) || (stored ?? offered)?.restricted === true;
+    // No pattern unmasks a value that is restricted, or masked by its source.
+    const isFixed = isRestricted || offered?.secret === true;
+    const isMasked = isFixed || isSecretKey(masks.get(namespace) ?? policyOf(namespace), key, (stored ?? offered)?.value);
+    const visibility: Visibility = isRestricted ? 'Restricted' : isMasked ? 'Masked' : 'Plain';
+    return (stored ?? offered) === undefined && !isRestricted ? [] : [{ name: leafOf(namespace), visibility, isFixed }];
+  });
+  const namesWith = (wanted: string, among = states): string =>
+    among.flatMap((one) => (one.visibility === wanted ? one.name : [])).join(', ');
+  const restrictions = cells.map(({ namespace }) => patternsOfKey(policyOf(namespace), 'restricted', key).at(0));
+  const restriction = restrictions.includes(undefined) ? undefined : restrictions[0];
+  const setVisibility = async (chosen: string): Promise<void> => {
+    // Settings shows who would lose access.
+    if (chosen === 'Restricted') return router.push(paths.settings(path, restriction === undefined ? key : undefined));
+    const fixed = states.filter(({ isFixed, visibility }) => isFixed && visibility !== chosen);
+    const limits = [
+      ...new Set(fixed.map(({ visibility }) => `${key} stays ${visibility.toLowerCase()} in ${namesWith(visibility, fixed)}.`)),
+    ];
     // The nearest policy decides, so environments with a pattern of their own for this key change too.
     const nearerRules = cells
       .flatMap(({ namespace }) => policyOf(namespace).secret)
       .filter(({ from, value }) => isWithin(from, path) && matchesPattern(value.replace(/^!/, ''), key));
     const exemption = nearerRules.find(({ value }) => value.startsWith('!') && value !== `!${key}`);
-    if (!secret && exemption !== undefined) throw new Error(`${key} is unmasked ${patternHint(exemption.value, exemption.from)}`);
-    await saveIn([path, ...nearerRules.map(({ from }) => from)], async (target) =>
-      addPattern(api, target, 'secret', secret ? `!${key}` : key),
+    if (chosen === 'Masked' && exemption !== undefined)
+      throw new Error(`${key} is unmasked ${patternHint(exemption.value, exemption.from)}`);
+    await saveIn(
+      [path, ...nearerRules.map(({ from }) => from)],
+      async (target) => addPattern(api, target, 'secret', chosen === 'Plain' ? `!${key}` : key),
+      limits.join(' '),
     );
   };
   const ownRules = cells.flatMap(({ namespace }) => policyOf(namespace).own).filter(({ value }) => matchesPattern(value, key));
@@ -158,14 +184,20 @@ function useMarkActions({ path, entryKey: key, cells }: RowMenuProps): readonly 
       async (target) => updatePolicy(api, target, (policy) => ({ ...policy, own: policy.own?.filter((pattern) => pattern !== key) })),
     );
   };
-  const isRestricted = ({ namespace }: CellValue): boolean => isRestrictedKey(policyOf(namespace), key);
-  // No pattern unmasks a restricted value.
-  const staysMasked = cells.some(isRestricted) && cells.every((cell) => cell.stored === null || isRestricted(cell));
+  // A restriction gets the tick only if it also covers the environments without a value.
+  const isMixed = !restriction && states.some(({ visibility }) => visibility === 'Restricted' || visibility !== states[0]?.visibility);
+  const choices = Object.entries(VISIBILITY_HINTS)
+    // Settings splits its input at commas.
+    .filter(([value]) => (restriction ? value === 'Restricted' : value !== 'Restricted' || !key.includes(',')))
+    .map(([value, hint]) => ({
+      value,
+      label: isMixed && namesWith(value) !== '' ? `${value} (${namesWith(value)})` : value,
+      hint: restriction ? `${hint} Set ${patternHint(restriction.value, restriction.from)}.` : hint,
+    }));
+  const current = isMixed ? '' : (states[0]?.visibility ?? '');
   return [
     { kind: 'line' },
-    ...(staysMasked ? [] : [action(secret ? 'Unmark as secret' : 'Mark as secret', secret ? Eye : EyeOff, markSecret)]),
-    // Settings shows who would lose access, and splits its input at commas.
-    ...(key.includes(',') || cells.every(isRestricted) ? [] : [action('Restrict', Lock, () => router.push(paths.settings(path, key)))]),
+    { kind: 'choice', label: 'Visibility', value: current, choices, onChoose: (chosen) => void attempt(async () => setVisibility(chosen)) },
     lockedRule === undefined
       ? action(ownRules.length === 0 ? 'Mark as environment-specific' : 'Unmark as environment-specific', Pin, markOwn)
       : { kind: 'note', title: 'Environment-specific', lines: [patternHint(lockedRule.value, lockedRule.from)] },
