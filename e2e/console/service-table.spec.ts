@@ -1,0 +1,107 @@
+import type { Locator } from '@playwright/test';
+import { paths } from '../../components/shell/paths.ts';
+import { ServicePage } from '../pages/service-page.ts';
+import { SettingsPage } from '../pages/settings-page.ts';
+import { expect, expectAccessible, test } from '../support/fixtures.ts';
+
+const ENVIRONMENTS = ['dev', 'test', 'qa', 'staging', 'preprod', 'prod-eu', 'prod-us'];
+const POOL = 'SPRING_DATASOURCE_HIKARI_MAXIMUM_POOL_SIZE';
+
+/** The characters of an element that are not cut off. */
+async function visibleText(locator: Locator): Promise<string> {
+  return locator.evaluate((element) => {
+    const texts = document.createTreeWalker(element, NodeFilter.SHOW_TEXT);
+    const range = new Range();
+    let visible = '';
+    for (let node = texts.nextNode(); node instanceof Text; node = texts.nextNode())
+      for (let at = 0; at < node.length; at++) {
+        range.setStart(node, at);
+        range.setEnd(node, at + 1);
+        const { x, y, width, height } = range.getBoundingClientRect();
+        if (document.elementsFromPoint(x + width / 2, y + height / 2).includes(node.parentElement as Element)) visible += range.toString();
+      }
+    return visible;
+  });
+}
+
+test('unsaved input shows on every page, and closing the tab asks', async ({ as, api, namespace }) => {
+  await api.fill(`${namespace}/prod`, { maintenance: false });
+  const page = await as('admin', { at: paths.service(namespace) });
+  const count = page.getByRole('banner').getByRole('button', { name: /unsaved/ });
+  await page.getByRole('switch').click();
+  const settings = new SettingsPage(page);
+  await settings.open();
+  await settings.field('Approval in prod').check();
+  await page.goto(paths.requests);
+  await expect(count).toHaveText('2 unsaved');
+  await count.click();
+  const asked = page.waitForEvent('dialog');
+  await page.close({ runBeforeUnload: true });
+  await (await asked).dismiss();
+  await page.getByRole('menuitem', { name: `1 change in ${namespace}/prod` }).click();
+  await expect(page.getByRole('switch')).toBeChecked();
+  await count.click();
+  await page.getByRole('menuitem', { name: 'Discard all' }).click();
+  await expect(count).toBeHidden();
+  await expect.poll(async () => page.evaluate(() => dispatchEvent(new Event('beforeunload', { cancelable: true })))).toBe(true);
+  await page.getByRole('button', { name: 'Undo' }).click();
+  await expect(count).toHaveText('2 unsaved');
+});
+
+test('a secret is copied and replaced without being shown', async ({ as, api, namespace }) => {
+  const prod = `${namespace}/prod`;
+  const secrets = { DB_PASSWORD: 'Marker-1', API_TOKEN: 'Marker-2'.repeat(40) };
+  await api.fill(prod, secrets);
+  const page = await as('editor', { at: paths.service(namespace) });
+  await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+  const service = new ServicePage(page);
+  await expect(page.getByRole('button', { name: /^Replace/ })).toHaveCount(2);
+  for (const [key, value] of Object.entries(secrets)) {
+    await page.getByRole('button', { name: `Copy ${key} in prod` }).click();
+    await expect.poll(async () => page.evaluate(async () => navigator.clipboard.readText())).toBe(value);
+  }
+  // A field that is left empty changes nothing.
+  for (const typed of ['', 'first', 'short', '']) {
+    await page.getByRole('button', { name: 'Replace DB_PASSWORD in prod' }).click();
+    const field = page.getByLabel('New value of DB_PASSWORD');
+    await expect(field).toHaveValue('');
+    await field.fill('x');
+    await field.fill(typed);
+    await field.press('Enter');
+  }
+  await page.getByRole('button', { name: 'Replace API_TOKEN in prod' }).click();
+  await expect(service.dialog.locator('.cm-content')).toHaveText('');
+  await service.replaceInDialog('long');
+  await page.getByRole('button', { name: 'Keep for review' }).click();
+  await service.review.click();
+  await service.save.click();
+  await expect(service.dialog).toBeHidden();
+  expect(await api.entry(prod, 'DB_PASSWORD')).toMatchObject({ value: 'short' });
+  expect(await api.entry(prod, 'API_TOKEN')).toMatchObject({ value: 'long' });
+});
+
+test('seven environments with long keys can be told apart, and the menus fit', async ({ as, api, namespace }) => {
+  for (const name of ENVIRONMENTS)
+    await api.fill(`${namespace}/${name}`, { [POOL]: 5, URL: `jdbc:postgresql://checkout-db.${name}.internal:5432/checkout` });
+  const page = await as('admin', { at: paths.service(namespace) });
+  const service = new ServicePage(page);
+  for (const size of [
+    { width: 390, height: 664 },
+    { width: 1366, height: 650 },
+  ]) {
+    await page.setViewportSize(size);
+    await expect.poll(async () => visibleText(page.getByRole('link', { name: POOL, exact: true }))).toMatch(/^SPRING.*MAXIMUM_POOL_SIZE$/);
+    await expect.poll(async () => visibleText(service.cell('URL in prod-us'))).toContain('prod-us');
+    await page.getByRole('button', { name: 'Actions for URL' }).click();
+    await expect(page.getByRole('menuitem', { name: /^Delete/ })).toBeInViewport({ ratio: 0.9 });
+    await page.keyboard.press('Escape');
+    await expect(page.getByRole('menu')).toBeHidden();
+  }
+  await page.getByRole('button', { name: 'Collapse sidebar' }).click();
+  await expect(page.getByLabel('Filter namespaces')).toBeHidden();
+  await expectAccessible(page);
+  await page.getByRole('button', { name: 'Menu of URL in qa' }).click();
+  await page.getByRole('menuitem', { name: 'Delete in qa' }).click();
+  await service.dialog.getByRole('button', { name: /^Delete/ }).click();
+  await expect(page.getByRole('button', { name: /^Missing/ })).toHaveAccessibleName('Missing: add URL in qa');
+});
