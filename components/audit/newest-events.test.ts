@@ -1,9 +1,11 @@
 import { QueryClient } from '@tanstack/react-query';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { Listing } from '../../lib/client/listing.ts';
 import { clusterAuditQuery } from '../cluster/queries.ts';
 import { moveTimesQuery } from '../shards/queries.ts';
 import type { ConsoleApi } from '../shell/queries/console-api.ts';
+
+vi.mock('../../lib/client/create-client.ts', () => ({ fullClient: (core: unknown) => core }));
 
 /** An audit log whose pages have these numbers of events, for every action. */
 function apiWith(sizes: readonly number[]): ConsoleApi {

@@ -4,6 +4,7 @@ import type { AuditList } from '../../lib/contract/schemas/audit.ts';
 import type { AuditFilter } from './filter.ts';
 import { keys } from '../shell/queries/keys.ts';
 import type { ConsoleApi } from '../shell/queries/console-api.ts';
+import { fullClient } from '../../lib/client/create-client.ts';
 
 const PAGE_SIZE = 100;
 
@@ -16,7 +17,9 @@ export function auditQuery(api: ConsoleApi, filter: AuditFilter) {
     queryKey: keys.audit(filter),
     initialPageParam: undefined as string | undefined,
     queryFn: ({ pageParam, signal }): Promise<Answer<AuditList>> =>
-      api.client.audit({ ...api.options(), ...filter, subtree: true, limit: PAGE_SIZE, cursor: pageParam, signal }).page(),
+      fullClient(api.client)
+        .audit({ ...api.options(), ...filter, subtree: true, limit: PAGE_SIZE, cursor: pageParam, signal })
+        .page(),
     getNextPageParam: (last: Answer<AuditList>) => last.data.nextCursor ?? undefined,
     refetchOnWindowFocus: false,
   });

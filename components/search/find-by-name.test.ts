@@ -1,8 +1,10 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import type { ReadOptions } from '../../lib/client/types.ts';
 import { findQuery, searchedWord } from './find-by-name.ts';
 import { createQueryClient } from '../shell/queries/query-client.ts';
 import type { ConsoleApi } from '../shell/queries/console-api.ts';
+
+vi.mock('../../lib/client/create-client.ts', () => ({ fullClient: (core: unknown) => core }));
 
 const stored = [
   ['payments/prod', 'features/new'],

@@ -2,6 +2,7 @@ import { queryOptions } from '@tanstack/react-query';
 import type { Entry } from '../../lib/contract/model.ts';
 import { keys } from '../shell/queries/keys.ts';
 import type { ConsoleApi } from '../shell/queries/console-api.ts';
+import { fullClient } from '../../lib/client/create-client.ts';
 
 const PAGE_SIZE = 200;
 const PAGES_MAX = 5;
@@ -54,7 +55,9 @@ export function findQuery(api: ConsoleApi, searchText: string, namespaces: reado
       const found: Entry[] = [];
       let cursor: string | undefined;
       for (let page = 0; page < PAGES_MAX; page += 1) {
-        const { data } = await api.client.search({ ...options, search: searchedWord(words, namespaces), in: ['key'], cursor }).page();
+        const { data } = await fullClient(api.client)
+          .search({ ...options, search: searchedWord(words, namespaces), in: ['key'], cursor })
+          .page();
         found.push(...data.items.filter((entry) => matchesName(entry, words)));
         if (found.length >= count * 4 || data.nextCursor === null) break;
         cursor = data.nextCursor;

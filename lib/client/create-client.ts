@@ -3,13 +3,13 @@
  * in browsers and in Node.js.
  */
 import type { UndoPlan, UndoTarget } from '../contract/schemas/undo.ts';
-import { type AuditOptions, CoreClient, auditFilter, exchangeOf } from './core-client.ts';
+import { CoreClient, exchangeOf } from './core-client.ts';
 import { Exchange } from './exchange.ts';
 import { namespacePath } from '../contract/api-paths.ts';
 import type { Timeline, TimelineChange } from '../contract/schemas/timeline.ts';
-import type { Listing, PageOptions } from './listing.ts';
+import { Listing, type PageOptions } from './listing.ts';
 import { query } from './request.ts';
-import { subtreeParameter } from './subtree.ts';
+import { type NamespaceFilter, matchesFilter, subtreeParameter, withSubtreeFallback } from './subtree.ts';
 import { Cluster, Keys, Lab } from './resources/cluster.ts';
 import type { PermitOptions, Permits } from './permits.ts';
 import { AccessRules, OwnKeys, People } from './resources/people.ts';
@@ -21,6 +21,33 @@ import type { WatchItem, WatchOptions } from './watch.ts';
 import { Shards } from './resources/shards.ts';
 import { Users } from './resources/users.ts';
 import { Webhooks } from './resources/webhooks.ts';
+import type { AuditEvent, AuditList } from '../contract/schemas/audit.ts';
+import type { Entry, SearchPage } from '../contract/schemas/entries.ts';
+import type { AuditAction } from '../contract/model.ts';
+
+export interface SearchOptions extends ReadOptions, PageOptions {
+  /** Only keys that start with this text. */
+  readonly prefix?: string | undefined;
+  /** Text to find, without regard to case. */
+  readonly search?: string | undefined;
+  readonly in?: readonly ('key' | 'value')[] | undefined;
+  readonly values?: boolean | undefined;
+}
+
+export interface AuditOptions extends ReadOptions, PageOptions, NamespaceFilter {
+  readonly key?: string | undefined;
+  readonly actor?: string | undefined;
+  readonly action?: AuditAction | undefined;
+  /** Time of the first event, RFC 3339. */
+  readonly from?: string | undefined;
+  readonly to?: string | undefined;
+  /** Text to find in action, actor, namespace, key, message and request id, without regard to case. */
+  readonly search?: string | undefined;
+}
+
+function auditFilter({ namespace, key, actor, action, from, to, search }: AuditOptions): Record<string, string | undefined> {
+  return { namespace, key, actor, action, from, to, search };
+}
 
 /**
  * Client of a cluster. The rarely used parts (backup, export, watching) are loaded at their first call, so that a browser's first load
@@ -60,6 +87,28 @@ export class ConfmanClient extends CoreClient {
     const session = this.session.fork();
     session.import(token);
     return new ConfmanClient(this.#exchange.withSession(session));
+  }
+
+  /** Searches the entries of all namespaces that the key may read. */
+  search(options: SearchOptions = {}): Listing<Entry, SearchPage> {
+    const { prefix, search, values, limit } = options;
+    const where = options.in?.join(',');
+    return this.listing((cursor) => `/api/v1/configs${query({ prefix, search, in: where, values, limit, cursor })}`, { options });
+  }
+
+  /** Lists the audit events, newest first. */
+  audit(options: AuditOptions = {}): Listing<AuditEvent, AuditList> {
+    const { limit } = options;
+    return new Listing(async (cursor) => {
+      const response = await withSubtreeFallback(options, async (subtree) =>
+        this.read<AuditList>(`/api/v1/audit${query({ ...auditFilter(options), subtree, limit, cursor })}`, {
+          options,
+          expects: 'nextCursor',
+        }),
+      );
+      const items = response.data.items.filter(({ namespace }) => matchesFilter(options, namespace));
+      return { ...response, data: { ...response.data, items } };
+    }, options.cursor);
   }
 
   /** Lists the own and inherited changes of a namespace, and of those below it unless `subtree` is false, newest first. */

@@ -1,6 +1,6 @@
 /** Exports of `@confman/client` for browsers. Node.js gets these and `node/index.ts`. */
 export { createClient, ConfmanClient } from './create-client.ts';
-export type { AuditOptions, SearchOptions } from './core-client.ts';
+export type { AuditOptions, SearchOptions } from './create-client.ts';
 export { ConfmanError, isConfmanError } from './errors.ts';
 export type { Failure } from '../contract/instances.ts';
 export type { Rollout, RolloutControl, RolloutPlan, RolloutPreview } from '../contract/schemas/rollouts.ts';

@@ -3,6 +3,7 @@ import type { Answer } from '../../../lib/client/types.ts';
 import type { SearchPage } from '../../../lib/contract/schemas/entries.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import type { ConsoleApi } from '../../shell/queries/console-api.ts';
+import { fullClient } from '../../../lib/client/create-client.ts';
 
 export const SEARCH_PAGE = 50;
 
@@ -15,7 +16,7 @@ export function searchQuery(api: ConsoleApi, search: string, where: SearchScope,
     queryKey: keys.search(search, where, limit),
     initialPageParam: undefined as string | undefined,
     queryFn: ({ pageParam, signal }): Promise<Answer<SearchPage>> =>
-      api.client
+      fullClient(api.client)
         .search({
           ...api.options(),
           search,
