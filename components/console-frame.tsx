@@ -1,6 +1,6 @@
 'use client';
 
-import { type ReactElement, type ReactNode, Suspense, useState } from 'react';
+import { type ReactElement, type ReactNode, Suspense, useEffect, useState } from 'react';
 import { ReviewHost } from './entries/review/review-host.tsx';
 import { InboxCount } from './change-requests/inbox-count.tsx';
 import { paths } from './shell/paths.ts';
@@ -13,9 +13,21 @@ import { MissingNotice } from './ui/missing-notice.tsx';
 import { ToastHost } from './ui/toast-host.tsx';
 import { useConsole } from './shell/console-provider.tsx';
 import { NodeVersion, StatusBars, StatusButton } from './cluster/live-status.tsx';
+import { useStoredDrafts } from './shell/use-stored-draft.ts';
 
 const Palette = lazyPart(async () => (await import('./palette.tsx')).Palette);
 const RestoredNotice = optionalPart(async () => (await import('./shell/reads/restored-notice.tsx')).RestoredNotice);
+const UnsavedMenu = optionalPart(async () => (await import('./unsaved-menu.tsx')).UnsavedMenu);
+
+function UnsavedGuard(): ReactElement {
+  const hasDrafts = Object.keys(useStoredDrafts()[0]).length > 0;
+  useEffect(() => {
+    const ask = (event: Event): void => event.preventDefault();
+    if (hasDrafts) addEventListener('beforeunload', ask);
+    return () => removeEventListener('beforeunload', ask);
+  }, [hasDrafts]);
+  return <Suspense>{hasDrafts ? <UnsavedMenu /> : null}</Suspense>;
+}
 
 /** Frame of every page: the top bar, the status bars and important notices. */
 export function ConsoleFrame({ children }: { readonly children: ReactNode }): ReactElement {
@@ -50,6 +62,7 @@ export function ConsoleFrame({ children }: { readonly children: ReactNode }): Re
         Skip to content
       </a>
       <TopBar inbox={<InboxCount />}>
+        <UnsavedGuard />
         <StatusButton />
         <PaletteButton onOpen={() => setPaletteOpen(true)} />
         <AccountMenu onSignOut={() => void signOut()} onSignOutAtProvider={() => void signOut(true)} />

@@ -68,7 +68,7 @@ export function AuditTable({ events, grouped, open, onOpen, renderDetail }: Audi
           <th scope="col" className={cx(head, 'w-20 text-right max-lg:hidden')}>
             Rev.
           </th>
-          <th scope="col" className={cx(head, 'max-lg:hidden')}>
+          <th scope="col" className={cx(head, 'w-1/5 max-lg:hidden')}>
             Message
           </th>
         </tr>
@@ -152,7 +152,7 @@ function Target({ event }: { readonly event: AuditEvent }): ReactElement {
   const { namespace, key } = event;
   if (namespace === null) return <span className="text-ink-soft">{targetText(event)}</span>;
   return (
-    <span className="font-mono text-[0.8125rem]">
+    <span className="flex flex-wrap gap-x-2 py-1 font-mono text-[0.8125rem] whitespace-normal wrap-anywhere">
       {key === null ? null : <span className="font-medium">{key} </span>}
       <span className="text-ink-soft">{namespace}</span>
     </span>

@@ -9,7 +9,7 @@ import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import type { ReadState } from '../shell/reads/read-state.ts';
 import { Link } from '../ui/link.tsx';
 
-const LABEL = 'max-w-1/2 shrink-0 truncate font-sans text-2xs leading-6 text-ink-faint @max-[7rem]:hidden';
+const LABEL = 'max-w-1/2 shrink-0 truncate font-sans text-2xs leading-6 text-ink-faint @max-[8.5rem]:hidden';
 
 /** Returns whether the user may open a namespace. A user who can read a consumer may not know its sources. */
 export function useMayRead(): (namespace: string) => boolean {

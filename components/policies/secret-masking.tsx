@@ -85,16 +85,21 @@ export function useMasking(namespace: string, key: string, values: readonly (str
 export interface SecretLineProps {
   readonly entryKey: string;
   readonly tabIndex?: number | undefined;
+  readonly mask?: ReactNode;
   readonly children: ReactNode;
 }
 
 /** A secret on one line, with a button that shows and hides it. */
-export function SecretLine({ entryKey, tabIndex, children }: SecretLineProps): ReactElement {
+export function SecretLine({ entryKey, tabIndex, mask = MASK, children }: SecretLineProps): ReactElement {
   const [shown, setShown] = useState(false);
   const Icon = shown ? EyeOff : Eye;
   return (
-    <span className="flex min-w-0 items-center gap-1">
-      {shown ? <span className="min-w-0 truncate">{children}</span> : <span className="text-xs text-ink-faint">{MASK}</span>}
+    <span className="flex min-w-0 items-center">
+      {shown ? (
+        <span className="min-w-0 truncate [&>button]:max-w-[calc(100%+0.75rem)]">{children}</span>
+      ) : (
+        <span className="min-w-0 text-xs text-ink-faint">{mask}</span>
+      )}
       <button
         type="button"
         tabIndex={tabIndex}

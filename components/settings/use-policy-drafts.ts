@@ -71,7 +71,9 @@ export function usePolicyDrafts(page: string, enabled: boolean): PolicyDrafts {
     updateDrafts((all) => {
       const byPath = new Map(Object.entries(all ?? {}));
       byPath.set(path, next(byPath.get(path) ?? {}));
-      const remainingDrafts = [...byPath].filter(([, draft]) => Object.values(draft).some((field) => field !== undefined));
+      const remainingDrafts = [...byPath].filter(
+        ([, { review, ...others }]) => review?.text !== review?.base || Object.values(others).some((field) => field !== undefined),
+      );
       return remainingDrafts.length === 0 ? null : Object.fromEntries(remainingDrafts);
     });
   return {

@@ -1,9 +1,12 @@
 'use client';
 
-import { useMemo, useSyncExternalStore } from 'react';
+import { useCallback, useMemo, useSyncExternalStore } from 'react';
 import { useConsole } from './console-provider.tsx';
 
-const drafts = new Map<string, unknown>();
+type Drafts = Readonly<Record<string, unknown>>;
+
+const NO_DRAFTS: Drafts = {};
+const byOwner = new Map<string, Drafts>();
 const listeners = new Set<() => void>();
 
 function subscribe(listener: () => void): () => void {
@@ -11,34 +14,56 @@ function subscribe(listener: () => void): () => void {
   return () => void listeners.delete(listener);
 }
 
-function load(name: string): unknown {
-  try {
-    if (!drafts.has(name)) drafts.set(name, JSON.parse(sessionStorage.getItem(name) ?? 'null'));
-  } catch {
-    drafts.set(name, null);
+function load(owner: string): Drafts {
+  if (!byOwner.has(owner)) {
+    const drafts: Record<string, unknown> = {};
+    byOwner.set(owner, drafts);
+    try {
+      for (const [name, text] of Object.entries<string>(sessionStorage))
+        if (name.endsWith(owner)) drafts[name.slice('confman_'.length, -owner.length)] = JSON.parse(text);
+    } catch {
+      // The storage is disabled or damaged.
+    }
   }
-  return drafts.get(name);
+  return byOwner.get(owner) as Drafts;
 }
 
-function save(name: string, draft: unknown): void {
-  drafts.set(name, draft);
-  try {
-    sessionStorage.removeItem(name);
-    if (draft !== null) sessionStorage.setItem(name, JSON.stringify(draft));
-  } catch {
-    // The storage is disabled or full. The draft still lasts until the next reload.
-  }
+function save(owner: string, drafts: Drafts): void {
+  const before = load(owner);
+  byOwner.set(owner, drafts);
+  for (const subject of Object.keys({ ...before, ...drafts }))
+    try {
+      if (before[subject] === drafts[subject]) continue;
+      sessionStorage.removeItem(`confman_${subject}${owner}`);
+      if (subject in drafts) sessionStorage.setItem(`confman_${subject}${owner}`, JSON.stringify(drafts[subject]));
+    } catch {
+      // The storage is disabled or full. The draft still lasts until the next reload.
+    }
   for (const listener of listeners) listener();
 }
 
-/** Unsaved input that belongs to one user and tab, and survives navigation and reloads. null stands for no draft. */
-export function useStoredDraft<T>(subject: string): readonly [T | null, (update: (draft: T | null) => T | null) => void] {
+/** Unsaved input by its subject. It belongs to one user and tab, and survives navigation and reloads. */
+export function useStoredDrafts(): readonly [Drafts, (update: (drafts: Drafts) => Drafts) => void] {
   const { clusterId, session } = useConsole();
-  const name = `confman_${subject}_${clusterId}_${session.actor.id}`;
-  const draft = useSyncExternalStore(
+  const owner = `_${clusterId}_${session.actor.id}`;
+  const drafts = useSyncExternalStore(
     subscribe,
-    () => load(name) as T | null,
-    () => null,
+    () => load(owner),
+    () => NO_DRAFTS,
   );
-  return useMemo(() => [draft, (update) => save(name, update(load(name) as T | null))], [name, draft]);
+  return useMemo(() => [drafts, (update) => save(owner, update(load(owner)))], [owner, drafts]);
+}
+
+/** One draft, or null. `UnsavedMenu` needs a label for each kind of subject. */
+export function useStoredDraft<T>(subject: string): readonly [T | null, (update: (draft: T | null) => T | null) => void] {
+  const [drafts, updateAll] = useStoredDrafts();
+  const change = useCallback(
+    (update: (draft: T | null) => T | null) =>
+      updateAll(({ [subject]: draft = null, ...others }) => {
+        const next = update(draft as T | null);
+        return next === null ? others : { ...others, [subject]: next };
+      }),
+    [subject, updateAll],
+  );
+  return [(drafts[subject] ?? null) as T | null, change];
 }

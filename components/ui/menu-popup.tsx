@@ -10,15 +10,30 @@ import { useNonce } from './nonce.tsx';
 import type { PopupProps } from './on-demand.tsx';
 
 /** Popup of a menu. It is open from the start, because it is loaded only when the user opens it. */
-export function Popup({ trigger, parts }: PopupProps & { readonly parts: readonly MenuPart[] }): ReactElement {
+export function Popup({
+  trigger,
+  parts,
+  side,
+}: PopupProps & { readonly parts: readonly MenuPart[]; readonly side?: 'left' }): ReactElement {
   return (
     <CSPProvider nonce={useNonce()}>
       <Base.Root defaultOpen>
         <Base.Trigger render={trigger} />
         {/* All visible content must be in a landmark, because some people navigate by landmarks. */}
         <Base.Portal render={<section aria-label="Menu" />}>
-          <Base.Positioner align="end" sideOffset={6} className="z-50 outline-none">
-            <Base.Popup className="max-w-[min(22rem,92vw)] max-h-(--available-height) min-w-52 overflow-auto rounded-lg border bg-raised p-1 text-sm shadow-float transition duration-100 outline-none data-ending-style:opacity-0 data-starting-style:opacity-0">
+          {/* Beside its button, a menu can take the whole height of the screen. */}
+          <Base.Positioner
+            side={side}
+            align={side ? 'start' : 'end'}
+            collisionAvoidance={side && { side: 'shift', align: 'shift' }}
+            sideOffset={6}
+            className="z-50 outline-none"
+          >
+            <Base.Popup
+              // On a phone it may cover its button, where a double tap would choose an item.
+              onClickCapture={(event) => (side && event.detail > 1 ? event.stopPropagation() : undefined)}
+              className="max-w-[min(22rem,92vw)] max-h-(--available-height) min-w-52 overflow-auto rounded-lg border bg-raised p-1 text-sm shadow-float transition duration-100 outline-none data-ending-style:opacity-0 data-starting-style:opacity-0"
+            >
               {parts.map((part, at) => (
                 <Part key={at} part={part} />
               ))}

@@ -29,8 +29,11 @@ test('moves a value of three services into a shared namespace, overrides and res
   const [settings, table] = [new SettingsPage(page), new ServicePage(page)];
   const row = page.getByRole('row', { name: /broker/ });
   const reset = async (): Promise<void> => {
-    await row.getByRole('button', { name: /^Actions/ }).click();
-    await page.getByRole('menuitem', { name: /^Reset.* to inherited/ }).click();
+    await row
+      .getByRole('button', { name: /^(?:Actions|Menu)/ })
+      .last()
+      .click();
+    await page.getByRole('menuitem', { name: 'Reset to inherited' }).click();
     await table.dialog.getByRole('button', { name: 'Reset to inherited' }).click();
     await expect(row).toContainText('from shared');
   };

@@ -104,4 +104,12 @@ test('seven environments with long keys can be told apart, and the menus fit', a
   await page.getByRole('menuitem', { name: 'Delete in qa' }).click();
   await service.dialog.getByRole('button', { name: /^Delete/ }).click();
   await expect(page.getByRole('button', { name: /^Missing/ })).toHaveAccessibleName('Missing: add URL in qa');
+
+  await page.getByRole('button', { name: 'Actions for URL' }).click();
+  await page.getByRole('menuitem', { name: 'Rename' }).click();
+  await service.dialog.getByLabel('New key').fill('DB');
+  await service.dialog.getByRole('button', { name: /^Rename/ }).click();
+  await expect(service.cell('DB in prod-us')).toContainText('prod-us');
+  await expect(page.getByRole('link', { name: 'URL', exact: true })).toBeHidden();
+  expect(await api.entry(`${namespace}/dev`, 'DB')).toMatchObject({ value: expect.stringContaining('.dev.') });
 });

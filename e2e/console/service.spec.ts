@@ -178,7 +178,7 @@ test('marks and describes a key, and a rename of its namespace keeps both', asyn
   await expect(page.getByRole('link', { name: 'staging trial' })).toBeVisible();
   await page.getByRole('button', { name: 'Edit description' }).click();
   await page.getByRole('textbox', { name: 'Description' }).fill('Renewed in May');
-  await page.getByRole('button', { name: 'Save' }).click();
+  await page.getByRole('button', { name: /^Save/ }).click();
   await expect.poll(async () => api.entry(dev, 'licence')).toMatchObject({ description: 'Renewed in May', revision: 1 });
 
   await page.getByRole('link', { name: dev }).click();

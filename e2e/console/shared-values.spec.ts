@@ -196,8 +196,8 @@ test('a move warns of a secret that the source would show, and is saved whole or
   const { prod, source } = await linked(api, namespace, { secret: ['port'] });
   const page = await as('admin');
   await page.goto(paths.service(`${namespace}/shop`));
-  await page.getByRole('button', { name: /^Actions.*port/ }).click();
-  await page.getByRole('menuitem', { name: `Move prod to ${source}` }).click();
+  await page.getByRole('button', { name: 'Menu of port in prod' }).click();
+  await page.getByRole('menuitem', { name: `Move to ${source}` }).click();
   const dialog = page.getByRole('dialog');
   await expect(dialog).toContainText(`port is secret in ${prod}, but not in ${source}`);
   await expect(dialog.getByRole('button', { name: 'Skip this key' })).toHaveCount(0);

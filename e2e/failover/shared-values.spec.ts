@@ -64,7 +64,7 @@ test('values of three services move into a source, also under review, and no pro
   const page = await as('admin');
   const [settings, { dialog, save }] = [new SettingsPage(page), new ServicePage(page)];
   const choose = async (key: string, action: string): Promise<void> => {
-    await page.getByRole('button', { name: new RegExp(`^Actions.*${key}`) }).click();
+    await page.getByRole('button', { name: action.startsWith('Move') ? `Menu of ${key} in prod` : `Actions for ${key}` }).click();
     await page.getByRole('menuitem', { name: action }).click();
   };
   const reviewer = new RequestPage(awaitingHydration(await (await browser.newContext({ baseURL: api.cluster.node('n1').url })).newPage()));
@@ -83,7 +83,7 @@ test('values of three services move into a source, also under review, and no pro
     });
     await test.step('move a value', async () => {
       await page.goto(paths.service('shop/web'));
-      await choose('BROKER', `Move prod to ${SOURCE}`);
+      await choose('BROKER', `Move to ${SOURCE}`);
       await expect(dialog.getByText('Same value')).toHaveCount(3);
       await expect(dialog).toContainText('Reaches 3 inheriting namespaces with 3 running instances.');
       await expectAccessible(page, 'dialog');
@@ -94,7 +94,7 @@ test('values of three services move into a source, also under review, and no pro
       await dialog.getByLabel('Type its name to confirm').fill(SOURCE);
       await save.click();
       await expect(dialog).toBeHidden();
-      await choose('BROKER', `Move prod to ${SOURCE}`);
+      await choose('BROKER', `Move to ${SOURCE}`);
       await save.click();
       await expect(dialog).toBeHidden();
     });
@@ -107,7 +107,7 @@ test('values of three services move into a source, also under review, and no pro
         await api.client.policies.put(path, { ...own?.policy, review: { approvals: 1 } });
       }
       await page.goto(paths.service('shop/web'));
-      await choose('CACHE', `Move prod to ${SOURCE}`);
+      await choose('CACHE', `Move to ${SOURCE}`);
       await expect(dialog).toContainText(`wait for those to ${SOURCE}`);
       await click(page, 'Propose');
       await expect(page).toHaveURL(/requests\?show=open/);
@@ -190,8 +190,8 @@ for (const [where, source] of [
       await expect(main).toContainText('amqp://own');
       await expect(page.getByRole('row', { name: /cache/ })).toHaveCount(0);
 
-      await page.getByRole('button', { name: 'Actions for port' }).click();
-      await page.getByRole('menuitem', { name: `Move prod to ${source}` }).click();
+      await page.getByRole('button', { name: 'Menu of port in prod' }).click();
+      await page.getByRole('menuitem', { name: `Move to ${source}` }).click();
       await expect(table.dialog).toContainText('Same value');
       await save();
       await page.getByRole('link', { name: 'port', exact: true }).click();

@@ -68,8 +68,8 @@ for (const review of [undefined, { approvals: 1 }])
       await expect(dialog).toContainText('New 137');
       await save(prod);
       await page.goto(paths.service(service));
-      await page.getByRole('button', { name: 'Actions for db/password' }).click();
-      await page.getByRole('menuitem', { name: `Move prod to ${source}` }).click();
+      await page.getByRole('button', { name: 'Menu of db/password in prod' }).click();
+      await page.getByRole('menuitem', { name: `Move to ${source}` }).click();
       await save(source, prod, other);
 
       await expect(await revert('.*138 keys')).toContainText('2 batches');

@@ -56,6 +56,8 @@ export class PagePool {
     for (const other of context.pages()) if (other !== page) await other.close();
     for (const event of PAGE_EVENTS) await page.removeAllListeners(event, { behavior: 'ignoreErrors' });
     await page.unrouteAll({ behavior: 'ignoreErrors' });
+    // Drafts belong to the tab, so clearing an origin keeps them. An error page has no storage.
+    await page.evaluate(() => sessionStorage.clear()).catch(() => undefined);
     await page.goto('about:blank');
     await page.emulateMedia(DEFAULT_MEDIA);
     if (this.#size !== null) await page.setViewportSize(this.#size);

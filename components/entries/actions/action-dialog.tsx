@@ -39,7 +39,7 @@ export type EntryAction =
   /** `only` contains the keys to export; null for all entries. */
   | { readonly kind: 'export'; readonly only: ReadonlySet<string> | null; readonly count: number }
   | { readonly kind: 'delete'; readonly entries: readonly Entry[] }
-  | { readonly kind: 'copy' | 'rename'; readonly key: string }
+  | { readonly kind: 'copy' | 'rename'; readonly key: string; readonly environments?: readonly string[] }
   | { readonly kind: 'edit-namespace' | 'delete-namespace'; readonly about: Namespace };
 
 export interface ActionDialogProps {
@@ -69,7 +69,7 @@ export function ActionDialog({ work, ...props }: ActionDialogProps): ReactElemen
       return <BulkDelete {...props} entries={work.entries} />;
     case 'copy':
     case 'rename':
-      return <CopyEntry {...props} rename={work.kind === 'rename'} entryKey={work.key} />;
+      return <CopyEntry {...props} rename={work.kind === 'rename'} entryKey={work.key} environments={work.environments} />;
     case 'duplicate-namespace':
     case 'rename-namespace':
       return <CopyNamespace {...props} rename={work.kind === 'rename-namespace'} />;

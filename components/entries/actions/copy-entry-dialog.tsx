@@ -7,7 +7,7 @@ import { Review } from '../review/review.tsx';
 import { useSnapshot } from '../../shell/queries/use-snapshot.tsx';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { addPattern } from '../../policies/policy-writes.ts';
-import { useHasRole } from '../../shell/permissions.ts';
+import { useRoleCheck } from '../../shell/permissions.ts';
 import { useNamespaceNames } from '../../shell/queries/use-namespace-names.ts';
 import type { Edit } from '../../../lib/changes/edit.ts';
 import { usePolicyOf } from '../../policies/environment.tsx';
@@ -21,38 +21,56 @@ import { keys } from '../../shell/queries/keys.ts';
 import { UNMASKED_WARNING } from './action-messages.ts';
 import { LATEST } from '../../shell/queries/console-api.ts';
 import { showAcknowledged } from '../../shell/writes/show-acknowledged.ts';
+import { currentEntries } from '../queries/change.ts';
 
 export interface CopyEntryProps {
   readonly rename: boolean;
   readonly namespace: string;
+  /** If `namespace` is a service: the environments in which to rename the key. */
+  readonly environments?: readonly string[] | undefined;
   readonly entryKey: string;
   readonly onChanged: () => void;
   readonly onClose: () => void;
 }
 
 /** Duplicates or renames an entry. It never overwrites another one, and a masked value stays masked if the user may change the policy. */
-export function CopyEntry({ rename, namespace, entryKey, onChanged, onClose }: CopyEntryProps): ReactElement {
+export function CopyEntry({ rename, namespace, environments, entryKey, onChanged, onClose }: CopyEntryProps): ReactElement {
   const { api } = useConsole();
   const router = useRouter();
   const queries = useQueryClient();
   const policyOf = usePolicyOf();
   const [key, setKey] = useState(entryKey);
   const [target, setTarget] = useState(namespace);
-  const isAdmin = useHasRole('admin', target);
-  const { data: entry, notice } = useSnapshot(async ({ client }) => (await client.config.get(namespace, entryKey, LATEST)).data);
-  const secret = isSecretKey(policyOf(namespace), entryKey, entry?.value);
-  const losesMask = secret && !isSecretKey(policyOf(target), key, entry?.value);
-  const losesOwnMark = rename && isOwnKey(policyOf(namespace), entryKey) && !isOwnKey(policyOf(target), key);
+  const may = useRoleCheck();
+  const { data: entries = [], notice } = useSnapshot(async ({ client }) => {
+    const found =
+      environments &&
+      (await currentEntries(
+        api,
+        environments.map((one) => ({ namespace: one, key: entryKey })),
+      ));
+    const holders = found?.flatMap((entry) => entry?.namespace ?? []) ?? [namespace];
+    return Promise.all(holders.map(async (one) => (await client.config.get(one, entryKey, LATEST)).data));
+  });
   const edits: Edit[] = [];
-  if (entry !== undefined && isKey(key) && isNamespace(target) && (key !== entryKey || target !== namespace)) {
+  const marks: (readonly [string, 'secret' | 'own'])[] = [];
+  for (const entry of isKey(key) && isNamespace(target) && (key !== entryKey || target !== namespace) ? entries : []) {
+    const policy = policyOf(entry.namespace);
+    const into = rename ? entry.namespace : target;
+    const isAdmin = may('admin', into);
+    const secret = isSecretKey(policy, entryKey, entry.value);
+    const losesMask = secret && !isSecretKey(policyOf(into), key, entry.value);
+    const losesOwnMark = rename && isOwnKey(policy, entryKey) && !isOwnKey(policyOf(into), key);
+    if (isAdmin && losesMask) marks.push([into, 'secret']);
+    if (isAdmin && losesOwnMark) marks.push([into, 'own']);
     edits.push({
-      namespace: target,
+      namespace: into,
       key,
       before: null,
       after: entry,
       description: entry.description,
       secret,
-      restrictedOrigin: isRestrictedKey(policyOf(namespace), entryKey) ? entry : undefined,
+      restrictedOrigin: isRestrictedKey(policy, entryKey) ? entry : undefined,
       warning: isAdmin
         ? undefined
         : losesMask
@@ -61,12 +79,12 @@ export function CopyEntry({ rename, namespace, entryKey, onChanged, onClose }: C
             ? 'The new key is not marked as environment-specific. An administrator can mark it.'
             : undefined,
     });
-    if (rename) edits.push({ namespace, key: entryKey, before: entry, after: null });
+    if (rename) edits.push({ namespace: into, key: entryKey, before: entry, after: null });
   }
   const keepMarks = async (report: (done: string) => void): Promise<void> => {
-    if (!isAdmin || !(losesMask || losesOwnMark)) return;
-    for (const list of [...(losesMask ? (['secret'] as const) : []), ...(losesOwnMark ? (['own'] as const) : [])]) {
-      await addPattern(api, target, list, key);
+    if (marks.length === 0) return;
+    for (const [into, list] of marks) {
+      await addPattern(api, into, list, key);
       report(`Marked ${key} as ${list === 'own' ? 'environment-specific' : list}.`);
     }
     await showAcknowledged(queries, keys.policies());
@@ -80,7 +98,7 @@ export function CopyEntry({ rename, namespace, entryKey, onChanged, onClose }: C
       onClose={onClose}
       onDone={() => {
         onChanged();
-        router.push(paths.entry(target, key));
+        if (environments === undefined) router.push(paths.entry(target, key));
       }}
     >
       <NameField first label="New key" value={key} error={keyError(key)} onChange={setKey} />

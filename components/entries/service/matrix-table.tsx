@@ -17,11 +17,18 @@ import { Link } from '../../ui/link.tsx';
 import { SkeletonLines } from '../../ui/skeleton.tsx';
 import { VirtualTable } from '../../ui/virtual-table.tsx';
 import { useWindowedRows } from '../../ui/windowed.ts';
+import { LongName } from '../../ui/long-name.tsx';
+import { RowMenu } from '../table/row-menu.tsx';
+import { oneLine } from '../one-line.ts';
+import { distinctStart } from './distinct-start.ts';
+import { useInherited } from '../../inheritance/inherited.tsx';
+import { editId } from '../../../lib/changes/edit.ts';
+import { previewOf } from '../../../lib/contract/preview.ts';
 
 const ROW_PX = 44;
 const HEAD_PX = 40;
 /** Minimum width of the table by its number of environments. Narrower screens scroll it sideways. */
-const WIDTHS = ['', '', 'sm:min-w-lg', 'sm:min-w-2xl', 'sm:min-w-4xl', 'sm:min-w-5xl', 'sm:min-w-6xl'] as const;
+const WIDTHS = ['', '', 'sm:min-w-lg', 'sm:min-w-2xl', 'sm:min-w-4xl', 'sm:min-w-5xl', 'sm:min-w-272'] as const;
 /** Rows and columns by which each navigation key moves the focus. */
 const MOVES: Readonly<Record<string, readonly [number, number]>> = {
   ArrowDown: [1, 0],
@@ -33,6 +40,8 @@ const MOVES: Readonly<Record<string, readonly [number, number]>> = {
   End: [Infinity, 0],
   Home: [-Infinity, 0],
 };
+/** A narrow cell has room for its link only while it is in use, and never beside a secret. Its menu has the link too. */
+const NARROW_LINK = '@max-[10rem]:group-has-data-secret:hidden @max-[10rem]:group-[:not(:hover,:focus-within)]:sr-only';
 const HEAD = 'sticky top-0 h-10 border-b bg-sunken px-3 text-left text-xs font-medium text-ink-soft';
 
 export interface MatrixTableProps {
@@ -105,13 +114,13 @@ export function MatrixTable(props: MatrixTableProps): ReactElement {
         label={`Keys of ${service}`}
         count={total}
         className={WIDTHS[namespaces.length]}
-        scrollerClassName="relative isolate scroll-pl-44 [overflow-anchor:none]"
+        scrollerClassName="relative isolate scroll-pl-52 [overflow-anchor:none]"
         windowed={windowed}
         scroller={scroller}
         onKeyDown={onKeyDown}
         head={
           <>
-            <th scope="col" className={cx(HEAD, 'left-0 z-20 w-44 pl-4 lg:w-72')}>
+            <th scope="col" className={cx(HEAD, 'left-0 z-20 w-52 pl-4 lg:w-72')}>
               Key
             </th>
             {namespaces.map((namespace, at) => (
@@ -162,7 +171,10 @@ function ColumnHead({
         <Link href={paths.namespace(namespace)} className="truncate text-sm font-semibold text-ink hover:text-accent hover:underline">
           {leafOf(namespace)}
         </Link>
-        <EnvironmentBadge namespace={namespace} />
+        <EnvironmentBadge
+          namespace={namespace}
+          className="@max-[12rem]:size-2.5 @max-[12rem]:overflow-hidden @max-[12rem]:bg-(--env) @max-[12rem]:px-0 @max-[12rem]:text-[0px]"
+        />
         {needsApproval ? <StatusIcon Icon={GitPullRequest} label="Changes need approval" /> : null}
         {canWrite(namespace) ? null : <StatusIcon Icon={Lock} label="Read-only" />}
         {next === undefined || !canWrite(next) ? null : (
@@ -199,6 +211,18 @@ function StatusIcon({
   );
 }
 
+/** If the line does not fit, the part before `start` is cut off first. */
+function keepFrom(line: string, start: number): ReactNode {
+  return start === 0 ? (
+    line
+  ) : (
+    <span className="flex whitespace-pre *:overflow-hidden *:text-ellipsis">
+      <span>{line.slice(0, start)}</span>
+      <span className="max-w-[calc(100%-2.1ch)] shrink-0">{line.slice(start)}</span>
+    </span>
+  );
+}
+
 interface MatrixRowProps extends MatrixTableProps {
   readonly proposals: Proposals;
   readonly row: ComparedRow;
@@ -207,19 +231,10 @@ interface MatrixRowProps extends MatrixTableProps {
   readonly onFocus: (column: number) => void;
 }
 
-function MatrixRow({
-  matrix,
-  editing,
-  canWrite,
-  phoneColumn,
-  proposals,
-  renderActions,
-  row,
-  index,
-  tabIndex,
-  onFocus,
-}: MatrixRowProps): ReactElement {
+function MatrixRow(props: MatrixRowProps): ReactElement {
+  const { matrix, editing, canWrite, phoneColumn, proposals, renderActions, row, index, tabIndex, onFocus } = props;
   const { key, state, own } = row;
+  const offered = useInherited().entries;
   const usualType = row.cells.find(({ type }) => type !== null)?.type ?? 'text';
   const description = row.cells.flatMap((cell) => cell.description ?? cell.inherited?.description ?? []).at(-1);
   const cells = row.cells.map(({ type, version, preview = '', truncated = true, restricted, required, inherited }, at): CellValue => ({
@@ -231,6 +246,10 @@ function MatrixRow({
     required,
     isOffered: inherited !== undefined,
   }));
+  const lines = cells
+    .flatMap((cell) => cell.stored ?? offered.get(editId(cell)) ?? [])
+    .map(({ value = '', type }) => oneLine(previewOf(value), type));
+  const shorten = (line: string): ReactNode => keepFrom(line, distinctStart(line, lines));
   const mainCell = cells.find(({ stored }) => stored !== null) ?? cells.findLast(({ isOffered }) => isOffered) ?? cells.at(-1);
   return (
     <tr data-row={index} aria-rowindex={index + 2} className="bg-surface hover:bg-ground">
@@ -244,14 +263,13 @@ function MatrixRow({
             href={paths.entry(mainCell?.namespace ?? '', key)}
             tabIndex={tabIndex}
             title={[key, description ?? []].flat().join('\n')}
-            className="min-w-0 flex-1 py-1 lg:py-0.5 hover:text-accent"
+            aria-label={[key, description ?? []].flat().join(' ')}
+            className="flex min-h-8 min-w-0 flex-1 flex-col justify-center font-mono text-2xs hover:text-accent lg:text-xs"
           >
-            <span className="line-clamp-2 font-mono text-xs leading-4 break-words lg:block lg:truncate lg:text-[0.8125rem] lg:leading-5">
-              {key.slice(0, key.lastIndexOf('/') + 1)}
-              <wbr className="lg:hidden" />
-              {leafOf(key)}
-            </span>
-            {description === undefined ? null : <span className="block truncate text-2xs text-ink-faint max-lg:hidden">{description}</span>}
+            <LongName name={key} />{' '}
+            {description === undefined ? null : (
+              <span className="truncate font-sans text-2xs leading-3.5 text-ink-faint max-lg:hidden">{description}</span>
+            )}
           </Link>
           {state === 'type' ? (
             <StatusIcon Icon={TriangleAlert} label="Types differ" warns />
@@ -279,24 +297,30 @@ function MatrixRow({
             key={cell.namespace}
             onFocus={() => onFocus(at + 1)}
             title={missingReason}
-            className={cx('group border-b border-l border-line/60 pr-1 pl-3', cell.namespace !== phoneColumn && 'max-sm:hidden')}
+            className={cx('group border-b border-l border-line/60 pl-3', cell.namespace !== phoneColumn && 'max-sm:hidden')}
           >
-            <span className="flex items-center gap-2">
-              <ValueCell cell={cell} name={name} tabIndex={tabIndex} editing={canWrite(cell.namespace) ? editing : undefined} />
+            <span className="flex @container items-center gap-1.5">
+              <ValueCell
+                cell={cell}
+                name={name}
+                shorten={shorten}
+                tabIndex={tabIndex}
+                editing={canWrite(cell.namespace) ? editing : undefined}
+              />
               <PendingChange requests={proposals(cell, cell.stored !== null)} entryKey={key} tabIndex={tabIndex} />
               {state === 'type' ? <span className="text-2xs text-warn">{TYPE_LABELS[cell.type]}</span> : null}
-              <Link
-                href={paths.entry(cell.namespace, key)}
-                tabIndex={tabIndex}
-                aria-label={`Open ${name}`}
-                title={`Open ${name}`}
-                className={cx(
-                  buttonStyle({ variant: 'quiet', size: 'icon-xs' }),
-                  'opacity-0 group-focus-within:opacity-100 group-hover:opacity-100 pointer-coarse:opacity-100',
-                )}
-              >
-                <ChevronRight aria-hidden />
-              </Link>
+              <span className="flex opacity-0 group-focus-within:opacity-100 group-hover:opacity-100 has-aria-expanded:opacity-100 pointer-coarse:opacity-100">
+                <Link
+                  href={paths.entry(cell.namespace, key)}
+                  tabIndex={tabIndex}
+                  aria-label={`Open ${name}`}
+                  title={`Open ${name}`}
+                  className={cx(buttonStyle({ variant: 'quiet', size: 'icon-xs' }), NARROW_LINK)}
+                >
+                  <ChevronRight aria-hidden />
+                </Link>
+                <RowMenu path={cell.namespace} entryKey={key} cells={[cell]} cellName={name} tabIndex={tabIndex} />
+              </span>
             </span>
           </td>
         );

@@ -119,7 +119,15 @@ export function ServiceMatrix({ service, environments, RequestsBar, onAction }: 
           editing={editing}
           canWrite={(namespace) => may('editor', namespace)}
           onOffset={setRequestedOffset}
-          renderActions={(key, cells, tabIndex) => <RowMenu path={service} entryKey={key} cells={cells} tabIndex={tabIndex} />}
+          renderActions={(key, cells, tabIndex) => (
+            <RowMenu
+              path={service}
+              entryKey={key}
+              cells={cells}
+              tabIndex={tabIndex}
+              onAction={() => onAction({ kind: 'rename', key, environments: writable })}
+            />
+          )}
         />
       ) : search !== '' || differences ? (
         <EmptyState title="No matching keys" lead="" />

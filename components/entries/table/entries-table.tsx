@@ -28,6 +28,7 @@ import { COLUMN_LABELS, type OptionalColumn } from './table-view.ts';
 import { PendingChange, useProposals } from './proposals.tsx';
 import type { RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
 import { type CellEditing, type CellValue, ValueCell } from './value-cell.tsx';
+import { LongName } from '../../ui/long-name.tsx';
 
 const ROW_PX = 36;
 const HEAD_PX = 33;
@@ -261,7 +262,6 @@ const EntryRow = memo(function EntryLine({
     stored: entry.inherited === true ? null : storedContentOf(entry),
     truncated: entry.truncated === true,
   };
-  const leafAt = entry.key.lastIndexOf('/') + 1;
   return (
     <tr
       data-row={index}
@@ -289,11 +289,9 @@ const EntryRow = memo(function EntryLine({
           tabIndex={tabbable ? 0 : -1}
           onFocus={() => onFocus(index)}
           aria-label={entry.key}
-          className="flex font-mono text-[0.8125rem] after:absolute after:inset-0 focus-visible:outline-none focus-visible:after:rounded-sm focus-visible:after:outline-2 focus-visible:after:-outline-offset-2 focus-visible:after:outline-accent"
+          className="flex min-h-6 items-center font-mono text-[0.8125rem] after:absolute after:inset-0 focus-visible:outline-none focus-visible:after:rounded-sm focus-visible:after:outline-2 focus-visible:after:-outline-offset-2 focus-visible:after:outline-accent"
         >
-          {/* If a key does not fit, its folders are cut off first, because the end distinguishes keys of one folder. */}
-          {leafAt === 0 ? null : <span className="min-w-0 shrink-999 truncate">{entry.key.slice(0, leafAt)}</span>}
-          <span className="min-w-0 truncate">{entry.key.slice(leafAt)}</span>
+          <LongName name={entry.key} />
         </RowLink>
       </td>
       {hasColumn('value') ? (

@@ -2,7 +2,7 @@
 
 import { useQueryClient } from '@tanstack/react-query';
 import { useRouter } from 'next/navigation';
-import { type LucideIcon, Clipboard, Copy, Link2, PencilLine, Pin, Share2, Trash2, Undo2 } from 'lucide-react';
+import { type LucideIcon, ChevronRight, Clipboard, Copy, Link2, PencilLine, Pin, Share2, Trash2, Undo2 } from 'lucide-react';
 import { type ReactElement, useContext } from 'react';
 import { DELETE_LEAD, deleteLabel, deleteTitle } from '../actions/action-messages.ts';
 import { openReview } from '../review/proposal.ts';
@@ -32,6 +32,7 @@ import { moveToSource } from './move-to-source.ts';
 import type { CellValue } from './value-cell.tsx';
 import type { RowMenuProps } from './row-menu.tsx';
 import { useInherited } from '../../inheritance/inherited.tsx';
+import { useCopyValue } from './copy-value.tsx';
 
 async function attempt(run: () => Promise<void> | void): Promise<void> {
   try {
@@ -46,7 +47,9 @@ function action(label: string, Icon: LucideIcon, run: () => Promise<void> | void
 }
 
 export function Popup({ trigger, ...row }: RowMenuProps & PopupProps): ReactElement {
-  const { path, entryKey: key, cells, onAction } = row;
+  const { path, entryKey: key, cells, cellName, onAction } = row;
+  const router = useRouter();
+  const copy = useCopyValue();
   const { api } = useConsole();
   const may = useRoleCheck();
   const marks = useMarkActions(row);
@@ -69,52 +72,40 @@ export function Popup({ trigger, ...row }: RowMenuProps & PopupProps): ReactElem
     openReview({ edits: await loadDeletions([cell]), title: `Reset ${key} to inherited`, submit: 'Reset to inherited', done });
   };
   const sharing = useSharingActions(row, deletable);
-  const parts: MenuPart[] = [
-    action('Copy key', Clipboard, async () => copyText(key)),
-    action('Copy link', Link2, async () => copyText(location.origin + link)),
-    ...marks,
-  ];
-  const copyValue = ({ namespace, stored, truncated }: CellValue): MenuPart =>
-    action(single === undefined ? `Copy value of ${leafOf(namespace)}` : 'Copy value', Clipboard, async () =>
-      copyText(truncated || stored?.restricted === true ? (await api.client.config.get(namespace, key)).data.value : (stored?.value ?? '')),
+  const parts: MenuPart[] = cellName
+    ? [action('Open', ChevronRight, () => router.push(link))]
+    : [
+        action('Copy key', Clipboard, async () => copyText(key)),
+        action('Copy link', Link2, async () => copyText(location.origin + link)),
+        ...marks,
+      ];
+  if (single && (single.stored ?? inherited.get(editId(single)))) parts.unshift(action('Copy value', Clipboard, () => copy(single)));
+  const changes = writable.length > 0 ? [...sharing] : [];
+  if (writable.length > 0 && onAction !== undefined)
+    changes.unshift(
+      ...(single ? [action('Duplicate', Copy, () => onAction({ kind: 'copy', key }))] : []),
+      action('Rename', PencilLine, () => onAction({ kind: 'rename', key })),
     );
-  parts.unshift(...cells.filter(({ stored }) => stored !== null).map(copyValue));
-  if (writable.length > 0) {
-    parts.push({ kind: 'line' });
-    if (onAction !== undefined)
-      parts.push(
-        action('Duplicate', Copy, () => onAction({ kind: 'copy', key })),
-        action('Rename', PencilLine, () => onAction({ kind: 'rename', key })),
-      );
-    parts.push(...sharing);
-    for (const cell of overriding)
-      parts.push(action(`Reset ${single === undefined ? `${leafOf(cell.namespace)} ` : ''}to inherited`, Undo2, async () => reset(cell)));
-    if (deletable.length > 0)
-      parts.push(
-        action(
-          single === undefined ? `Delete in ${deletable.map(({ namespace }) => leafOf(namespace)).join(', ')}` : 'Delete',
-          Trash2,
-          remove,
-        ),
-      );
-  }
-  return <MenuPopup trigger={trigger} parts={parts} />;
+  if (single && overriding.length > 0) changes.push(action('Reset to inherited', Undo2, async () => reset(single)));
+  const where = single && !cellName ? '' : ` in ${deletable.map(({ namespace }) => leafOf(namespace)).join(', ')}`;
+  if (deletable.length > 0) changes.push(action(`Delete${where}`, Trash2, remove));
+  return <MenuPopup side="left" trigger={trigger} parts={changes.length === 0 ? parts : [...parts, { kind: 'line' }, ...changes]} />;
 }
 
 /** Actions that move an own value into a source, or lead to the setting that links one. */
-function useSharingActions({ path, entryKey: key, cells }: RowMenuProps, ownCells: readonly CellValue[]): readonly MenuPart[] {
+function useSharingActions({ path, entryKey: key, cells, cellName }: RowMenuProps, ownCells: readonly CellValue[]): readonly MenuPart[] {
   const { api } = useConsole();
   const [may, policies, policyOf, router] = [useRoleCheck(), usePolicies(), usePolicyOf(), useRouter()];
   const canWrite = (namespace: string): boolean => may('editor', namespace);
   if (cells.every(({ namespace }) => (policies.get(namespace)?.inherits ?? policies.get(namespace)?.sharedWith) === undefined))
-    return may('admin', path)
+    return may('admin', path) && !cellName
       ? [action('Share with other services', Share2, () => router.push(`${paths.settings(path)}#shared-values`))]
       : [];
   return ownCells.flatMap(({ namespace, stored }) =>
-    (stored?.restricted === true ? [] : (policies.get(namespace)?.inherits ?? []))
+    (stored?.restricted === true || namespace !== path ? [] : (policies.get(namespace)?.inherits ?? []))
       .filter(canWrite)
       .map((source) =>
-        action(`Move ${namespace === path ? '' : `${leafOf(namespace)} `}to ${source}`, Share2, async () =>
+        action(`Move to ${source}`, Share2, async () =>
           openReview(await moveToSource(api, { namespace, key, source, canWrite, policyOf })),
         ),
       ),

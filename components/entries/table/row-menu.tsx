@@ -14,12 +14,14 @@ export interface RowMenuProps {
   readonly path: string;
   readonly entryKey: string;
   readonly cells: readonly CellValue[];
+  /** Set for the menu of one cell, which has only the actions on its value. */
+  readonly cellName?: string;
   readonly tabIndex: number;
-  /** Opens the dialogs for a single entry. */
+  /** Opens the dialog that renames the key or, in a single namespace, duplicates it. */
   readonly onAction?: ((action: EntryAction) => void) | undefined;
 }
 
-/** Actions on the key of a table row. */
+/** Actions on the key of a table row, or on one of its values. */
 export function RowMenu(props: RowMenuProps): ReactElement {
   return (
     <OnDemand
@@ -32,7 +34,7 @@ export function RowMenu(props: RowMenuProps): ReactElement {
           variant="quiet"
           className="relative z-1 align-middle"
           tabIndex={props.tabIndex}
-          aria-label={`Actions for ${props.entryKey}`}
+          aria-label={props.cellName ? `Menu of ${props.cellName}` : `Actions for ${props.entryKey}`}
         >
           <Ellipsis aria-hidden />
         </Button>

@@ -11,15 +11,17 @@ import { AllowedSelect, useAllowedValues } from '../editor/allowed-values.tsx';
 import { Badge } from '../../ui/badge.tsx';
 import { cx } from '../../ui/cx.ts';
 import { Switch } from '../../ui/switch.tsx';
-import { PlainValue } from '../plain-value.tsx';
-import { SecretLine, useMasks } from '../../policies/secret-masking.tsx';
+import { PlainValue, type PlainValueProps } from '../plain-value.tsx';
+import { MASK, SecretLine, useMasks } from '../../policies/secret-masking.tsx';
 import { RestrictedTag } from '../../restricted/restricted-tag.tsx';
 import { paths } from '../../shell/paths.ts';
 import { Link } from '../../ui/link.tsx';
 import { useInherited } from '../../inheritance/inherited.tsx';
 import { lazyPart, optionalPart } from '../../ui/lazy-part.ts';
+import { useHydrated } from '../../ui/use-hydrated.ts';
 
 const Origin = lazyPart(async () => (await import('../../inheritance/origin.tsx')).Origin);
+const CopyValueButton = optionalPart(async () => (await import('./copy-value.tsx')).CopyValueButton);
 const SchemaMark = optionalPart(async () => (await import('../editor/schema-hint.tsx')).SchemaMark);
 
 const NUMBER = /^-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?(?:[eE][+-]?[0-9]+)?$/;
@@ -40,6 +42,8 @@ export interface CellValue {
   readonly isOffered?: boolean | undefined;
   /** What an override starts from: the inherited value, unless that would copy a secret. */
   readonly start?: string | undefined;
+  /** Whether the editor starts empty, so that a secret is replaced without being shown. */
+  readonly replaces?: boolean;
 }
 
 /** Collects the edits of a table for one review. */
@@ -52,7 +56,7 @@ export interface CellEditing {
   readonly onOpen: (cell: CellValue) => void;
 }
 
-export interface ValueCellProps {
+export interface ValueCellProps extends Pick<PlainValueProps, 'shorten'> {
   readonly cell: CellValue;
   /** Name of the cell for screen readers. */
   readonly name: string;
@@ -62,20 +66,20 @@ export interface ValueCellProps {
 }
 
 /** A value on one line that is edited in place. Secrets are shown on request. */
-export function ValueCell({ cell: rawCell, name, tabIndex, editing }: ValueCellProps): ReactElement {
+export function ValueCell(props: ValueCellProps): ReactElement {
+  const { cell: rawCell, name, tabIndex, editing } = props;
   const container = useRef<HTMLSpanElement>(null);
-  const [typing, setTyping] = useState(false);
+  const [typing, setTyping] = useState<CellValue | null>(null);
   const unsaved = editing?.pending.get(editId(rawCell))?.after?.value;
   const { cell, value, offered, secret, isRestricted, isUnknown } = useResolvedCell(rawCell, unsaved);
   const stopTyping = (refocus: boolean): void => {
-    if (!refocus) return setTyping(false);
-    flushSync(() => setTyping(false));
+    if (!refocus) return setTyping(null);
+    flushSync(() => setTyping(null));
     container.current?.querySelector('button')?.focus();
   };
   if (value === undefined && !typing && isUnknown) return <Badge className="border-dashed">Unknown</Badge>;
-  const valueView = (
-    <ShownValue cell={cell} name={name} tabIndex={tabIndex} editing={editing} value={value} onType={() => setTyping(true)} />
-  );
+  const edit = (target: CellValue): void => (needsDialog(cell, value) ? editing?.onOpen(target) : setTyping(target));
+  const valueView = <ShownValue {...props} cell={cell} value={value} onEdit={() => edit(cell)} />;
   return (
     <span
       ref={container}
@@ -90,17 +94,17 @@ export function ValueCell({ cell: rawCell, name, tabIndex, editing }: ValueCellP
           <RestrictedTag />
         </Link>
       ) : typing && editing !== undefined ? (
-        <CellInput cell={cell} name={name} unsaved={unsaved} onChange={editing.onChange} onLeave={stopTyping} />
+        <CellInput cell={typing} name={name} unsaved={unsaved} onChange={editing.onChange} onLeave={stopTyping} />
       ) : secret && value !== undefined ? (
-        <SecretLine entryKey={name} tabIndex={tabIndex}>
+        <MaskedValue {...props} onReplace={() => edit({ ...cell, replaces: true })}>
           {valueView}
-        </SecretLine>
+        </MaskedValue>
       ) : (
         valueView
       )}
       {offered === undefined || typing ? null : (
         <Suspense>
-          <span className="ml-auto pl-3 @max-[7rem]:hidden" />
+          <span className="ml-auto pl-3 @max-[8.5rem]:hidden" />
           <Origin consumer={cell.namespace} entry={offered} isOverridden={(unsaved ?? cell.stored) !== null} tabIndex={tabIndex} />
         </Suspense>
       )}
@@ -110,6 +114,35 @@ export function ValueCell({ cell: rawCell, name, tabIndex, editing }: ValueCellP
         </Suspense>
       )}
     </span>
+  );
+}
+
+function needsDialog({ truncated, type }: CellValue, value = ''): boolean {
+  return truncated || (type !== 'text' && type !== 'number') || /[\r\n]/.test(value);
+}
+
+function MaskedValue(props: ValueCellProps & { readonly onReplace: () => void; readonly children: ReactElement }): ReactElement {
+  const { name, tabIndex, editing, onReplace, children } = props;
+  const isHydrated = useHydrated();
+  const mask = editing && (
+    <button
+      type="button"
+      tabIndex={tabIndex}
+      aria-label={`Replace ${name}`}
+      onClick={onReplace}
+      className="relative z-1 block h-7 w-12 max-w-full overflow-hidden text-left"
+    >
+      <span className="in-[td:focus-within,td:hover]:hidden">{MASK}</span>
+      <span className="hidden text-accent in-[td:focus-within,td:hover]:inline">Replace</span>
+    </button>
+  );
+  return (
+    <>
+      <SecretLine entryKey={name} tabIndex={tabIndex} mask={mask}>
+        {children}
+      </SecretLine>
+      <Suspense>{isHydrated ? <CopyValueButton {...props} /> : null}</Suspense>
+    </>
   );
 }
 
@@ -138,14 +171,8 @@ function useResolvedCell(rawCell: CellValue, unsaved: string | undefined): Resol
   };
 }
 
-function ShownValue({
-  cell,
-  name,
-  tabIndex,
-  editing,
-  value,
-  onType,
-}: ValueCellProps & { readonly value: string | undefined; readonly onType: () => void }): ReactElement {
+function ShownValue(props: ValueCellProps & { readonly value: string | undefined; readonly onEdit: () => void }): ReactElement {
+  const { cell, name, tabIndex, editing, shorten, value, onEdit } = props;
   const { type } = cell;
   const allowed = useAllowedValues(cell.namespace, cell.key, type);
   const line =
@@ -154,7 +181,7 @@ function ShownValue({
         {cell.required === true ? 'Missing, required' : 'Missing'}
       </Badge>
     ) : (
-      <PlainValue value={value} type={type} />
+      <PlainValue value={value} type={type} shorten={shorten} />
     );
   if (editing === undefined) return line;
   if (type === 'boolean' && value !== undefined)
@@ -183,8 +210,7 @@ function ShownValue({
   const edit = (): void => {
     if (allowed !== null && value === undefined) editing.onChange(cell, allowed[0]);
     else if (type === 'boolean') editing.onChange(cell, 'false');
-    else if (cell.truncated || type === 'json' || type === 'yaml' || /[\r\n]/.test(value ?? '')) editing.onOpen(cell);
-    else onType();
+    else onEdit();
   };
   return (
     <button
@@ -212,7 +238,7 @@ interface CellInputProps extends Pick<ValueCellProps, 'cell' | 'name'>, Pick<Cel
 function CellInput({ name, onChange, onLeave, ...current }: CellInputProps): ReactElement {
   // The edit stays bound to the version that the user started from, even if the table is updated meanwhile.
   const [{ cell, unsaved }] = useState(current);
-  const [typed, setTyped] = useState(unsaved ?? cell.stored?.value ?? cell.start ?? '');
+  const [typed, setTyped] = useState(cell.replaces ? '' : (unsaved ?? cell.stored?.value ?? cell.start ?? ''));
   const valueOf = (input: string): string | undefined =>
     cell.type !== 'number' ? input : NUMBER.test(input.trim()) ? input.trim() : undefined;
   const invalid = typed !== '' && valueOf(typed) === undefined;
@@ -229,11 +255,12 @@ function CellInput({ name, onChange, onLeave, ...current }: CellInputProps): Rea
         aria-label={`New value of ${name}`}
         aria-invalid={invalid}
         title="Enter keeps the change for review, Escape cancels it"
+        placeholder={cell.replaces ? 'New value' : undefined}
         value={typed}
         onFocus={(event) => event.target.select()}
         onChange={({ target }) => {
           setTyped(target.value);
-          onChange(cell, valueOf(target.value) ?? unsaved);
+          onChange(cell, cell.replaces && target.value === '' ? unsaved : (valueOf(target.value) ?? unsaved));
         }}
         onBlur={() => (invalid ? undefined : onLeave(false))}
         onKeyDown={(event) => {

@@ -29,10 +29,10 @@ export function ValueDialog({ cell, editing, onClose }: ValueDialogProps): React
     const [entry] = await currentEntries(api, [cell]);
     return { ...cell, stored: entry ? storedContentOf(entry) : null, type: entry?.type ?? cell.type, truncated: false };
   });
-  const [typedValue, setTypedValue] = useState(editing.pending.get(editId(cell))?.after?.value);
+  const [typedValue, setTypedValue] = useState(cell.replaces ? undefined : editing.pending.get(editId(cell))?.after?.value);
   const [error, setError] = useState<ValueViolation | null>(null);
   const keepEdit = async (): Promise<void> => {
-    if (fullCell !== undefined && typedValue !== undefined) {
+    if (fullCell !== undefined && typedValue !== undefined && !(cell.replaces && typedValue === '')) {
       const violation = await checkValue(fullCell.type, typedValue);
       setError(violation);
       if (violation !== null) return;
@@ -40,6 +40,18 @@ export function ValueDialog({ cell, editing, onClose }: ValueDialogProps): React
     }
     onClose();
   };
+  const editor = ({ type }: CellValue, initial: string): ReactElement => (
+    <CodeEditor
+      value={typedValue ?? initial}
+      type={type}
+      readOnly={false}
+      label="Value"
+      takesFocus
+      onChange={setTypedValue}
+      onValidate={setError}
+      onSave={() => void keepEdit()}
+    />
+  );
   return (
     <Dialog
       open
@@ -47,24 +59,17 @@ export function ValueDialog({ cell, editing, onClose }: ValueDialogProps): React
       where={<ChangesIn namespace={cell.namespace} />}
       initialFocus={() => body.current?.querySelector<HTMLElement>('textarea, .cm-content') ?? body.current}
       size="medium"
-      title={cell.key}
+      title={cell.replaces ? `Replace ${cell.key}` : cell.key}
       keepsInput
     >
       <div ref={body} tabIndex={-1} className="flex h-96 min-h-0 flex-col outline-none">
         {fullCell === undefined ? (
           <DialogBody>{notice}</DialogBody>
+        ) : cell.replaces ? (
+          editor(fullCell, '')
         ) : (
           <Secret namespace={cell.namespace} entryKey={cell.key} values={[fullCell.stored?.value]} takesFocus>
-            <CodeEditor
-              value={typedValue ?? fullCell.stored?.value ?? fullCell.start ?? ''}
-              type={fullCell.type}
-              readOnly={false}
-              label="Value"
-              takesFocus
-              onChange={setTypedValue}
-              onValidate={setError}
-              onSave={() => void keepEdit()}
-            />
+            {editor(fullCell, fullCell.stored?.value ?? fullCell.start ?? '')}
           </Secret>
         )}
       </div>

@@ -19,6 +19,7 @@ import { cx } from '../../ui/cx.ts';
 import { TextInput } from '../../ui/field.tsx';
 import { useWindowedRows } from '../../ui/windowed.ts';
 import { type TreeRow, treeRows } from './tree-rows.ts';
+import { LongName } from '../../ui/long-name.tsx';
 
 const ROW_PX = 30;
 
@@ -160,6 +161,7 @@ function TreeLine({ row, index, selected, onToggle, onOpen }: TreeLineProps): Re
         data-main
         href={isFolder ? paths.service(row.path) : paths.namespace(row.path)}
         title={isFolder ? undefined : row.path}
+        aria-label={row.label}
         aria-current={selected ? 'page' : undefined}
         onClick={onOpen}
         className={cx(
@@ -169,7 +171,7 @@ function TreeLine({ row, index, selected, onToggle, onOpen }: TreeLineProps): Re
         )}
       >
         <Folder className={cx('size-3.5 shrink-0 text-ink-faint', !isFolder && 'invisible')} aria-hidden />
-        <span className="truncate">{row.label}</span>
+        <LongName name={row.label} />
       </Link>
     </li>
   );

@@ -1,7 +1,7 @@
 'use client';
 
 import { useInfiniteQuery } from '@tanstack/react-query';
-import { FolderTree, Plus } from 'lucide-react';
+import { ChevronRight, FolderTree, Plus } from 'lucide-react';
 import { usePathname, useRouter } from 'next/navigation';
 import { type ReactElement, type ReactNode, Suspense, useEffect, useMemo, useState } from 'react';
 import { NamespaceTree } from './namespace-tree.tsx';
@@ -24,6 +24,7 @@ export function TreeLayout({ children }: { readonly children: ReactNode }): Reac
   // On a phone the tree covers the page, so it closes when the next page opens.
   const [treeOpenAt, setTreeOpenAt] = useState<string | null>(null);
   const treeOpen = treeOpenAt === path;
+  const [isCollapsed, setCollapsed] = useState(false);
   const [creating, setCreating] = useState(false);
 
   // The tree shows all namespaces, so each page of the list is followed by a request for the next one.
@@ -53,6 +54,7 @@ export function TreeLayout({ children }: { readonly children: ReactNode }): Reac
             className={cx(
               'w-64 shrink-0 flex-col border-r bg-surface max-md:absolute max-md:inset-0 max-md:z-30 max-md:w-full max-md:border-0',
               treeOpen ? 'flex' : 'flex max-md:hidden',
+              isCollapsed && 'md:w-auto md:[&>div]:hidden',
             )}
           >
             {list.data === undefined ? (
@@ -66,6 +68,10 @@ export function TreeLayout({ children }: { readonly children: ReactNode }): Reac
                 action={action}
               />
             )}
+            <Button variant="quiet" size="sm" className="m-1 mt-auto self-start max-md:hidden" onClick={() => setCollapsed(!isCollapsed)}>
+              <ChevronRight className={cx(!isCollapsed && 'rotate-180')} aria-hidden />
+              {isCollapsed ? <span className="sr-only">Expand sidebar</span> : 'Collapse sidebar'}
+            </Button>
           </aside>
           <main className="flex min-w-0 flex-1 flex-col bg-surface">{children}</main>
         </div>

@@ -1,0 +1,40 @@
+import { Copy } from 'lucide-react';
+import type { ReactElement } from 'react';
+import { editId } from '../../../lib/changes/edit.ts';
+import { useInherited } from '../../inheritance/inherited.tsx';
+import { useConsole } from '../../shell/console-provider.tsx';
+import { copyText } from '../../ui/copy-text.ts';
+import { toast } from '../../ui/toast.ts';
+import { usePendingEdits } from './pending-edits.ts';
+import type { CellValue, ValueCellProps } from './value-cell.tsx';
+import { Button } from '../../ui/button.tsx';
+
+/** Returns a function that copies the whole value of a cell: unsaved, own or inherited. */
+export function useCopyValue(): (cell: CellValue) => void {
+  const { api } = useConsole();
+  const { edits } = usePendingEdits();
+  const { entries } = useInherited();
+  const valueOf = async (cell: CellValue): Promise<string> => {
+    const entry = cell.stored === null ? entries.get(editId(cell)) : { ...cell, ...cell.stored };
+    const known = edits.get(editId(cell))?.after ?? (cell.truncated || entry?.restricted === true ? null : entry);
+    return known?.value ?? (await api.client.config.get((entry ?? cell).namespace, cell.key)).data.value;
+  };
+  return (cell) => void valueOf(cell).then(copyText, (error: unknown) => toast({ variant: 'bad', title: (error as Error).message }));
+}
+
+export function CopyValueButton({ cell, name, tabIndex }: ValueCellProps): ReactElement {
+  const copy = useCopyValue();
+  return (
+    <Button
+      data-secret
+      size="icon-xs"
+      variant="quiet"
+      className="relative z-1"
+      tabIndex={tabIndex}
+      aria-label={`Copy ${name}`}
+      onClick={() => copy(cell)}
+    >
+      <Copy aria-hidden />
+    </Button>
+  );
+}
