@@ -72,6 +72,9 @@ test('offers a backup of what one node has when there is no quorum', async ({ as
   await cluster.open();
   await api.cutAll(true);
   try {
+    await page.getByRole('button', { name: 'Add a node' }).click();
+    await expect(cluster.dialog).toContainText('Cannot save');
+    await cluster.dialog.getByRole('button', { name: 'Cancel' }).click();
     await page.getByRole('button', { name: 'Back up' }).click();
     await cluster.dialog.getByRole('button', { name: 'Back up', exact: true }).click();
     await expect(cluster.dialog.getByRole('alert')).toContainText('may lack the newest changes');

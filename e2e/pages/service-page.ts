@@ -31,6 +31,10 @@ export class ServicePage {
     return this.dialog.getByRole('button', { name: /^Save/ });
   }
 
+  way(name: 'Gradually' | 'All at once'): Locator {
+    return this.dialog.getByRole('radio', { name });
+  }
+
   async edit(name: string, value: string): Promise<void> {
     await this.cell(name).click();
     await this.page.getByLabel(`New value of ${name}`).fill(value);

@@ -1,0 +1,144 @@
+import type { Page } from '@playwright/test';
+import { paths } from '../../components/shell/paths.ts';
+import { EntryPage } from '../pages/entry-page.ts';
+import { RequestPage } from '../pages/request-page.ts';
+import { ServicePage } from '../pages/service-page.ts';
+import { expect, expectAccessible, test } from '../support/fixtures.ts';
+import { acceptInvitation } from '../support/invitation.ts';
+import { uniqueName } from '../support/names.ts';
+
+const PREVIEW = /\/rollout(?:\?|$)/;
+
+/** Holds back requests, as a slow connection does, until the returned function is called. */
+async function hold(page: Page, url: RegExp): Promise<() => void> {
+  let release = (): void => undefined;
+  const released = new Promise<void>((resolve) => (release = resolve));
+  await page.route(url, async (route) => released.then(async () => route.continue()).catch(() => undefined));
+  return release;
+}
+
+test('a review describes only the chosen way, and Enter follows it', async ({ as, api, namespace }) => {
+  const [dev, prod] = [`${namespace}/dev`, `${namespace}/prod`];
+  const instances = new AbortController();
+  try {
+    for (const one of [dev, prod]) {
+      await api.fill(one, { pool: 5 });
+      await api.client.subscribe(one, { apply: () => undefined, service: 'web', signal: instances.signal });
+      await expect.poll(async () => (await api.client.changeRequests.previewRollout(one)).data.instances).toBe(1);
+    }
+    await api.client.policies.put(prod, { rollout: { bake: 'manual' } });
+    const page = await as('editor', { at: paths.service(namespace) });
+    const service = new ServicePage(page);
+    const review = async (cell: string, value: string): Promise<void> => {
+      await service.edit(cell, value);
+      await service.review.click();
+      await expect(service.dialog.getByRole('textbox')).toBeFocused();
+    };
+
+    const release = await hold(page, PREVIEW);
+    await review('pool in prod', '6');
+    await page.keyboard.press('Enter');
+    release();
+    await expect(service.way('Gradually')).toBeChecked();
+    await expect(service.dialog).toContainText('Reaches 1 instance');
+    await expectAccessible(page, 'dialog');
+    await service.way('All at once').check();
+    await expect(service.dialog).not.toContainText('Reaches 1 instance');
+    await page.keyboard.press('Enter');
+    await expect(service.dialog).toBeHidden();
+
+    await review('pool in dev', '6');
+    await expect(service.way('All at once')).toBeChecked();
+    await page.keyboard.press('Enter');
+    await expect(service.dialog).toBeHidden();
+
+    await review('pool in prod', '7');
+    await expect(service.way('Gradually')).toBeChecked();
+    await page.keyboard.press('Enter');
+    await expect(new RequestPage(page).button('Roll back')).toBeVisible();
+    expect([await api.values(dev), await api.values(prod)]).toEqual([{ pool: '6' }, { pool: '6' }]);
+    await api.client.changeRequests.close({ namespace: prod, number: 1 }, { iteration: 1 });
+  } finally {
+    instances.abort();
+  }
+});
+
+test.describe('a request', () => {
+  let page: Page;
+  let request: RequestPage;
+  test.beforeEach(async ({ as, api, namespace }) => {
+    await api.fill(namespace, { pool: 5 });
+    await api.client.policies.put(namespace, { review: { approvals: 1 } }, { confirm: true });
+    await api.client.changeRequests.create(namespace, { title: 'Larger pool', operations: [{ op: 'put', key: 'pool', value: '6' }] });
+    page = await as('viewer');
+    request = new RequestPage(page);
+    await acceptInvitation(api, page.request, { username: `u${uniqueName()}`, role: 'editor', namespaces: [namespace] });
+  });
+
+  test('has no buttons that would move, and no approval before its diff', async ({ api, namespace }) => {
+    const releasePreview = await hold(page, PREVIEW);
+    const releasePolicies = await hold(page, /\/api\/v1\/policies/);
+    await page.goto(paths.request({ namespace, number: 1 }));
+    await expect(request.main).toContainText('Needs 1 approval');
+    await expect(request.button('Approve')).toHaveCount(0);
+    releasePreview();
+    await expect(request.button('Approve')).toBeDisabled();
+    await expect(page.getByRole('list', { name: /^Changes in/ })).toHaveCount(0);
+    await request.button('Approve').click({ force: true });
+    releasePolicies();
+    await expect(request.main).toContainText('5 → 6');
+    await expect(request.button('Approve')).toBeEnabled();
+    await api.client.changeRequests.close({ namespace, number: 1 }, { iteration: 1 });
+  });
+
+  test('is not published by a double click on Approve', async ({ api, namespace }) => {
+    await page.goto(paths.request({ namespace, number: 1 }));
+    await request.button('Approve').click();
+    await expect(request.button('Publish')).toBeEnabled();
+    await request.button('Publish').hover();
+    await page.mouse.down({ clickCount: 2 });
+    await page.mouse.up({ clickCount: 2 });
+    await request.choose('Close request');
+    await expect(request.button('Reopen')).toBeVisible();
+    expect(await api.values(namespace)).toEqual({ pool: '5' });
+  });
+});
+
+test('a review names white space around a secret, and trims it', async ({ as, api, namespace }) => {
+  await api.fill(namespace, { password: 'old', region: 'eu ' });
+  const page = await as('editor', { at: paths.namespace(namespace) });
+  const [service, entry] = [new ServicePage(page), new EntryPage(page)];
+  const trimAndSave = async (key: string): Promise<void> => {
+    await page.getByRole('button', { name: `Trim ${key}` }).click();
+    await service.save.click();
+    await expect(service.dialog).toBeHidden();
+  };
+  await page.getByRole('button', { name: /^Change region/ }).filter({ hasText: 'eu␣' }).click();
+  await page.getByLabel(/^New value of region/).fill(' us ');
+  await page.keyboard.press('Enter');
+  await service.review.click();
+  await trimAndSave('region');
+
+  await page.goto(paths.entry(namespace, 'password'));
+  await page.getByRole('button', { name: 'Show the value of password' }).first().click();
+  await entry.replaceValue('hunter2\n');
+  await entry.reviewButton.click();
+  await expect(service.dialog).toContainText('ends with a line break');
+  await trimAndSave('password');
+  expect(await api.values(namespace)).toEqual({ password: 'hunter2', region: 'us' });
+});
+
+test('Connect asks before it loses the only copy of a key', async ({ as, api, namespace }) => {
+  await api.fill(`${namespace}/prod`, { pool: 5 });
+  const page = await as('admin', { at: `${paths.service(namespace)}?connect=1` });
+  const { dialog } = new ServicePage(page);
+  await dialog.getByRole('button', { name: 'Create read-only key' }).click();
+  await expect(dialog).toContainText('shown only once');
+  await page.mouse.click(1, 1);
+  await expect(dialog.getByRole('alert')).toContainText('cannot be shown again');
+  await expectAccessible(page, 'dialog');
+  await dialog.getByRole('button', { name: 'Copy credentials' }).click();
+  await expect(dialog.getByRole('alert')).toBeHidden();
+  await page.keyboard.press('Escape');
+  await expect(dialog).toBeHidden();
+});
