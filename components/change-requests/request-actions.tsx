@@ -27,6 +27,10 @@ import { StepError } from './step-dialog.tsx';
 import { useCommentDraft } from './use-comment-draft.ts';
 import { type RequestProps, type StepCall, useRequestStep } from './use-request-step.ts';
 import { planText } from '../policies/plan-input.ts';
+import { useSettled } from '../ui/use-settled.ts';
+
+/** Actions that stop a change do not wait for the diff. */
+const STOPS: ReadonlySet<RequestAction> = new Set(['pause', 'rollback', 'cancelAutoPublish', 'close']);
 
 /** Returns the step of an action; null if it always needs a dialog. */
 function stepOf(action: RequestAction, { request, iteration }: RequestProps, comment: string): StepCall | null {
@@ -71,14 +75,18 @@ export function RequestActions({ resolution, ...props }: RequestProps & { readon
   const comment = useCommentDraft(request);
   const deletions = request.changes.filter(({ op }) => op === 'delete');
   const guarded = useGuardsDeletions(resolution)(namespace, deletions) && deletions.length > 0;
-  const preview = useRolloutPreviews([namespace]).get(namespace);
+  const previews = useRolloutPreviews([namespace]);
+  const preview = previews.get(namespace);
   const revert = useQuery({ ...revertQuery(api, request), enabled: state === 'published' }).data ?? null;
   const { data: rollout, error: rolloutError } = useLatestRollout(request);
   // Instances drop out while their nodes are unreachable, which must not move another button under the pointer.
   const [hadInstances, setHadInstances] = useState(false);
   if (!hadInstances && (preview?.instances ?? 0) > 0) setHadInstances(true);
   const situation = { request, preview, hadInstances, rollout, userId: session.actor.id, isReverted: revert !== null };
-  const { next, buttons, menu } = actionsOf(situation);
+  const { next, buttons, menu } = actionsOf(situation, previews.has(namespace));
+  const isSettled = useSettled(buttons.map((action) => labelOf(action, request)).join());
+  const isReady = (action: RequestAction): boolean => !resolution.isLoading || STOPS.has(action);
+  const isEnabled = (action: RequestAction): boolean => !pending && isSettled && isReady(action);
   const isRolling = isActive(request.rollout?.state);
   const isRisky = useKeepsRolledBackValue(request) || guarded;
   const needsDialog: Partial<Record<RequestAction, boolean>> = {
@@ -115,13 +123,20 @@ export function RequestActions({ resolution, ...props }: RequestProps & { readon
         ) : null}
         <fieldset aria-label="Actions" className="mt-2 flex flex-wrap gap-2 empty:hidden">
           {buttons.map((action) => (
-            <Button key={action} variant={action === next ? 'primary' : 'plain'} aria-disabled={pending} onClick={() => choose(action)}>
+            <Button
+              key={action}
+              variant={action === next ? 'primary' : 'plain'}
+              aria-disabled={!isEnabled(action)}
+              onClick={() => (isEnabled(action) ? choose(action) : undefined)}
+            >
               {labelOf(action, request)}
             </Button>
           ))}
           {menu.length === 0 ? null : (
             <Menu
-              parts={menu.map((action) => ({ kind: 'action', label: labelOf(action, request), onChoose: () => choose(action) }))}
+              parts={menu
+                .filter(isReady)
+                .map((action) => ({ kind: 'action', label: labelOf(action, request), onChoose: () => choose(action) }))}
               trigger={
                 <Button size="icon" aria-label="More actions" aria-disabled={pending}>
                   <Ellipsis aria-hidden />

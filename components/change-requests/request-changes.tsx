@@ -48,6 +48,9 @@ export function RequestChanges({ resolution, ...props }: RequestProps & { readon
   const canEdit = request.allowed.includes('edit');
   const rollback = request.steps.findLast(({ kind }) => kind === 'rollout-rollback');
   const hasFailed = isRolledBack(request) && rollback !== undefined && !isByUser(rollback);
+  // The diff stays while a related request is loaded.
+  const [isShown, setShown] = useState(false);
+  if (!isShown && !resolution.isLoading) setShown(true);
   const onClose = (): void => setDialog(null);
   const renderActions = ({ key }: Edit): ReactNode => {
     const change = request.changes.find((each) => each.key === key);
@@ -95,7 +98,7 @@ export function RequestChanges({ resolution, ...props }: RequestProps & { readon
   };
   return (
     <>
-      {resolution.isLoading ? (
+      {resolution.isLoading && !isShown ? (
         <SkeletonLines lines={3} />
       ) : (
         <EditList

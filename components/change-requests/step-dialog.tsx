@@ -14,6 +14,7 @@ import { type RequestProps, type StepCall, type StepState, useRequestStep } from
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { useLive } from '../shell/live/live-provider.tsx';
 import { lacksLeader } from '../shell/writes/write-failure.ts';
+import type { Resolution } from '../inheritance/use-resolution.ts';
 
 export interface StepDialogProps extends RequestProps {
   readonly title: string;
@@ -37,11 +38,13 @@ function messageOf(error: Error): string {
 export function StepDialog({ title, lead, submit = title, publishes, call, onClose, children, ...props }: StepDialogProps): ReactElement {
   const { pending, error, run } = useRequestStep(props);
   const hasDiff = publishes === true || props.iteration !== props.request.iteration;
+  const { resolution } = useRelated(props.request);
   return (
     <FormDialog
       size="medium"
       where={hasDiff ? null : <ChangesIn namespace={props.request.namespace} />}
-      diff={hasDiff ? <ResolvedChanges request={props.request} /> : null}
+      diff={hasDiff ? <ResolvedChanges request={props.request} resolution={resolution} /> : null}
+      disabled={hasDiff && resolution.isLoading}
       title={title}
       description={lead}
       layout="flex flex-col gap-3"
@@ -80,8 +83,7 @@ export function EditedMeanwhile({
   );
 }
 
-function ResolvedChanges({ request }: Pick<RequestProps, 'request'>): ReactElement {
-  const { resolution } = useRelated(request);
+function ResolvedChanges({ request, resolution }: Pick<RequestProps, 'request'> & { readonly resolution: Resolution }): ReactElement {
   if (resolution.isLoading)
     return (
       <>

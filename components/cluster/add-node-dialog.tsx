@@ -16,6 +16,7 @@ import { MEMBER_TIMEOUT_MS, memberFailure } from './member-failure.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
 import { InfoDialog } from '../ui/info-dialog.tsx';
 import { RadioCards } from '../ui/radio-cards.tsx';
+import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 
 export interface AddDialogProps {
   readonly status: ClusterStatus;
@@ -87,6 +88,7 @@ export function AddDialog({ status, replaces, onClose }: AddDialogProps): ReactE
       submitting={replaces === null ? 'Adding' : 'Replacing'}
       pending={add.isPending}
       error={add.error === null ? null : memberFailure(add.error)}
+      notices={<OutageNotice />}
       onSubmit={submit}
       onClose={onClose}
     >

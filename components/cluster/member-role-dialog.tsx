@@ -9,6 +9,7 @@ import { removalEffect, remainingVotersText } from './joining.ts';
 import { MEMBER_TIMEOUT_MS, memberFailure } from './member-failure.ts';
 import type { RemoveDialogProps } from './remove-node-dialog.tsx';
 import { fullClient } from '../../lib/client/create-client.ts';
+import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 
 /** Promotes a read replica to a voter, or demotes any other member. */
 export function MemberRoleDialog({ status, node, onClose }: RemoveDialogProps): ReactElement {
@@ -39,6 +40,7 @@ export function MemberRoleDialog({ status, node, onClose }: RemoveDialogProps): 
           ? `There will be ${left + 1} voting nodes, and ${node} can become the leader. If it is far from the others, writes can become slower.`
           : `${node} keeps serving reads and forwards writes, but does not vote. ${votes ? remainingVotersText(left, spare) : ''}`}
       </p>
+      <OutageNotice />
     </ConfirmDialog>
   );
 }

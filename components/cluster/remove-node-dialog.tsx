@@ -11,6 +11,7 @@ import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { MEMBER_TIMEOUT_MS, memberFailure } from './member-failure.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
+import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 
 export interface RemoveDialogProps {
   readonly status: ClusterStatus;
@@ -50,6 +51,7 @@ export function RemoveDialog({ status, node, onClose }: RemoveDialogProps): Reac
       </p>
       {node === status.node ? <OtherNodeLinks status={status} /> : null}
       <TypedName label={`Type ${node} to confirm`} value={typed} onChange={setTyped} />
+      <OutageNotice />
     </ConfirmDialog>
   );
 }

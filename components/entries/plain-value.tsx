@@ -13,7 +13,8 @@ export interface PlainValueProps {
 
 /** A value on one line of a table, which is cut off if it does not fit. */
 export function PlainValue({ value, type, shorten }: PlainValueProps): ReactElement {
-  const line = oneLine(value.trimStart().slice(0, SHOWN_CHARS), type);
+  const marked = type === 'text' && value.trim() !== '' ? value.replaceAll(/^\s|\s$/g, (end) => (end === '\n' ? '↵' : '␣')) : value;
+  const line = oneLine(marked.trimStart().slice(0, SHOWN_CHARS), type);
   return line === '' ? (
     <BlankValue value={value} />
   ) : (

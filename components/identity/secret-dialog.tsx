@@ -20,7 +20,7 @@ export interface SecretDialogProps {
   readonly onDone: () => void;
 }
 
-/** Shows the secret of a new key once. The dialog closes only when the user confirms that the secret is stored. */
+/** Shows the secret of a new key once. Closing asks first, until the secret is copied or stored. */
 export function SecretDialog({ name, secret, isInvitation = false, title, onDone }: SecretDialogProps): ReactElement {
   const field = useRef<HTMLInputElement>(null);
   const doneButton = useRef<HTMLButtonElement>(null);
@@ -42,7 +42,8 @@ export function SecretDialog({ name, secret, isInvitation = false, title, onDone
   return (
     <Dialog
       open
-      onOpenChange={() => (isStored ? onDone() : undefined)}
+      onOpenChange={onDone}
+      losesSecret={!isStored}
       initialFocus={secret === null ? doneButton : field}
       title={title ?? (isInvitation ? `Invitation for ${name}` : `The key ${name} ${secret === null ? 'cannot be used' : 'is ready'}`)}
       description={

@@ -30,6 +30,7 @@ import { ActionsMenu } from '../shell/actions-menu.tsx';
 import { writeFailure } from '../shell/writes/write-failure.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
 import { warnOfPendingNodes } from './warn-of-pending-nodes.ts';
+import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 
 const USER_ACTION_LABELS = {
   end: 'End sessions',
@@ -188,6 +189,7 @@ export function UsersPage(): ReactElement {
                   ? 'This deletes the account, ends its sessions, revokes its personal access tokens and voids its approvals. API keys and invitations that the user created stay valid, and are listed next.'
                   : 'This ends their sessions, revokes their personal access tokens and voids their approvals. API keys and invitations that they created stay valid, and are listed next. They can sign in again while an access rule matches, so remove them at the identity provider too.'}
             </p>
+            <OutageNotice />
           </ConfirmDialog>
         )}
         {invitation === null || open !== null ? null : (

@@ -10,6 +10,7 @@ import { useConsole } from '../shell/console-provider.tsx';
 import { useMayRead } from './origin.tsx';
 import { type InheritedRead, POLL_MS, inheritedQuery } from './queries.ts';
 import { type ResolvedEdits, resolveEdits } from './resolve-edits.ts';
+import { PENDING_POLICIES } from '../policies/policies-provider.tsx';
 
 /** Maximum number of unedited consumers that are loaded to preview the effects on them. */
 const EFFECTS_MAX = 20;
@@ -80,7 +81,7 @@ export function useResolution(edits: readonly Edit[], otherEdits = NO_EDITS, ena
   const unpreviewed = [...unread, ...affected.slice(EFFECTS_MAX)];
   return {
     ...resolved,
-    isLoading,
+    isLoading: isLoading || policies === PENDING_POLICIES,
     gap:
       unpreviewed.length === 0
         ? null

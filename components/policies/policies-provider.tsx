@@ -10,7 +10,7 @@ import { policiesQuery } from './queries.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 
 /** Until the policies are loaded, any value may be a secret. */
-const MASK_ALL: ReadonlyMap<string, PolicyContent> = new Map([['', { secret: ['**'] }]]);
+export const PENDING_POLICIES: ReadonlyMap<string, PolicyContent> = new Map([['', { secret: ['**'] }]]);
 
 /**
  * Loads the policies of all paths for components that show or change values. They contain labels and colours, and tell which values are
@@ -20,7 +20,7 @@ export function PoliciesProvider({ children }: { readonly children: ReactNode })
   const { api } = useConsole();
   const { data, isPending } = useQuery(policiesQuery(api));
   const policies = useMemo(
-    () => (isPending ? MASK_ALL : new Map(data?.data.items.map(({ path, policy }) => [path, policy ?? {}]))),
+    () => (isPending ? PENDING_POLICIES : new Map(data?.data.items.map(({ path, policy }) => [path, policy ?? {}]))),
     [data, isPending],
   );
   return (

@@ -16,7 +16,7 @@ export function useRolloutPreviews(namespaces: readonly string[]): RolloutPrevie
   return new Map(
     names.flatMap((name, at) => {
       const preview = results[at]?.data?.data;
-      return preview === undefined ? [] : [[name, preview] as const];
+      return preview === undefined && results[at]?.errorUpdateCount !== 0 ? [] : [[name, preview] as const];
     }),
   );
 }

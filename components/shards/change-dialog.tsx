@@ -18,6 +18,7 @@ import { useConsole } from '../shell/console-provider.tsx';
 import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
 import { useIdempotent } from '../shell/writes/use-idempotent.ts';
 import { outcomeOf } from '../entries/review/save-outcome.ts';
+import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 
 /** Time limit for a change. It is longer than an election. */
 const CHANGE_TIMEOUT_MS = 20_000;
@@ -84,6 +85,7 @@ export function ChangeDialog(props: ChangeDialogProps): ReactElement {
       disabled={!canSubmit && !needsPlan}
       pending={change.isPending}
       error={change.error === null ? null : formErrorOf(change.error, false)}
+      notices={<OutageNotice />}
       onSubmit={submit}
       onClose={onClose}
     >

@@ -1,5 +1,5 @@
 import { type VariantProps, cva } from 'class-variance-authority';
-import type { ComponentProps, ReactElement } from 'react';
+import type { ComponentProps, MouseEvent, ReactElement } from 'react';
 import { cx } from './cx.ts';
 
 export const buttonStyle = cva(
@@ -27,6 +27,13 @@ export const buttonStyle = cva(
 
 export type ButtonProps = ComponentProps<'button'> & VariantProps<typeof buttonStyle>;
 
+/** The first click may have put another action under the pointer. */
+function ignoreDoubleClick(event: MouseEvent): void {
+  if (event.detail < 2) return;
+  event.preventDefault();
+  event.stopPropagation();
+}
+
 export function Button({ variant, size, className, type = 'button', ...rest }: ButtonProps): ReactElement {
-  return <button type={type} className={cx(buttonStyle({ variant, size }), className)} {...rest} />;
+  return <button type={type} onClickCapture={ignoreDoubleClick} className={cx(buttonStyle({ variant, size }), className)} {...rest} />;
 }

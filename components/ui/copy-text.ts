@@ -21,8 +21,8 @@ export async function writeClipboard(content: string): Promise<boolean> {
 }
 
 /** Copies text to the clipboard, and says whether that worked. */
-export async function copyText(content: string): Promise<void> {
-  toast(
-    (await writeClipboard(content)) ? { title: 'Copied' } : { variant: 'bad', title: 'The browser does not allow copying on this page' },
-  );
+export async function copyText(content: string, onCopied?: () => void): Promise<void> {
+  const isCopied = await writeClipboard(content);
+  toast(isCopied ? { title: 'Copied' } : { variant: 'bad', title: 'The browser does not allow copying on this page' });
+  if (isCopied) onCopied?.();
 }

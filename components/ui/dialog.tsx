@@ -15,6 +15,9 @@ const SIZES = {
   wide: 'sm:top-[5vh] sm:max-h-[90vh] sm:w-[min(72rem,94vw)]',
 } as const;
 
+const INPUT_PROMPT = ['Discard what you have entered?', 'Keep editing', 'Discard input'];
+const SECRET_PROMPT = ['Have you copied the secret? It cannot be shown again.', 'Keep open', 'Close anyway'];
+
 export interface DialogProps {
   readonly open: boolean;
   readonly onOpenChange: (open: boolean) => void;
@@ -30,6 +33,8 @@ export interface DialogProps {
   readonly losesInput?: boolean | undefined;
   /** Whether closing keeps input that leaving the page would lose. Back then closes the dialog, and a reload asks first. */
   readonly keepsInput?: boolean | undefined;
+  /** Whether it shows the only copy of a secret. Every way of closing then asks first. */
+  readonly losesSecret?: boolean | undefined;
   readonly children: ReactNode;
 }
 
@@ -44,6 +49,7 @@ export function Dialog({
   size = 'narrow',
   losesInput = false,
   keepsInput = false,
+  losesSecret = false,
   children,
 }: DialogProps): ReactElement {
   const nested = useContext(NestedDialogContext);
@@ -51,7 +57,8 @@ export function Dialog({
   useEffect(() => (open ? onOpen?.() : undefined), [open, onOpen]);
   const [hasInput, setHasInput] = useState(false);
   const [confirming, setConfirming] = useState(false);
-  const isGuarded = open && losesInput && hasInput;
+  const isGuarded = open && (losesSecret || (losesInput && hasInput));
+  const [question, keep, discard] = losesSecret ? SECRET_PROMPT : INPUT_PROMPT;
   useLeaveGuard(isGuarded || (open && keepsInput && hasInput), () => (isGuarded ? setConfirming(true) : onOpenChange(false)));
   return (
     <CSPProvider nonce={useNonce()}>
@@ -88,12 +95,12 @@ export function Dialog({
             </header>
             {confirming && isGuarded ? (
               <div role="alert" className="flex flex-wrap items-center gap-2 border-b border-warn/30 bg-warn-wash px-4 py-2 text-sm">
-                <span className="mr-auto font-medium max-sm:basis-full">Discard what you have entered?</span>
+                <span className="mr-auto font-medium max-sm:basis-full">{question}</span>
                 <Button size="sm" onClick={() => setConfirming(false)}>
-                  Keep editing
+                  {keep}
                 </Button>
                 <Button size="sm" variant="danger" onClick={() => onOpenChange(false)}>
-                  Discard input
+                  {discard}
                 </Button>
               </div>
             ) : null}

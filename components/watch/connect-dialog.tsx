@@ -62,6 +62,7 @@ export function ConnectDialog({
   const key = apiKeys.get(namespace) ?? '';
   const setKey = (next: string): void => setApiKeys((before) => new Map(before).set(namespace, next));
   const { restricted, reveals, setReveals } = useReveal(namespace);
+  const [uncopied, setUncopied] = useState<readonly string[]>([]);
   const idempotent = useIdempotent();
   const create = useMutation({
     mutationFn: async () => {
@@ -81,6 +82,7 @@ export function ConnectDialog({
       setKey(data.secret);
       return data.secret;
     },
+    onSuccess: (secret) => setUncopied((before) => [...before, secret]),
   });
   const snippets = snippetsOf({
     endpoint: useHydrated() ? location.origin : '',
@@ -89,8 +91,9 @@ export function ConnectDialog({
     key,
     skipsRestricted: isAdmin && reveals === false,
   });
+  const losesSecret = create.isPending || uncopied.length > 0;
   return (
-    <Dialog open onOpenChange={onClose} initialFocus={field} size="medium" title="Connect an application">
+    <Dialog open losesSecret={losesSecret} onOpenChange={onClose} initialFocus={field} size="medium" title="Connect an application">
       <DialogBody className="flex flex-col gap-3">
         <h3 className="font-semibold">1. Set the credentials</h3>
         <div className="flex flex-wrap gap-2">
@@ -133,7 +136,7 @@ export function ConnectDialog({
         )}
         {create.error === null ? null : <Notice variant="bad" live="assertive" title={create.error.message} />}
         {create.data === key ? <Notice variant="info" live="polite" title={newKeyHint(reveals)} /> : null}
-        <CodeBlock name="credentials" code={snippets.credentials} />
+        <CodeBlock name="credentials" code={snippets.credentials} onCopied={() => setUncopied(uncopied.filter((one) => one !== key))} />
         <h3 className="mt-2 -mb-2 font-semibold">2. Read the configuration</h3>
         <Snippets snippets={snippets} namespace={namespace} />
       </DialogBody>
@@ -230,11 +233,11 @@ function AgentExample({ namespace }: { readonly namespace: string }): ReactEleme
   );
 }
 
-function CodeBlock({ name, code }: { readonly name: string; readonly code: string }): ReactElement {
+function CodeBlock({ name, code, onCopied }: Readonly<{ name: string; code: string; onCopied?: () => void }>): ReactElement {
   return (
     <figure aria-label={name} className="flex items-start gap-2 rounded-md border bg-sunken p-2 pl-3">
       <pre className="min-w-0 flex-1 py-1 font-mono text-xs leading-5 break-words whitespace-pre-wrap select-all">{code}</pre>
-      <Button size="sm" aria-label={`Copy ${name}`} onClick={() => void copyText(code)}>
+      <Button size="sm" aria-label={`Copy ${name}`} onClick={() => void copyText(code, onCopied)}>
         <Copy aria-hidden />
         Copy
       </Button>

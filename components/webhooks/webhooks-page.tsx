@@ -18,6 +18,7 @@ import { WebhookCard } from './webhook-card.tsx';
 import { ConsolePage } from '../shell/console-page.tsx';
 import { writeFailure } from '../shell/writes/write-failure.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
+import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 
 const CONFIRMATIONS = {
   rotate: {
@@ -120,6 +121,7 @@ export function WebhooksPage(): ReactElement {
             onClose={() => show(null)}
           >
             <p>{CONFIRMATIONS[open.kind].body}</p>
+            <OutageNotice />
           </ConfirmDialog>
         ) : null}
         {open?.kind === 'secret' ? (

@@ -44,13 +44,14 @@ test('the keyboard alone requires approval, proposes, approves and rolls out', a
     await ana.keyboard.type('40\n');
     await ana.keyboard.press('Control+s');
     await expect(service.dialog.getByRole('textbox')).toBeFocused();
+    await expect(service.way('Gradually')).toBeChecked();
     await ana.keyboard.type('Larger pool\n');
     await expect(ana).toHaveURL(/number=1/);
 
     await ben.goto(paths.home);
     await tabTo(ben.getByRole('list', { name: 'Needs attention' }).getByRole('link', { name: 'Larger pool' }));
+    await expect(ben.getByRole('button', { name: 'Approve and roll out' })).toBeEnabled();
     await tabTo(ben.getByRole('button', { name: 'Approve and roll out' }));
-    await tabTo(ben.getByRole('dialog').getByRole('button', { name: 'Approve and roll out' }));
     await expect.poll(async () => api.values(prod)).toEqual({ pool: '40' });
 
     const viewer = await as('viewer', { at: paths.changes(prod) });

@@ -125,6 +125,7 @@ test('Connect offers the reveal permission where keys are restricted', async ({ 
     // The node may not have applied the new key yet.
     await expect.poll(async () => (await fetch(url, { headers: { authorization: `Bearer ${secret}` } })).status).toBe(reveal ? 200 : 403);
     await page.keyboard.press('Escape');
+    await dialog.getByRole('button', { name: 'Close anyway' }).click();
     await expect(dialog).toBeHidden();
   }
 });

@@ -182,6 +182,7 @@ test('a reviewer rolls out from the home page in three clicks, and later sees th
     await service.dialog.getByRole('textbox').fill('Smaller pool');
     await ana.page.keyboard.press('Escape');
     await ana.button('Keep editing').click();
+    await service.way('All at once').check();
     await ana.button('Propose').click();
 
     await ben.page.goto(paths.home);

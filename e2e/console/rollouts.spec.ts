@@ -38,6 +38,7 @@ test('rolls a value out, warns on its entry, rolls back by hand and at once, nam
     await entry.open(namespace, 'region');
     await entry.replaceValue('us');
     await entry.reviewButton.click();
+    await page.getByRole('radio', { name: 'Gradually' }).check();
     await expect(page.getByText('3 instances can take part')).toBeVisible();
     await expect(entry.review).toContainText('web: 3 instances, 3 without a health check');
     await request.button('Change the plan').click();

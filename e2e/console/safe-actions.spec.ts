@@ -113,7 +113,10 @@ test('a review names white space around a secret, and trims it', async ({ as, ap
     await service.save.click();
     await expect(service.dialog).toBeHidden();
   };
-  await page.getByRole('button', { name: /^Change region/ }).filter({ hasText: 'eu␣' }).click();
+  await page
+    .getByRole('button', { name: /^Change region/ })
+    .filter({ hasText: 'eu␣' })
+    .click();
   await page.getByLabel(/^New value of region/).fill(' us ');
   await page.keyboard.press('Enter');
   await service.review.click();

@@ -68,6 +68,7 @@ test('the tutorial, and a review with rollout and rollback, succeed on a node th
     await click(page, 'Create read-only key');
     await expect(dialog).toContainText(/CONFMAN_KEY='?confman_/);
     await page.keyboard.press('Escape');
+    await dialog.getByRole('button', { name: 'Close anyway' }).click();
     expect((await api.client.policies.get(PROD, { consistency: 'linearizable' })).data.own?.policy).toMatchObject({ protected: true });
   });
 
@@ -144,6 +145,7 @@ test('the tutorial, and a review with rollout and rollback, succeed on a node th
     await service.edit('BATCH_SIZE in prod', value);
     await service.review.click();
     await dialog.getByRole('textbox').fill(`Batches of ${value}`);
+    await service.way('All at once').check();
     await click(page, 'Propose');
     await expect(main).toContainText('Needs 1 approval.');
     await new Shell(reviewer).open(paths.home);

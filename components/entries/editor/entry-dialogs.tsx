@@ -38,14 +38,13 @@ export function EntryDialogs({ namespace, entryKey, entry, draft, dispatch, savi
   const router = useRouter();
   const { outcome, save, reset } = saving;
   usePreloadedDialogs(session.role !== 'viewer');
-  const rolloutPlan = useRef<SaveRequest['rollout']>(undefined);
+  const choices = useRef<Pick<SaveRequest, 'draft' | 'rollout'>>({ draft: false });
   const rollouts = useRolloutPreviews(open === 'review' ? [namespace] : []);
   const edits = useMemo(
     () => (open === 'review' ? [{ namespace, key: entryKey, before: draft.base, after: draft }] : []),
     [open, namespace, entryKey, draft],
   );
   const resolution = useResolution(edits);
-  const asDraft = useRef(false);
   const [message, setMessage] = useState('');
   // If somebody else has saved first, the merge opens instead of any other dialog.
   const merging =
@@ -57,7 +56,7 @@ export function EntryDialogs({ namespace, entryKey, entry, draft, dispatch, savi
   };
 
   const saveOnto = async (newBase: Base | null, value: string, type: EntryType): Promise<void> => {
-    const saved = await save({ value, type, message: message.trim(), base: newBase, draft: asDraft.current, rollout: rolloutPlan.current });
+    const saved = await save({ value, type, message: message.trim(), base: newBase, ...choices.current });
     if (saved === null) return;
     onOpen(null);
     if (saved.request !== undefined) {
@@ -116,9 +115,9 @@ export function EntryDialogs({ namespace, entryKey, entry, draft, dispatch, savi
           locked={outcome.kind === 'unknown'}
           message={message}
           onMessage={setMessage}
-          onSubmit={(choices) => {
-            asDraft.current = choices.draft;
-            rolloutPlan.current = choices.rollout;
+          onTrim={() => dispatch({ type: 'typed', value: draft.value.trim() })}
+          onSubmit={(chosen) => {
+            choices.current = { draft: chosen.draft, rollout: chosen.rollout };
             saveDraft();
           }}
           onClose={close}

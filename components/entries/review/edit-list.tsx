@@ -14,7 +14,7 @@ import { cx } from '../../ui/cx.ts';
 import { Notice } from '../../ui/notice.tsx';
 import { type Content, type Edit, type EditBatch, changesNothing } from '../../../lib/changes/edit.ts';
 import { byNamespace } from '../../../lib/changes/edit-batches.ts';
-import { maskedHints } from '../../../lib/values/masked-hints.ts';
+import { maskedHints, whiteSpaceHints } from '../../../lib/values/masked-hints.ts';
 import type { ShownEdit } from '../../inheritance/resolve-edits.ts';
 import type { Resolution } from '../../inheritance/use-resolution.ts';
 import { TYPE_LABELS } from '../labels.ts';
@@ -121,7 +121,7 @@ function EditRow({
             <InlineDiff before={kind === 'same' ? null : before} after={after} plain={kind === 'same'} />
           )}
           <TypeChange before={before} after={after} />
-          <MaskedHints masked={masked} after={after} />
+          <ValueHints masked={masked} after={after} />
           {isLong ? (
             <Button size="sm" variant="quiet" className="-my-1 ml-auto" aria-expanded={open} onClick={() => setOpen(!open)}>
               Full diff
@@ -179,8 +179,8 @@ function FullDiff({ before, after }: SidesProps): ReactElement {
   );
 }
 
-function MaskedHints({ masked, after }: { readonly masked: boolean; readonly after: Content | null }): ReactElement | null {
-  const hints = !masked || after === null || isWithheld(after) ? [] : maskedHints(after);
+function ValueHints({ masked, after }: { readonly masked: boolean; readonly after: Content | null }): ReactElement | null {
+  const hints = after === null || isWithheld(after) ? [] : (masked ? maskedHints : whiteSpaceHints)(after);
   return hints.length === 0 ? null : <Badge tone="warn">{hints.join(', ')}</Badge>;
 }
 

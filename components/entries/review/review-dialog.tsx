@@ -1,6 +1,6 @@
 'use client';
 
-import { type ReactElement, type ReactNode, type RefObject, type SyntheticEvent, useMemo, useRef, useState } from 'react';
+import { type ReactElement, type ReactNode, type RefObject, type SyntheticEvent, useEffect, useMemo, useRef, useState } from 'react';
 import type { RolloutPlan } from '../../../lib/contract/schemas/rollouts.ts';
 import { formatNumber } from '../../ui/format.ts';
 import { MessageField } from '../../ui/message-field.tsx';
@@ -26,7 +26,8 @@ import { isActive } from '../../../lib/contract/rollouts.ts';
 import { paths } from '../../shell/paths.ts';
 import { useOpenRequests } from '../../shell/queries/use-open-requests.ts';
 import { Link } from '../../ui/link.tsx';
-import { PlanChoice, type PlanInput, planOf } from '../../rollouts/plan-fields.tsx';
+import { whiteSpaceHints } from '../../../lib/values/masked-hints.ts';
+import { useRolloutChoice } from './use-rollout-choice.tsx';
 
 const SHOWN_MAX = 5;
 
@@ -91,6 +92,7 @@ export interface ReviewDialogProps {
   readonly deletes?: string | undefined;
   readonly onMessage: (message: string) => void;
   readonly onSkip?: ((edit: Edit) => void) | undefined;
+  readonly onTrim: (edit: Edit) => void;
   readonly onStop?: (() => void) | undefined;
   readonly onSubmit: (choices: ReviewChoices) => void;
   readonly onClose: () => void;
@@ -105,25 +107,34 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
   const batches = useMemo(() => batchesOf(edits).length, [edits]);
   const { guarded, unconfirmed, fields } = useConfirmation(props);
   const [draft, setDraft] = useState(false);
-  const { audience, isOptional, isOnlyWay, isEdited, plan } = useRolloutOffer(
-    props.rollouts,
-    batches === 1 && props.deletes === undefined,
-    locked,
-  );
-  const directLabel = proposed.length === 0 ? props.submit : proposed.length === groups.length ? 'Propose' : 'Save and propose';
-  const label = isOnlyWay ? 'Roll out gradually' : directLabel;
-  const chosenPlan = useRef<RolloutPlan>(undefined);
-  const mayDraft = !isEdited && waiting.size === 0;
-  const isPreviewed = !resolution.isLoading && obstacle === null;
-  const ready = [props.ready, isPreviewed, unconfirmed === -1, !saving, plan !== null].every(Boolean);
+  const [sentPlan, setSentPlan] = useState<RolloutPlan>();
+  const mayDraft = waiting.size === 0;
+  const isProposed = proposed.length > 0;
+  const isDraft = draft && mayDraft && isProposed;
+  const fits = batches === 1 && props.deletes === undefined && !isDraft;
+  const { plan, isLoading, control, effect } = useRolloutChoice(props.rollouts, {
+    fits,
+    isProposed,
+    sent: locked ? { plan: sentPlan } : null,
+  });
+  const label = submitLabel(plan === undefined ? props.submit : 'Roll out gradually', proposed.length, groups.length);
+  const isValid = [props.ready, !resolution.isLoading, obstacle === null, unconfirmed === -1, !saving, plan !== null].every(Boolean);
+  const ready = isValid && isLoading !== true;
   const steps = useSteps(props, form);
-  const submit = (event: SyntheticEvent, gradually = false): void => {
+  // An early Enter takes effect once the instances are known, unless they change what it does.
+  const isQueued = useRef(false);
+  useEffect(() => {
+    if (isLoading === true || !isQueued.current) return;
+    isQueued.current = false;
+    if (plan === undefined) form.current?.requestSubmit();
+  }, [isLoading, plan]);
+  const submit = (event: SyntheticEvent): void => {
     event.preventDefault();
     if (steps.needsReview) return edits.length === 0 ? undefined : steps.show('diff');
-    // Repeating a rollout whose outcome is unknown must not turn it into a direct write.
-    if (!locked) chosenPlan.current = gradually || isOnlyWay ? (plan ?? undefined) : undefined;
-    if (ready) props.onSubmit({ confirmed: guarded, proposed, draft: draft && mayDraft, rollout: chosenPlan.current });
-    else form.current?.querySelectorAll<HTMLElement>('[data-confirms]')[unconfirmed]?.focus();
+    isQueued.current = isValid && !ready;
+    if (!ready) return form.current?.querySelectorAll<HTMLElement>('[data-confirms]')[unconfirmed]?.focus();
+    setSentPlan(plan ?? undefined);
+    props.onSubmit({ confirmed: guarded, proposed, draft: isDraft, rollout: plan ?? undefined });
   };
   return (
     <Dialog
@@ -144,9 +155,10 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
         // The browser cannot point to an invalid field of the hidden step.
         noValidate={steps.needsReview}
         onSubmit={submit}
+        onInput={() => (isQueued.current = false)}
         onKeyDown={(event) => (event.key === 'Enter' && (event.ctrlKey || event.metaKey) && !event.repeat ? submit(event) : undefined)}
       >
-        <ReviewBody groups={groups} resolution={resolution} split={split} locked={locked} onSkip={props.onSkip} source={children}>
+        <ReviewBody {...props} groups={groups} source={children}>
           {fields}
           {locked ? null : <OverlapNotice edits={edits} />}
           {groups.map((group) => (
@@ -158,25 +170,26 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
             draft={mayDraft ? draft : null}
             onDraft={locked ? () => undefined : setDraft}
           />
-          {audience}
+          {effect}
         </ReviewBody>
         <DialogNotices>
           {props.notices}
           <OutageNotice namespaces={groups.map(({ namespace }) => namespace)} />
           {obstacle === null ? null : <Notice variant="bad" live="polite" title={obstacle} />}
-          <RolloutNotices previews={props.rollouts} entries={edits} />
+          <RolloutNotices previews={props.rollouts} entries={edits} isGradual={plan !== undefined} />
         </DialogNotices>
         {/* The message is outside the scrolling part, so that focusing it never hides the first changes. */}
         <div className="border-t px-4 py-3 group-data-[step=fields]/review:hidden">
+          {control}
           <MessageField value={props.message} onChange={locked ? () => undefined : props.onMessage} field={message} />
         </div>
         <DialogFooter>
           <p className="mr-auto text-xs text-ink-soft group-data-[step=fields]/review:hidden empty:hidden max-lg:basis-full">
             {unconfirmed === -1
-              ? atomicityText(edits.length, batches, groups.length, label === props.submit || (!isOnlyWay && batches > groups.length))
+              ? atomicityText(edits.length, batches, groups.length, label === props.submit || batches > groups.length)
               : `To confirm, type ${guarded[unconfirmed]} below the changes.`}
           </p>
-          <ReviewButtons {...props} steps={steps} submit={label} ready={ready} batches={batches} onRollOut={isOptional ? submit : null} />
+          <ReviewButtons {...props} steps={steps} submit={label} ready={ready} batches={batches} />
         </DialogFooter>
       </form>
     </Dialog>
@@ -186,10 +199,9 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
 interface ReviewButtonsProps extends ReviewDialogProps {
   readonly steps: ReturnType<typeof useSteps>;
   readonly batches: number;
-  readonly onRollOut: ((event: SyntheticEvent, gradually: true) => void) | null;
 }
 
-function ReviewButtons({ steps, edits, saving, ready, onRollOut, ...props }: ReviewButtonsProps): ReactElement {
+function ReviewButtons({ steps, edits, saving, ready, ...props }: ReviewButtonsProps): ReactElement {
   return (
     <>
       {saving && props.batches > 1 ? (
@@ -203,17 +215,10 @@ function ReviewButtons({ steps, edits, saving, ready, onRollOut, ...props }: Rev
           Cancel
         </Button>
       )}
-      {onRollOut === null || steps.needsReview ? null : (
-        <Button aria-disabled={!ready} onClick={(event) => onRollOut(event, true)}>
-          Roll out gradually
-        </Button>
-      )}
       <Button
         type="submit"
         variant={edits.length > 0 && props.resolution.edits.every((edit) => edit.after === null) ? 'danger' : 'primary'}
         aria-disabled={steps.needsReview ? edits.length === 0 : !ready}
-        // A double click on Review must not save.
-        onClick={(event) => (event.detail > 1 ? event.preventDefault() : undefined)}
         aria-keyshortcuts="Control+Enter"
       >
         {saving ? 'Saving' : steps.needsReview ? 'Review' : props.submit}
@@ -263,6 +268,10 @@ function ProposalNote({ namespaces, waiting, draft, onDraft }: ProposalNoteProps
   );
 }
 
+function submitLabel(direct: string, proposed: number, namespaces: number): string {
+  return proposed === 0 ? direct : proposed === namespaces ? 'Propose' : 'Save and propose';
+}
+
 function atomicityText(edits: number, batches: number, namespaces: number, isDirect: boolean): string | null {
   if (edits < 2 || !isDirect) return null;
   if (batches > namespaces) return `Saved in ${formatNumber(batches)} batches of up to 128 keys. Each batch is atomic.`;
@@ -270,18 +279,15 @@ function atomicityText(edits: number, batches: number, namespaces: number, isDir
 }
 
 /** The scrolling part: the fields that produce the edits (`source`), the diff, and then everything else. */
-function ReviewBody({
-  groups,
-  resolution,
-  split,
-  locked,
-  onSkip,
-  source,
-  children,
-}: Pick<ReviewDialogProps, 'resolution' | 'split' | 'locked' | 'onSkip' | 'children'> & {
-  readonly groups: readonly EditBatch[];
-  readonly source: ReactNode;
-}): ReactElement {
+function ReviewBody(props: ReviewDialogProps & { readonly groups: readonly EditBatch[]; readonly source: ReactNode }): ReactElement {
+  const { groups, resolution, split, locked, onSkip, source, children } = props;
+  const padded = new Set(props.edits.filter(({ after }) => after !== null && whiteSpaceHints(after).length > 0).map(editId));
+  const renderTrim = (edit: Edit): ReactNode =>
+    locked || !padded.has(editId(edit)) ? null : (
+      <Button size="sm" className="-my-1" aria-label={`Trim ${edit.key}`} onClick={() => props.onTrim(edit)}>
+        Trim
+      </Button>
+    );
   // A long diff must scroll by keyboard too.
   const scrollProps = (className: string) => ({ tabIndex: 0, className: cx(PANE, className) });
   return (
@@ -297,7 +303,7 @@ function ReviewBody({
         {resolution.isLoading ? (
           <SkeletonLines lines={3} />
         ) : (
-          groups.map(({ namespace, edits }) => <EditList key={namespace} namespace={namespace} edits={edits} onSkip={onSkip} />)
+          groups.map((group) => <EditList key={group.namespace} {...group} onSkip={onSkip} renderActions={renderTrim} />)
         )}
         <Effects resolution={resolution} />
         {split && groups.length === 0 ? (
@@ -331,36 +337,4 @@ function useConfirmation({ edits, deletes, resolution }: ReviewDialogProps): {
     />
   ));
   return { guarded, unconfirmed: guarded.findIndex((namespace) => typedNames.get(namespace) !== namespace), fields };
-}
-
-interface RolloutOffer {
-  readonly audience: ReactElement | null;
-  /** Whether a rollout is offered as an alternative to saving directly. */
-  readonly isOptional: boolean;
-  /** True if a policy requires it, and while the plan is edited: Enter in one of its fields must not save directly. */
-  readonly isOnlyWay: boolean;
-  readonly isEdited: boolean;
-  /** null while the edited plan is invalid. */
-  readonly plan: RolloutPlan | null;
-}
-
-/** Offers a rollout where instances are connected, or a policy requires it. @param isOneBatch whether the change fits into a rollout */
-function useRolloutOffer(rollouts: RolloutPreviews, isOneBatch: boolean, locked: boolean): RolloutOffer {
-  const [input, setInput] = useState<PlanInput | null>(null);
-  const [preview] = rollouts.values();
-  if (preview === undefined || !isOneBatch || (preview.instances === 0 && !preview.required && input === null))
-    return { audience: null, isOptional: false, isOnlyWay: false, isEdited: false, plan: {} };
-  const { required } = preview;
-  const isEdited = input !== null && !required;
-  return {
-    audience: (
-      <section aria-label="Rollout" className="flex flex-col gap-1.5 rounded-md border bg-ground px-3 py-2">
-        <PlanChoice preview={preview} input={isEdited ? input : null} readOnly={locked} onChange={setInput} />
-      </section>
-    ),
-    isOptional: !required && !locked && !isEdited,
-    isOnlyWay: required || isEdited,
-    isEdited,
-    plan: isEdited ? planOf(input) : {},
-  };
 }

@@ -22,13 +22,24 @@ import { useRolloutPreviews } from '../../rollouts/use-rollout-previews.ts';
 
 const CONFLICT_HINT = 'Their change was not overwritten. The list shows the latest values: check them, then save again.';
 
+const trim = ({ after, ...edit }: Edit): Edit => ({
+  ...edit,
+  after: after && { ...after, value: after.value.trim() },
+  restores: undefined,
+});
+
 export interface ReviewProps extends Proposal, Pick<ReviewDialogProps, 'children' | 'split'> {
   readonly onClose: () => void;
 }
 
 /** Reviews and saves a proposal. */
 export function Review({ children, split, onClose, ...proposal }: ReviewProps): ReactElement {
-  const run = useChangeRun(proposal);
+  const [trimmedIds, setTrimmedIds] = useState<readonly string[]>([]);
+  const allEdits = useMemo(
+    () => proposal.edits.map((one) => (trimmedIds.includes(editId(one)) ? trim(one) : one)),
+    [proposal.edits, trimmedIds],
+  );
+  const run = useChangeRun({ ...proposal, edits: allEdits });
   const { remaining, saved, outcome } = run;
   const [typedMessage, setTypedMessage] = useState<string | null>(null);
   const [choices, setChoices] = useState<ReviewChoices>({ confirmed: [], draft: false });
@@ -38,7 +49,7 @@ export function Review({ children, split, onClose, ...proposal }: ReviewProps): 
   const inFlight = outcome.kind === 'saving' || outcome.kind === 'unknown';
   const savedEdits = useMemo(() => saved.flatMap(({ edits }) => edits), [saved]);
   const resolution = useResolution(remaining, savedEdits, proposal.deletes === undefined);
-  const refusals = useValidation(proposal.edits, !inFlight, resolution);
+  const refusals = useValidation(allEdits, !inFlight, resolution);
   const shownEdits = useMemo(
     () => resolution.edits.map((edit) => ({ ...edit, warning: refusals.get(editId(edit)) ?? edit.warning })),
     [resolution.edits, refusals],
@@ -103,6 +114,7 @@ export function Review({ children, split, onClose, ...proposal }: ReviewProps): 
       locked={inFlight || saved.length > 0}
       onMessage={setTypedMessage}
       onSkip={inFlight || proposal.indivisible === true ? undefined : run.skip}
+      onTrim={(edit) => setTrimmedIds([...trimmedIds, editId(edit)])}
       onStop={run.stop}
       onSubmit={(chosen) => void save(chosen)}
       onClose={close}
