@@ -34,6 +34,8 @@ test('moves a value of three services into a shared namespace, overrides and res
       .last()
       .click();
     await page.getByRole('menuitem', { name: 'Reset to inherited' }).click();
+    await expect(table.dialog.getByRole('list', { name: /^Changes in/ })).toBeVisible();
+    await table.way('All at once').check();
     await table.dialog.getByRole('button', { name: 'Reset to inherited' }).click();
     await expect(row).toContainText('from shared');
   };
@@ -60,6 +62,7 @@ test('moves a value of three services into a shared namespace, overrides and res
     await page.goto(paths.service(`${namespace}/web`));
     await table.edit('broker in prod', 'amqp://mine');
     await table.review.click();
+    await table.way('All at once').check();
     await table.save.click();
     await expect(table.dialog).toBeHidden();
     await expect.poll(() => seen.map((values) => values.at(-1))).toEqual([BROKER, BROKER, 'amqp://mine']);

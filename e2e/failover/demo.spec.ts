@@ -73,6 +73,7 @@ test('the browser part of the tutorial works by keyboard alone', async ({ as, ap
   await tabTo(editor.cell('page-size'));
   await tabTo(editor.page.getByLabel('New value of page-size'), '0\n');
   await tabTo(editor.review);
+  await editor.way('All at once').check();
   await tabTo(editor.dialog.getByRole('textbox'), 'Empty pages');
   await tabTo(editor.dialog.getByRole('button', { name: 'Propose' }));
   await expect(editor.dialog).toBeHidden();

@@ -12,7 +12,7 @@ import { Kbd } from '../../ui/kbd.tsx';
 import { Notice } from '../../ui/notice.tsx';
 import { TypedName } from '../../ui/typed-name.tsx';
 import { EditList, Effects, confirmDeletionLabel } from './edit-list.tsx';
-import { type Edit, type EditBatch, editId } from '../../../lib/changes/edit.ts';
+import { type Edit, type EditBatch, changesNothing, editId } from '../../../lib/changes/edit.ts';
 import { batchesOf } from '../../../lib/changes/edit-batches.ts';
 import { RolloutNotices, type RolloutPreviews } from '../../rollouts/rollout-notice.tsx';
 import { OutageNotice } from '../../shell/writes/outage-notice.tsx';
@@ -114,6 +114,7 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
   const fits = batches === 1 && props.deletes === undefined && !isDraft;
   const { plan, isLoading, control, effect } = useRolloutChoice(props.rollouts, {
     fits,
+    isSame: edits.length > 0 && resolution.edits.every(changesNothing),
     isProposed,
     sent: locked ? { plan: sentPlan } : null,
   });

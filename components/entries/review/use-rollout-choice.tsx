@@ -22,20 +22,22 @@ interface RolloutChoice {
 interface ReviewState {
   /** Whether the change fits into a rollout. */
   readonly fits: boolean;
+  /** Whether programs get the same values as before, so that a rollout would prove nothing. */
+  readonly isSame: boolean;
   readonly isProposed: boolean;
   /** Set once the change may be saved: a retry must not turn a rollout into a direct write, or the reverse. */
   readonly sent: Pick<RolloutChoice, 'plan'> | null;
 }
 
 /** The choice between a rollout and a direct write, where instances are connected. */
-export function useRolloutChoice(rollouts: RolloutPreviews, { fits, isProposed, sent }: ReviewState): RolloutChoice {
+export function useRolloutChoice(rollouts: RolloutPreviews, { fits, isSame, isProposed, sent }: ReviewState): RolloutChoice {
   const [[namespace, preview] = ['', undefined]] = rollouts;
   const [input, setInput] = useState<PlanInput | null>(null);
   const [chosen, setChosen] = useState<boolean | null>(null);
   // Instances drop out while their nodes are unreachable, which must not turn the rollout into a direct write.
   const [offeredIn, setOfferedIn] = useState<string | null>(null);
   const { label } = useEnvironment(namespace);
-  const isPreselected = useNeedsRollout()(namespace) || [namespace, label?.value ?? ''].some(isProduction);
+  const isPreselected = useNeedsRollout()(namespace) || (!isSame && [namespace, label?.value ?? ''].some(isProduction));
   if (!fits || preview === undefined) return { isLoading: fits && isPreselected && rollouts.size > 0, ...sent };
   if (offeredIn !== namespace) {
     if (preview.instances > 0 || preview.required) setOfferedIn(namespace);
