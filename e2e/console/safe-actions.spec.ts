@@ -68,7 +68,7 @@ test.describe('a request', () => {
   let request: RequestPage;
   test.beforeEach(async ({ as, api, namespace }) => {
     await api.fill(namespace, { pool: 5 });
-    await api.client.policies.put(namespace, { review: { approvals: 1 } }, { confirm: true });
+    await api.client.policies.put(namespace, { review: { approvals: 1, trustedProposers: ['admin'] } }, { confirm: true });
     await api.client.changeRequests.create(namespace, { title: 'Larger pool', operations: [{ op: 'put', key: 'pool', value: '6' }] });
     page = await as('viewer');
     request = new RequestPage(page);

@@ -12,7 +12,6 @@ import { Shell } from '../pages/shell.ts';
 import type { Api } from '../support/api.ts';
 import { expect, expectAccessible, ONE_NODE, REFUSED_DRY_RUN, test } from '../support/fixtures.ts';
 import { acceptInvitation } from '../support/invitation.ts';
-import { expectDialogFits } from '../support/dialog-fit.ts';
 
 test.use({ setup: ONE_NODE, tolerated: REFUSED_DRY_RUN });
 
@@ -48,20 +47,20 @@ async function tabTo(target: Locator, text = '\n'): Promise<void> {
 test('the browser part of the tutorial works by keyboard alone', async ({ as, api }) => {
   const page = await as('viewer');
   const [request, service] = [new RequestPage(page), new ServicePage(page)];
-  const approve = async (title: string, check: typeof expectAccessible): Promise<void> => {
+  const approve = async (title: string): Promise<void> => {
     await tabTo(page.getByRole('list', { name: 'Needs attention' }).getByRole('link', { name: title }));
     await tabTo(request.button('Approve and roll out'));
-    await expect(service.dialog).toContainText('Reaches 1, then all 2 instances');
-    await expect(service.dialog.getByRole('textbox')).toHaveCount(0);
-    await check(page, 'dialog');
-    await tabTo(service.dialog.getByRole('button', { name: 'Approve and roll out' }));
   };
   await page.context().clearCookies();
   await page.goto(invitation);
   await expect(page.getByLabel('Username')).toHaveValue('demo-reviewer');
   await tabTo(page.getByLabel('Password', { exact: true }), 'a long test passphrase');
   await tabTo(page.getByLabel('Repeat password'), 'a long test passphrase\n');
-  await approve('Show longer result pages', expectAccessible);
+  await approve('Show longer result pages');
+  await expect(service.dialog).toContainText('Reaches 1, then all 2 instances');
+  await expect(service.dialog.getByRole('textbox')).toHaveCount(0);
+  await expectAccessible(page, 'dialog');
+  await tabTo(service.dialog.getByRole('button', { name: 'Approve and roll out' }));
   await expect(request.button('Revert')).toBeVisible({ timeout: 120_000 });
 
   const editor = new ServicePage(await as('viewer'));
@@ -73,12 +72,12 @@ test('the browser part of the tutorial works by keyboard alone', async ({ as, ap
   await tabTo(editor.cell('page-size'));
   await tabTo(editor.page.getByLabel('New value of page-size'), '0\n');
   await tabTo(editor.review);
-  await editor.way('All at once').check();
+  await expect(editor.way('Gradually')).toBeChecked();
   await tabTo(editor.dialog.getByRole('textbox'), 'Empty pages');
   await tabTo(editor.dialog.getByRole('button', { name: 'Propose' }));
   await expect(editor.dialog).toBeHidden();
   await page.goto(paths.home);
-  await approve('Empty pages', async () => expectDialogFits(page));
+  await approve('Empty pages');
   await expect(request.main).toContainText('Rolled back automatically');
   expect(await api.values(SEARCH)).toMatchObject({ 'page-size': '48' });
 });

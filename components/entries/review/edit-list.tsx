@@ -104,7 +104,7 @@ function EditRow({
 
   return (
     <li className="flex flex-col gap-2 px-4 py-2">
-      <div className="grid items-baseline gap-x-4 gap-y-1 md:grid-cols-[minmax(0,4fr)_minmax(0,5fr)]">
+      <div className="grid grid-cols-1 items-baseline gap-x-4 gap-y-1 md:grid-cols-[minmax(0,4fr)_minmax(0,5fr)]">
         <span className="flex items-baseline gap-2">
           <Badge tone={TONES[kind]} className="min-w-16 justify-center">
             {KIND_LABELS[kind]}

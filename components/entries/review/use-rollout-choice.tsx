@@ -38,6 +38,8 @@ export function useRolloutChoice(rollouts: RolloutPreviews, { fits, isSame, isPr
   const [offeredIn, setOfferedIn] = useState<string | null>(null);
   const { label } = useEnvironment(namespace);
   const isPreselected = useNeedsRollout()(namespace) || (!isSame && [namespace, label?.value ?? ''].some(isProduction));
+  if (!fits && !isProposed && [...rollouts.values()].some((one) => (one?.instances ?? 0) > 0))
+    return { effect: <p className="text-sm text-ink-soft">{AT_ONCE} A rollout takes one batch in one environment.</p> };
   if (!fits || preview === undefined) return { isLoading: fits && isPreselected && rollouts.size > 0, ...sent };
   if (offeredIn !== namespace) {
     if (preview.instances > 0 || preview.required) setOfferedIn(namespace);
