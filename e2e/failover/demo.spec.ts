@@ -109,7 +109,7 @@ test('a review with many notices keeps its diff and its buttons in sight', async
   await page.setViewportSize({ width: 390, height: 664 });
   await page.keyboard.press('Enter');
   await expect(dialog.getByRole('alert')).toBeInViewport({ ratio: 1 });
-  await expect(dialog.getByRole('button', { name: 'Roll out gradually' })).toBeInViewport({ ratio: 1 });
+  await expect(dialog.getByRole('button', { name: 'Propose' })).toBeInViewport({ ratio: 1 });
 });
 
 test('a request asks before closing ends its rollout, and forgets a failure that was corrected', async ({ as, api, namespace }) => {

@@ -11,6 +11,7 @@ export interface SaveFailureProps {
   readonly outcome: Extract<SaveOutcome, { kind: 'refused' | 'unknown' }>;
   readonly type: EntryType;
   readonly role: Role;
+  /** Repeats a save whose outcome is unknown. After a refusal the review's form is submitted, because its choices may have changed. */
   readonly onRetry: () => void;
 }
 
@@ -30,7 +31,7 @@ export function SaveFailure({ outcome, type, role, onRetry }: SaveFailureProps):
       title={title}
       actions={
         canRetry(outcome) ? (
-          <Button size="sm" onClick={onRetry}>
+          <Button size="sm" {...(outcome.kind === 'unknown' ? { onClick: onRetry } : { type: 'submit' })}>
             {outcome.kind === 'unknown' ? 'Check again' : 'Try again'}
           </Button>
         ) : undefined
