@@ -37,7 +37,7 @@ export function useRolloutChoice(rollouts: RolloutPreviews, { fits, isSame, isPr
   // Instances drop out while their nodes are unreachable, which must not turn the rollout into a direct write.
   const [offeredIn, setOfferedIn] = useState<string | null>(null);
   const { label } = useEnvironment(namespace);
-  const isPreselected = useNeedsRollout()(namespace) || (!isSame && [namespace, label?.value ?? ''].some(isProduction));
+  const isPreselected = useNeedsRollout()(namespace) || (!isSame && [namespace, label?.value].some((name = '') => isProduction(name)));
   if (!fits && !isProposed && [...rollouts.values()].some((one) => (one?.instances ?? 0) > 0))
     return { effect: <p className="text-sm text-ink-soft">{AT_ONCE} A rollout takes one batch in one environment.</p> };
   if (!fits || preview === undefined) return { isLoading: fits && isPreselected && rollouts.size > 0, ...sent };
