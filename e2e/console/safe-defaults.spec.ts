@@ -38,7 +38,7 @@ test('New service keeps secrets in one environment, and restricts their keys in 
   await dialog.getByLabel('Name', { exact: true }).fill(namespace);
   await dialog.getByLabel('Environments', { exact: true }).fill('prod, dev');
   await dialog.getByRole('textbox', { name: /^Document/ }).fill('POOL=5\nDB_PASSWORD=hunter2\nDB_URL=postgres://app:one@db\n');
-  await expect(dialog).toContainText('New 3');
+  await expect(dialog).toContainText('Secrets are saved only in dev. Their keys are restricted in production.');
   await expectAccessible(page, 'dialog');
   await dialog.getByRole('button', { name: 'Create service' }).click();
   await expect(dialog.getByRole('button', { name: 'Create read-only key' })).toBeVisible();

@@ -57,7 +57,11 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
         ? (environments.map(namespaceError).find(Boolean) ?? null)
         : null;
   const valid = existing !== undefined && nameError === null && listError === null;
-  const { edits, restricted, secretFields } = useStartingValues(environments, valid ? preview.plan : null, preview.separator);
+  const { edits, restricted, secretFields, secretsSummary } = useStartingValues(
+    environments,
+    valid ? preview.plan : null,
+    preview.separator,
+  );
   const recordWrite = useOwnWrite();
   const prepare = async (report: (done: string) => void): Promise<void> => {
     // Production is protected before it exists, in case a later step fails.
@@ -82,7 +86,7 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
     <Review
       split
       title="New service"
-      lead="Paste a file to give every environment its starting values, or start empty. Secrets go to only one."
+      lead={secretsSummary ?? 'Paste a file to give every environment its starting values, or start empty.'}
       edits={edits}
       message="Initial configuration"
       submit="Create service"
@@ -122,7 +126,12 @@ function useStartingValues(
   environments: readonly string[],
   plan: readonly ImportRow[] | null,
   separator: Edit['separator'],
-): { readonly edits: readonly Edit[]; readonly restricted: readonly string[]; readonly secretFields: ReactElement } {
+): {
+  readonly edits: readonly Edit[];
+  readonly restricted: readonly string[];
+  readonly secretFields: ReactElement;
+  readonly secretsSummary: string | null;
+} {
   const [chosenOwner, setOwner] = useState('');
   const [visibility, setVisibility] = useState<Visibility>('Restricted');
   const policies = usePolicies();
@@ -166,5 +175,7 @@ function useStartingValues(
       )}
     </>
   );
-  return { edits, restricted: visibility === 'Restricted' ? secretKeys : [], secretFields };
+  const inProduction = environments.some(isProduction) ? ` Their keys are ${visibility.toLowerCase()} in production.` : '';
+  const secretsSummary = secretKeys.length === 0 ? null : `Secrets are saved only in ${leafOf(secretsOwner)}.${inProduction}`;
+  return { edits, secretsSummary, restricted: visibility === 'Restricted' ? secretKeys : [], secretFields };
 }
