@@ -16,7 +16,7 @@ import {
   SunMoon,
   TextSearch,
 } from 'lucide-react';
-import { setTheme } from './ui/theme.tsx';
+import { useTheme } from 'next-themes';
 import { usePathname, useRouter } from 'next/navigation';
 import { type ReactElement, useDeferredValue } from 'react';
 import { MASK } from './policies/secret-masking.tsx';
@@ -203,6 +203,7 @@ function usePages(): readonly Command[] {
 
 function useActions(onSignOut: () => void, onNewKey: (environments: readonly string[]) => void): readonly Command[] {
   const { choice, setChoice } = useConsole();
+  const { setTheme } = useTheme();
   const { choose } = useZoneChoice();
   const { status } = useLive();
   const namespace = namespaceOfPath(usePathname());

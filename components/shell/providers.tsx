@@ -1,7 +1,7 @@
 'use client';
 
 import { QueryClientProvider } from '@tanstack/react-query';
-import { ThemeScript } from '../ui/theme.tsx';
+import { ThemeProvider } from 'next-themes';
 import { type ReactElement, type ReactNode, useState } from 'react';
 import { TimeProvider } from '../ui/time.tsx';
 import type { TimeZone } from '../ui/time-zone.ts';
@@ -23,12 +23,13 @@ export function Providers({
   const [queries] = useState(createQueryClient);
   return (
     <NonceProvider value={nonce}>
-      <ThemeScript nonce={nonce} />
-      <QueryClientProvider client={queries}>
-        <TimeProvider renderedAt={renderedAt} zone={zone}>
-          {children}
-        </TimeProvider>
-      </QueryClientProvider>
+      <ThemeProvider attribute="class" defaultTheme="system" enableSystem disableTransitionOnChange nonce={nonce}>
+        <QueryClientProvider client={queries}>
+          <TimeProvider renderedAt={renderedAt} zone={zone}>
+            {children}
+          </TimeProvider>
+        </QueryClientProvider>
+      </ThemeProvider>
     </NonceProvider>
   );
 }

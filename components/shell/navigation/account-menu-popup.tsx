@@ -2,7 +2,7 @@
 
 import { KeyRound, LogOut } from 'lucide-react';
 import type { ReactElement } from 'react';
-import { setTheme, useTheme } from '../../ui/theme.tsx';
+import { useTheme } from 'next-themes';
 import { useZoneChoice } from '../../ui/time.tsx';
 import { choiceOf } from '../../ui/menu.tsx';
 import { Popup as MenuPopup } from '../../ui/menu-popup.tsx';
@@ -19,7 +19,7 @@ const CHANGE_PASSWORD = '/sign-in/password';
 export function Popup({ trigger, onSignOut, onSignOutAtProvider }: AccountMenuProps & PopupProps): ReactElement {
   const { choice, choose } = useZoneChoice();
   const { key, grants, issuer } = useConsole().session;
-  const theme = useTheme();
+  const { theme, setTheme } = useTheme();
   return (
     <MenuPopup
       trigger={trigger}
