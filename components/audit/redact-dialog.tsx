@@ -6,7 +6,7 @@ import { useConsole } from '../shell/console-provider.tsx';
 import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
 import { formatNumber, pluralize } from '../ui/format.ts';
 import { MessageField } from '../ui/message-field.tsx';
-import { ConfirmDialog } from '../ui/confirm-dialog.tsx';
+import { ConfirmDialog } from '../shell/writes/confirm-dialog.tsx';
 import { Field, TextInput } from '../ui/field.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { toast } from '../ui/toast.ts';

@@ -6,9 +6,8 @@ import { EditList, Effects, confirmDeletionLabel } from '../entries/review/edit-
 import { Button } from '../ui/button.tsx';
 import { useRelated } from './use-related.tsx';
 import { ChangesIn } from '../policies/environment.tsx';
-import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 import { Field, type FieldProps, TextInput } from '../ui/field.tsx';
-import { FormDialog } from '../ui/form-dialog.tsx';
+import { FormDialog } from '../shell/writes/form-dialog.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { type RequestProps, type StepCall, type StepState, useRequestStep } from './use-request-step.ts';
 import { SkeletonLines } from '../ui/skeleton.tsx';
@@ -51,7 +50,7 @@ export function StepDialog({ title, lead, submit = title, publishes, call, onClo
       submit={submit}
       pending={pending}
       error={error === null ? null : messageOf(error)}
-      notices={<OutageNotice namespaces={[props.request.namespace]} />}
+      writesTo={[props.request.namespace]}
       onSubmit={(form) => run(async (requests) => call(requests, form), onClose)}
       onClose={onClose}
     >

@@ -7,7 +7,7 @@ import { JoinProgress } from './join-progress.tsx';
 import { joiningOf, removalEffect, STANDBY_HINT, joiningTitle } from './joining.ts';
 import { Field, fieldText, TextInput } from '../ui/field.tsx';
 import { CheckField } from '../ui/form-fields.tsx';
-import { FormDialog } from '../ui/form-dialog.tsx';
+import { FormDialog } from '../shell/writes/form-dialog.tsx';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import { baseUrlError, hostPortError, nodeIdError } from '../../lib/contract/names.ts';
 import type { AddMemberRequest } from '../../lib/contract/schemas/cluster.ts';
@@ -16,7 +16,6 @@ import { MEMBER_TIMEOUT_MS, memberFailure } from './member-failure.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
 import { InfoDialog } from '../ui/info-dialog.tsx';
 import { RadioCards } from '../ui/radio-cards.tsx';
-import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 
 export interface AddDialogProps {
   readonly status: ClusterStatus;
@@ -88,7 +87,6 @@ export function AddDialog({ status, replaces, onClose }: AddDialogProps): ReactE
       submitting={replaces === null ? 'Adding' : 'Replacing'}
       pending={add.isPending}
       error={add.error === null ? null : memberFailure(add.error)}
-      notices={<OutageNotice />}
       onSubmit={submit}
       onClose={onClose}
     >

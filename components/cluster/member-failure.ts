@@ -1,4 +1,4 @@
-import type { FormError } from '../ui/form-dialog.tsx';
+import type { FormError } from '../shell/writes/form-dialog.tsx';
 import { outcomeOf } from '../entries/review/save-outcome.ts';
 
 /** Time limit for a change of members. It is longer than an election and the steps of the change. */

@@ -3,13 +3,12 @@
 import { useMutation } from '@tanstack/react-query';
 import { type ReactElement, useState } from 'react';
 import { useConsole } from '../shell/console-provider.tsx';
-import { ConfirmDialog } from '../ui/confirm-dialog.tsx';
+import { ConfirmDialog } from '../shell/writes/confirm-dialog.tsx';
 import { toast } from '../ui/toast.ts';
 import { removalEffect, remainingVotersText } from './joining.ts';
 import { MEMBER_TIMEOUT_MS, memberFailure } from './member-failure.ts';
 import type { RemoveDialogProps } from './remove-node-dialog.tsx';
 import { fullClient } from '../../lib/client/create-client.ts';
-import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 
 /** Promotes a read replica to a voter, or demotes any other member. */
 export function MemberRoleDialog({ status, node, onClose }: RemoveDialogProps): ReactElement {
@@ -40,7 +39,6 @@ export function MemberRoleDialog({ status, node, onClose }: RemoveDialogProps): 
           ? `There will be ${left + 1} voting nodes, and ${node} can become the leader. If it is far from the others, writes can become slower.`
           : `${node} keeps serving reads and forwards writes, but does not vote. ${votes ? remainingVotersText(left, spare) : ''}`}
       </p>
-      <OutageNotice />
     </ConfirmDialog>
   );
 }

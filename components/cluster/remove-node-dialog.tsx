@@ -4,14 +4,13 @@ import { useMutation } from '@tanstack/react-query';
 import { type ReactElement, useState } from 'react';
 import { removalEffect, remainingVotersText } from './joining.ts';
 import { paths } from '../shell/paths.ts';
-import { ConfirmDialog } from '../ui/confirm-dialog.tsx';
+import { ConfirmDialog } from '../shell/writes/confirm-dialog.tsx';
 import { toast } from '../ui/toast.ts';
 import { TypedName } from '../ui/typed-name.tsx';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { MEMBER_TIMEOUT_MS, memberFailure } from './member-failure.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
-import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 
 export interface RemoveDialogProps {
   readonly status: ClusterStatus;
@@ -51,7 +50,6 @@ export function RemoveDialog({ status, node, onClose }: RemoveDialogProps): Reac
       </p>
       {node === status.node ? <OtherNodeLinks status={status} /> : null}
       <TypedName label={`Type ${node} to confirm`} value={typed} onChange={setTyped} />
-      <OutageNotice />
     </ConfirmDialog>
   );
 }

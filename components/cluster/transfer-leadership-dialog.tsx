@@ -2,7 +2,7 @@
 
 import { useMutation } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
-import { ConfirmDialog } from '../ui/confirm-dialog.tsx';
+import { ConfirmDialog } from '../shell/writes/confirm-dialog.tsx';
 import { toast } from '../ui/toast.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { NO_LEADER } from './node-labels.ts';
@@ -31,6 +31,7 @@ export function TransferDialog({ group, from, to, onClose }: TransferDialogProps
   });
   return (
     <ConfirmDialog
+      writesTo={null}
       title={`Make ${to} the leader?`}
       submit="Make leader"
       submitting="Transferring"

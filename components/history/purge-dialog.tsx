@@ -9,7 +9,7 @@ import { useConsole } from '../shell/console-provider.tsx';
 import { formatNumber, pluralize } from '../ui/format.ts';
 import { MessageField } from '../ui/message-field.tsx';
 import { paths } from '../shell/paths.ts';
-import { ConfirmDialog } from '../ui/confirm-dialog.tsx';
+import { ConfirmDialog } from '../shell/writes/confirm-dialog.tsx';
 import { InfoDialog } from '../ui/info-dialog.tsx';
 import { CheckField } from '../ui/form-fields.tsx';
 import { Link } from '../ui/link.tsx';
@@ -91,6 +91,7 @@ function PurgeForm({ newest, revision, onClose }: PurgeDialogProps): ReactElemen
     );
   return (
     <ConfirmDialog
+      writesTo={[namespace]}
       danger
       title={`Purge old values of ${key}`}
       submit={`Purge ${pluralize(revisions.length, 'revision', 'revisions')}`}

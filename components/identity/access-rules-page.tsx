@@ -19,7 +19,7 @@ import { fullClient } from '../../lib/client/create-client.ts';
 
 const RuleDialog = lazyPart(async () => (await import('./rule-dialog.tsx')).RuleDialog);
 const TestAccessDialog = lazyPart(async () => (await import('./test-access-dialog.tsx')).TestAccessDialog);
-const ConfirmDialog = lazyPart(async () => (await import('../ui/confirm-dialog.tsx')).ConfirmDialog);
+const ConfirmDialog = lazyPart(async () => (await import('../shell/writes/confirm-dialog.tsx')).ConfirmDialog);
 
 /** Revision of a rule that somebody else has deleted while it was being changed. */
 const DELETED_REVISION = 0;

@@ -6,10 +6,9 @@ import { usernameError } from '../../lib/contract/users.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { useIdempotent } from '../shell/writes/use-idempotent.ts';
 import { Field, fieldText, TextInput } from '../ui/field.tsx';
-import { FormDialog } from '../ui/form-dialog.tsx';
+import { FormDialog } from '../shell/writes/form-dialog.tsx';
 import { writeFailure } from '../shell/writes/write-failure.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
-import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 
 /** Invites an administrator, and opens the invitation in this tab. */
 export function FirstAccountDialog({ onClose }: { readonly onClose: () => void }): ReactElement {
@@ -38,7 +37,6 @@ export function FirstAccountDialog({ onClose }: { readonly onClose: () => void }
       title="Create your account"
       description="It administers the cluster. You choose its password next, and are then signed in with it."
       submit="Continue"
-      notices={<OutageNotice />}
       pending={isPending || isSuccess}
       error={writeFailure(error)}
       onSubmit={submit}

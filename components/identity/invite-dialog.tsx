@@ -8,11 +8,10 @@ import { usernameError } from '../../lib/contract/users.ts';
 import { RevealField } from '../restricted/reveal-field.tsx';
 import { RoleChoice } from './role-choice.tsx';
 import { Field, fieldText, TextInput } from '../ui/field.tsx';
-import { type FormError, FormDialog } from '../ui/form-dialog.tsx';
+import { type FormError, FormDialog } from '../shell/writes/form-dialog.tsx';
 import { parseNames } from './key-state.ts';
 import { GROUPS_HINT } from './groups-hint.ts';
 import { ScopeField } from './scope-field.tsx';
-import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 
 export interface InviteDialogProps {
   readonly pending: boolean;
@@ -45,7 +44,6 @@ export function InviteDialog({ pending, error, onSubmit, onClose }: InviteDialog
       description="You get a link at which the user sets a password."
       submit="Create invitation"
       submitting="Creating"
-      notices={<OutageNotice />}
       pending={pending}
       error={error}
       onSubmit={submit}

@@ -5,12 +5,11 @@ import { type Role, ROLES } from '../../lib/contract/model.ts';
 import { scopeError } from '../../lib/contract/names.ts';
 import type { CreateKeyRequest } from '../../lib/contract/schemas/access.ts';
 import { Field, fieldText, NativeSelect, TextInput } from '../ui/field.tsx';
-import { type FormError, FormDialog } from '../ui/form-dialog.tsx';
+import { type FormError, FormDialog } from '../shell/writes/form-dialog.tsx';
 import { type Lifetime, expiryOf, parseNames } from './key-state.ts';
 import { RevealField } from '../restricted/reveal-field.tsx';
 import { ScopeField } from './scope-field.tsx';
 import { RoleChoice } from './role-choice.tsx';
-import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 
 const LIFETIME_LABELS = {
   never: 'never',
@@ -67,7 +66,6 @@ export function NewKeyDialog({ ownerRole, pending, error, onSubmit, onClose }: N
       submit={ownerRole === undefined ? 'Create key' : 'Create token'}
       submitting="Creating"
       noValidate
-      notices={<OutageNotice />}
       pending={pending}
       error={error}
       onSubmit={submit}

@@ -3,10 +3,9 @@
 import type { ReactElement } from 'react';
 import type { ApiKey } from '../../lib/contract/model.ts';
 import { Ago } from '../ui/time.tsx';
-import { type FormError, FormDialog } from '../ui/form-dialog.tsx';
+import { type FormError, FormDialog } from '../shell/writes/form-dialog.tsx';
 import { InfoDialog } from '../ui/info-dialog.tsx';
 import { Notice } from '../ui/notice.tsx';
-import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 
 export interface RevokeDialogProps {
   readonly apiKey: ApiKey;
@@ -39,7 +38,6 @@ export function RevokeDialog({ apiKey, own, lastAdmin, pending, error, onRevoke,
       submit={`Revoke ${name}`}
       submitting="Revoking"
       danger
-      notices={<OutageNotice />}
       pending={pending}
       error={error}
       onSubmit={() => onRevoke()}

@@ -7,12 +7,11 @@ import { LOCAL_ISSUER } from '../../lib/contract/users.ts';
 import { LATEST } from '../shell/queries/console-api.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { keys } from '../shell/queries/keys.ts';
-import { FormDialog } from '../ui/form-dialog.tsx';
+import { FormDialog } from '../shell/writes/form-dialog.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { RoleChoice } from './role-choice.tsx';
 import { useChangeRule } from './use-change-rule.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
-import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 
 /** Changes the role in the access rule that a local user's invitation has created. */
 export function RoleDialog({ username, onClose }: { readonly username: string; readonly onClose: () => void }): ReactElement {
@@ -40,7 +39,6 @@ export function RoleDialog({ username, onClose }: { readonly username: string; r
       title={`Change the role of ${username}`}
       submit={change.needsConfirmation ? 'Save anyway' : 'Save role'}
       disabled={userRule === undefined}
-      notices={<OutageNotice />}
       pending={change.pending}
       error={change.error ?? list.error?.message ?? null}
       onChange={change.reset}

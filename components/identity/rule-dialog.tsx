@@ -7,7 +7,7 @@ import { scopeError } from '../../lib/contract/names.ts';
 import type { AccessRuleDocument, PutAccessRuleRequest } from '../../lib/contract/schemas/people.ts';
 import { Button } from '../ui/button.tsx';
 import { Field, fieldText, TextArea, TextInput } from '../ui/field.tsx';
-import { type FormError, FormDialog } from '../ui/form-dialog.tsx';
+import { type FormError, FormDialog } from '../shell/writes/form-dialog.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { conditionText, readConditions } from '../../lib/contract/conditions.ts';
 import { parseNames } from './key-state.ts';
@@ -15,7 +15,6 @@ import { LOCAL_ISSUER, ruleNameError } from '../../lib/contract/users.ts';
 import { RevealField } from '../restricted/reveal-field.tsx';
 import { ScopeField } from './scope-field.tsx';
 import { RoleChoice } from './role-choice.tsx';
-import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 
 export interface RuleDialogProps {
   /** Saved version of the rule; null for a new rule. */
@@ -83,9 +82,7 @@ export function RuleDialog({
     <FormDialog
       title={stored === null ? 'New access rule' : `Access rule ${stored.name}`}
       notices={
-        addedAccess.length === 0 ? (
-          <OutageNotice />
-        ) : (
+        addedAccess.length === 0 ? null : (
           <Notice variant="warn" live="polite" title="This change widens access">
             <ul>
               {addedAccess.map((one) => (

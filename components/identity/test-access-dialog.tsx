@@ -4,7 +4,7 @@ import { type ReactElement, useState } from 'react';
 import type { TryAccessAnswer, TryAccessRequest } from '../../lib/contract/schemas/people.ts';
 import { grantLines } from '../shell/grant-lines.ts';
 import { Field, fieldText, TextArea } from '../ui/field.tsx';
-import { FormDialog } from '../ui/form-dialog.tsx';
+import { FormDialog } from '../shell/writes/form-dialog.tsx';
 import { Notice } from '../ui/notice.tsx';
 
 export interface TestAccessDialogProps {
@@ -25,6 +25,7 @@ export function TestAccessDialog({ pending, error, result, onSubmit, onClose }: 
   };
   return (
     <FormDialog
+      writesTo={null}
       title="Test access rules"
       description="Paste the claims that the sign-in page showed to a rejected user. Nothing is changed."
       cancel="Close"

@@ -8,7 +8,7 @@ import { useConsole } from '../shell/console-provider.tsx';
 import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
 import { useIdempotent } from '../shell/writes/use-idempotent.ts';
 import { writeFailure } from '../shell/writes/write-failure.ts';
-import type { FormError } from '../ui/form-dialog.tsx';
+import type { FormError } from '../shell/writes/form-dialog.tsx';
 import { fullClient } from '../../lib/client/create-client.ts';
 import { warnOfPendingNodes } from './warn-of-pending-nodes.ts';
 

@@ -3,9 +3,8 @@
 import type { ReactElement } from 'react';
 import type { LocalUser, ResetUserRequest } from '../../lib/contract/schemas/users.ts';
 import { Field, fieldText, TextInput } from '../ui/field.tsx';
-import { type FormError, FormDialog } from '../ui/form-dialog.tsx';
+import { type FormError, FormDialog } from '../shell/writes/form-dialog.tsx';
 import { GROUPS_HINT } from './groups-hint.ts';
-import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 
 export interface UserDialogProps {
   readonly user: LocalUser;
@@ -29,7 +28,6 @@ export function UserDialog({ user, pending, error, onSubmit, onClose }: UserDial
       title={`Edit groups of ${user.username}`}
       submit="Save user"
       submitting="Saving"
-      notices={<OutageNotice />}
       pending={pending}
       error={error}
       onSubmit={submit}

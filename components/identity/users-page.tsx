@@ -30,7 +30,6 @@ import { ActionsMenu } from '../shell/actions-menu.tsx';
 import { writeFailure } from '../shell/writes/write-failure.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
 import { warnOfPendingNodes } from './warn-of-pending-nodes.ts';
-import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 
 const USER_ACTION_LABELS = {
   end: 'End sessions',
@@ -47,7 +46,7 @@ const SecretDialog = lazyPart(async () => (await import('./secret-dialog.tsx')).
 const UserDialog = lazyPart(async () => (await import('./user-dialog.tsx')).UserDialog);
 const RoleDialog = lazyPart(async () => (await import('./role-dialog.tsx')).RoleDialog);
 const LeftoversDialog = lazyPart(async () => (await import('./leftovers-dialog.tsx')).LeftoversDialog);
-const ConfirmDialog = lazyPart(async () => (await import('../ui/confirm-dialog.tsx')).ConfirmDialog);
+const ConfirmDialog = lazyPart(async () => (await import('../shell/writes/confirm-dialog.tsx')).ConfirmDialog);
 
 /** The page's dialogs, and the changes that they submit. */
 function useUserChanges() {
@@ -189,7 +188,6 @@ export function UsersPage(): ReactElement {
                   ? 'This deletes the account, ends its sessions, revokes its personal access tokens and voids its approvals. API keys and invitations that the user created stay valid, and are listed next.'
                   : 'This ends their sessions, revokes their personal access tokens and voids their approvals. API keys and invitations that they created stay valid, and are listed next. They can sign in again while an access rule matches, so remove them at the identity provider too.'}
             </p>
-            <OutageNotice />
           </ConfirmDialog>
         )}
         {invitation === null || open !== null ? null : (

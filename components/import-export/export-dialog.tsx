@@ -2,7 +2,7 @@
 
 import { type ReactElement, useState } from 'react';
 import { usePolicies } from '../policies/environment.tsx';
-import { FormDialog } from '../ui/form-dialog.tsx';
+import { FormDialog } from '../shell/writes/form-dialog.tsx';
 import { pluralize } from '../ui/format.ts';
 import { IMPORT_FORMAT_LABELS } from './format-labels.ts';
 import { RadioCards } from '../ui/radio-cards.tsx';
@@ -31,6 +31,7 @@ export function ExportDialog({ namespace, count, pending, error, onSubmit, onClo
   const [format, setFormat] = useState<TransferFormat>('yaml');
   return (
     <FormDialog
+      writesTo={null}
       title="Export keys"
       description={`${pluralize(count, 'key', 'keys')} from ${namespace}, with values and types.${isLinked ? ' Inherited values are left out.' : ''}`}
       layout="flex flex-col gap-3"

@@ -3,7 +3,7 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { LAB_NAMESPACE } from './run.ts';
-import { ConfirmDialog } from '../ui/confirm-dialog.tsx';
+import { ConfirmDialog } from '../shell/writes/confirm-dialog.tsx';
 import { toast } from '../ui/toast.ts';
 import { isConfmanError } from '../../lib/client/errors.ts';
 import { keys } from '../shell/queries/keys.ts';
@@ -31,6 +31,7 @@ export function RemoveDialog({ onClose }: { readonly onClose: () => void }): Rea
   });
   return (
     <ConfirmDialog
+      writesTo={[LAB_NAMESPACE]}
       title={`Delete ${LAB_NAMESPACE}?`}
       submit="Delete that namespace"
       submitting="Deleting"

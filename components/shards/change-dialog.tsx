@@ -4,7 +4,7 @@ import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
 import { type ReactElement, type ReactNode, type RefObject, useState } from 'react';
 import type { Mark } from './marks.ts';
 import { PlanView } from './plan-view.tsx';
-import { ErrorNotice, FormDialog, type FormError } from '../ui/form-dialog.tsx';
+import { ErrorNotice, FormDialog, type FormError } from '../shell/writes/form-dialog.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { toast } from '../ui/toast.ts';
@@ -18,7 +18,6 @@ import { useConsole } from '../shell/console-provider.tsx';
 import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
 import { useIdempotent } from '../shell/writes/use-idempotent.ts';
 import { outcomeOf } from '../entries/review/save-outcome.ts';
-import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 
 /** Time limit for a change. It is longer than an election. */
 const CHANGE_TIMEOUT_MS = 20_000;
@@ -85,7 +84,6 @@ export function ChangeDialog(props: ChangeDialogProps): ReactElement {
       disabled={!canSubmit && !needsPlan}
       pending={change.isPending}
       error={change.error === null ? null : formErrorOf(change.error, false)}
-      notices={<OutageNotice />}
       onSubmit={submit}
       onClose={onClose}
     >

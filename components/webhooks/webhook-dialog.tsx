@@ -4,11 +4,10 @@ import { type ReactElement, useState } from 'react';
 import type { PutWebhookRequest, Webhook } from '../../lib/contract/schemas/webhooks.ts';
 import { DEFAULT_TOPICS, WEBHOOK_FORMATS, WEBHOOK_TOPICS } from '../../lib/contract/webhooks.ts';
 import { Field, fieldText, NativeSelect, TextInput } from '../ui/field.tsx';
-import { type FormError, FormDialog } from '../ui/form-dialog.tsx';
+import { type FormError, FormDialog } from '../shell/writes/form-dialog.tsx';
 import { CheckField } from '../ui/form-fields.tsx';
 import { parseNames } from '../identity/key-state.ts';
 import { ScopeField } from '../identity/scope-field.tsx';
-import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 import { TOPIC_LABELS, FORMAT_LABELS } from './webhook-card.tsx';
 
 export interface WebhookDialogProps {
@@ -36,7 +35,6 @@ export function WebhookDialog({ hook, pending, error, onSubmit, onClose }: Webho
       title={hook === null ? 'New webhook' : `Edit ${hook.name}`}
       submit="Save"
       submitting="Working…"
-      notices={<OutageNotice />}
       pending={pending}
       error={error}
       onSubmit={submit}

@@ -18,7 +18,6 @@ import { WebhookCard } from './webhook-card.tsx';
 import { ConsolePage } from '../shell/console-page.tsx';
 import { writeFailure } from '../shell/writes/write-failure.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
-import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 
 const CONFIRMATIONS = {
   rotate: {
@@ -35,7 +34,7 @@ const CONFIRMATIONS = {
 
 const WebhookDialog = lazyPart(async () => (await import('./webhook-dialog.tsx')).WebhookDialog);
 const SecretDialog = lazyPart(async () => (await import('../identity/secret-dialog.tsx')).SecretDialog);
-const ConfirmDialog = lazyPart(async () => (await import('../ui/confirm-dialog.tsx')).ConfirmDialog);
+const ConfirmDialog = lazyPart(async () => (await import('../shell/writes/confirm-dialog.tsx')).ConfirmDialog);
 
 const QUERY_KEY = keys.webhooks();
 const REFRESH_MS = 2_500;
@@ -121,7 +120,6 @@ export function WebhooksPage(): ReactElement {
             onClose={() => show(null)}
           >
             <p>{CONFIRMATIONS[open.kind].body}</p>
-            <OutageNotice />
           </ConfirmDialog>
         ) : null}
         {open?.kind === 'secret' ? (

@@ -26,6 +26,8 @@ test('reports the outcome of a save without a quorum, keeps the text, and saves 
   await expect(request.getByRole('main')).toContainText('Ready to publish');
   const invite = await as('admin', { at: paths.invite });
   await expect(invite.getByLabel('Username')).toBeVisible();
+  const audit = await as('admin', { at: '/audit' });
+  await audit.getByRole('button', { name: /^Redact/ }).click();
   const signIn = await (await browser.newContext()).newPage();
   await signIn.goto(`${api.cluster.node('n1').url}${paths.signIn()}`);
   await api.cutAll(true);
@@ -43,6 +45,7 @@ test('reports the outcome of a save without a quorum, keeps the text, and saves 
     await invite.getByRole('button', { name: 'Revert', exact: true }).click();
     await expect(invite.getByRole('dialog')).toContainText(outage);
     await invite.getByRole('button', { name: 'Cancel' }).click();
+    await expect(audit.getByRole('dialog')).toContainText(outage);
     await expect(signIn.getByText('n1 has no leader')).toBeVisible();
     await request.getByRole('button', { name: 'Publish', exact: true }).click();
     await entry.reviewButton.click();

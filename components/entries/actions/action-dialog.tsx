@@ -28,7 +28,7 @@ import { NewKey } from './new-key-dialog.tsx';
 import { NewService } from './new-service-dialog.tsx';
 import { CreateNamespace } from './create-namespace.tsx';
 import { Field, fieldText, TextArea, TextInput } from '../../ui/field.tsx';
-import { FormDialog } from '../../ui/form-dialog.tsx';
+import { FormDialog } from '../../shell/writes/form-dialog.tsx';
 
 /** An action that opens a dialog, with the entries that it concerns. */
 export type EntryAction =
@@ -181,6 +181,7 @@ interface EditNamespaceDialogProps {
 function EditNamespaceDialog({ about, pending, error, onSubmit, onClose }: EditNamespaceDialogProps): ReactElement {
   return (
     <FormDialog
+      writesTo={[about.namespace]}
       where={<ChangesIn namespace={about.namespace} />}
       title="Edit namespace"
       submit="Save"

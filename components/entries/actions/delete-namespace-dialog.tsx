@@ -3,7 +3,7 @@
 import { type ReactElement, useState } from 'react';
 import type { Namespace } from '../../../lib/contract/model.ts';
 import { ChangesIn } from '../../policies/environment.tsx';
-import { FormDialog } from '../../ui/form-dialog.tsx';
+import { FormDialog } from '../../shell/writes/form-dialog.tsx';
 import { pluralize } from '../../ui/format.ts';
 import { TypedName } from '../../ui/typed-name.tsx';
 
@@ -20,6 +20,7 @@ export function DeleteNamespaceDialog({ about, pending, error, onSubmit, onClose
   const [typed, setTyped] = useState('');
   return (
     <FormDialog
+      writesTo={[about.namespace]}
       where={<ChangesIn namespace={about.namespace} />}
       title={`Delete ${about.namespace}?`}
       description={`${deletedEntriesText(about.entries)} You can restore keys from their history.`}

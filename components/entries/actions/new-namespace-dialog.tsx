@@ -3,7 +3,7 @@
 import { type ReactElement, useState } from 'react';
 import { namespaceError } from '../../../lib/contract/names.ts';
 import { Field, fieldText, TextArea, TextInput } from '../../ui/field.tsx';
-import { FormDialog } from '../../ui/form-dialog.tsx';
+import { FormDialog } from '../../shell/writes/form-dialog.tsx';
 
 export interface NewNamespace {
   readonly namespace: string;

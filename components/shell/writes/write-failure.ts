@@ -1,5 +1,5 @@
 import { isConfmanError } from '../../../lib/client/errors.ts';
-import type { FormError } from '../../ui/form-dialog.tsx';
+import type { FormError } from './form-dialog.tsx';
 
 /** Whether a request had no effect because no leader was available. */
 export function lacksLeader(error: Error | null): boolean {

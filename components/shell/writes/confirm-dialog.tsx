@@ -1,11 +1,12 @@
 'use client';
 
 import { type ReactElement, type ReactNode, useRef } from 'react';
-import { Button } from './button.tsx';
-import { Dialog, DialogBody, DialogFooter, DialogNotices } from './dialog.tsx';
-import { ErrorNotice, type FormError } from './form-dialog.tsx';
+import { Button } from '../../ui/button.tsx';
+import { Dialog, DialogBody, DialogFooter, DialogNotices } from '../../ui/dialog.tsx';
+import { OutageNotice } from './outage-notice.tsx';
+import { ErrorNotice, type FormDialogProps, type FormError } from './form-dialog.tsx';
 
-export interface ConfirmDialogProps {
+export interface ConfirmDialogProps extends Pick<FormDialogProps, 'writesTo'> {
   readonly title: string;
   /** Explains in one or two sentences what will happen. */
   readonly children: ReactNode;
@@ -24,23 +25,16 @@ export interface ConfirmDialogProps {
  * Dialog that explains an action and asks for confirmation.
  * The focus is on the button that cancels, and Enter in a field confirms nothing.
  */
-export function ConfirmDialog({
-  title,
-  children,
-  submit,
-  submitting,
-  danger = false,
-  pending,
-  error,
-  disabled = false,
-  onSubmit,
-  onClose,
-}: ConfirmDialogProps): ReactElement {
+export function ConfirmDialog(props: ConfirmDialogProps): ReactElement {
+  const { title, children, submit, submitting, danger = false, pending, error, disabled = false, writesTo, onSubmit, onClose } = props;
   const cancel = useRef<HTMLButtonElement>(null);
   return (
     <Dialog open onOpenChange={(open) => (open || pending ? undefined : onClose())} title={title} initialFocus={cancel}>
       <DialogBody className="flex flex-col gap-3 text-ink-soft">{children}</DialogBody>
-      <DialogNotices>{error === null ? null : <ErrorNotice error={error} />}</DialogNotices>
+      <DialogNotices>
+        {error === null ? null : <ErrorNotice error={error} />}
+        {writesTo === null ? null : <OutageNotice namespaces={writesTo} />}
+      </DialogNotices>
       <DialogFooter>
         <Button ref={cancel} variant="quiet" onClick={onClose} disabled={pending}>
           Cancel

@@ -1,9 +1,10 @@
 'use client';
 
 import { type ReactElement, type ReactNode, type RefObject, type SubmitEvent, useRef } from 'react';
-import { Button } from './button.tsx';
-import { Dialog, DialogBody, DialogFooter, DialogNotices, type DialogProps } from './dialog.tsx';
-import { Notice } from './notice.tsx';
+import { Button } from '../../ui/button.tsx';
+import { Dialog, DialogBody, DialogFooter, DialogNotices, type DialogProps } from '../../ui/dialog.tsx';
+import { OutageNotice } from './outage-notice.tsx';
+import { Notice } from '../../ui/notice.tsx';
 
 export interface FormError {
   readonly title: string;
@@ -22,6 +23,8 @@ export interface FormDialogProps extends Pick<DialogProps, 'title' | 'descriptio
   readonly layout?: string | undefined;
   /** Notices that stay visible while the fields scroll. */
   readonly notices?: ReactNode;
+  /** Namespaces for the outage notice: by default the cluster's own data, and null if nothing is saved. */
+  readonly writesTo?: readonly string[] | null;
   /** Further buttons, before Cancel. */
   readonly actions?: ReactNode;
   readonly cancel?: string | undefined;
@@ -74,6 +77,7 @@ export function FormDialog(props: FormDialogProps): ReactElement {
         <DialogNotices>
           {error === null ? null : <ErrorNotice error={typeof error === 'string' ? { title: error } : error} />}
           {props.notices}
+          {props.writesTo === null ? null : <OutageNotice namespaces={props.writesTo} />}
         </DialogNotices>
         <DialogFooter>
           {props.actions}
