@@ -1,16 +1,17 @@
 'use client';
 
 import { type QueryKey, useQueryClient } from '@tanstack/react-query';
-import type { ReactElement } from 'react';
+import { type ReactElement, Suspense } from 'react';
 import { RotateCw } from 'lucide-react';
-import { useConsole } from '../console-provider.tsx';
-import { SESSION_ENDED } from '../labels.ts';
 import type { FirstFailure, ReadState } from './read-state.ts';
-import type { Problem } from '../../../lib/contract/schemas/problem.ts';
-import { Button, buttonStyle } from '../../ui/button.tsx';
+import { Button } from '../../ui/button.tsx';
+import { lazyPart } from '../../ui/lazy-part.ts';
 import { Notice } from '../../ui/notice.tsx';
-import { paths } from '../paths.ts';
-import { withoutHistories } from './format-freshness.ts';
+
+// These follow a response, so the node can serve their code too.
+const WaitingNotice = lazyPart(async () => (await import('./refusal-notices.tsx')).WaitingNotice);
+const RefusalNotice = lazyPart(async () => (await import('./refusal-notices.tsx')).RefusalNotice);
+const REFUSALS = new Set(['unauthenticated', 'forbidden', 'history-expired', 'encryption-key-missing']);
 
 export interface ReadNoticesProps {
   readonly state: ReadState;
@@ -28,21 +29,7 @@ export function ReadNotices({ state, queryKey, className }: ReadNoticesProps): R
     ) : failure !== null ? (
       <ReadFailure failure={failure} queryKey={queryKey} />
     ) : null;
-  return notice === null || className === undefined ? notice : <div className={className}>{notice}</div>;
-}
-
-/** Notice that a node lacks a version that this browser has seen, and the leader cannot or may not stand in. */
-function WaitingNotice({ problem }: { readonly problem: Problem }): ReactElement {
-  const { node } = useConsole().choice;
-  const report = problem.groups?.[0];
-  return (
-    <Notice variant="wait" live="polite" title={<span data-testid="waiting">{report?.node ?? node ?? 'This node'} is behind</span>}>
-      {node === null ? 'No leader can serve this page instead.' : 'Your read settings ask for this node.'} What you have saved is safe, and
-      the page updates by itself.
-      {report && ` ${report.node} is at ${report.applied}, waiting for ${withoutHistories(report.required)}.`}
-      {report?.reason === undefined ? null : ` The node says: ${report.reason}`}
-    </Notice>
-  );
+  return notice && <Suspense>{className === undefined ? notice : <div className={className}>{notice}</div>}</Suspense>;
 }
 
 /** Notice that a read has failed: what happened, the id to find it in the logs, and a button to try again. */
@@ -50,48 +37,7 @@ function ReadFailure({ failure, queryKey }: { readonly failure: FirstFailure; re
   const queries = useQueryClient();
   const { code, message } = failure;
   const requestId = failure.problem?.instance ?? '';
-  if (code === 'unauthenticated') {
-    return (
-      <Notice
-        variant="warn"
-        live="assertive"
-        title="Signed out"
-        actions={
-          <a href={paths.signIn(location.pathname + location.search)} className={buttonStyle({ size: 'sm' })}>
-            Sign in
-          </a>
-        }
-      >
-        {SESSION_ENDED}
-      </Notice>
-    );
-  }
-  if (code === 'forbidden') {
-    // The same request would be refused again, so there is no button to repeat it.
-    return (
-      <Notice variant="warn" live="assertive" title="You do not have access to this">
-        Ask an administrator, or sign in as somebody else. The node says: {message}
-      </Notice>
-    );
-  }
-  if (code === 'history-expired')
-    return (
-      <Notice variant="info" live="polite" title="These values have expired or were purged">
-        {message}
-      </Notice>
-    );
-  if (code === 'encryption-key-missing') {
-    const clusterLink = (
-      <a href={paths.cluster} className={buttonStyle({ size: 'sm' })}>
-        Open the cluster page
-      </a>
-    );
-    return (
-      <Notice variant="bad" live="assertive" title="These values cannot be decrypted on this node" actions={clusterLink}>
-        {message}
-      </Notice>
-    );
-  }
+  if (REFUSALS.has(code)) return <RefusalNotice code={code} message={message} />;
   const isUnreachable = code === 'unreachable' || code === 'deadline';
   return (
     <Notice
