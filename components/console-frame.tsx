@@ -3,7 +3,6 @@
 import { type ReactElement, type ReactNode, Suspense, useEffect, useState } from 'react';
 import { ReviewHost } from './entries/review/review-host.tsx';
 import { InboxCount } from './change-requests/inbox-count.tsx';
-import { paths } from './shell/paths.ts';
 import { AccountMenu } from './shell/navigation/account-menu.tsx';
 import { PaletteButton } from './shell/navigation/palette-button.tsx';
 import { TopBar } from './shell/navigation/top-bar.tsx';
@@ -31,7 +30,7 @@ function UnsavedGuard(): ReactElement {
 
 /** Frame of every page: the top bar, the status bars and important notices. */
 export function ConsoleFrame({ children }: { readonly children: ReactNode }): ReactElement {
-  const { dropped, dismissDropped, api } = useConsole();
+  const { dropped, dismissDropped } = useConsole();
   const [paletteOpen, setPaletteOpen] = useState(false);
   const [addingTo, setAddingTo] = useState<readonly string[] | null>(null);
   const [paletteQuery, setPaletteQuery] = useState('');
@@ -42,16 +41,6 @@ export function ConsoleFrame({ children }: { readonly children: ReactNode }): Re
   };
 
   useTypeAhead({ active: paletteOpen && addingTo === null, onType: setPaletteQuery, onClose: close });
-
-  const signOut = async (atProvider = false): Promise<void> => {
-    let next = paths.signIn();
-    try {
-      const { data } = await api.client.signIn.signOut();
-      if (atProvider) next = data.provider ?? next;
-    } finally {
-      location.assign(next);
-    }
-  };
 
   return (
     <div className="flex h-dvh flex-col">
@@ -65,7 +54,7 @@ export function ConsoleFrame({ children }: { readonly children: ReactNode }): Re
         <UnsavedGuard />
         <StatusButton />
         <PaletteButton onOpen={() => setPaletteOpen(true)} />
-        <AccountMenu onSignOut={() => void signOut()} onSignOutAtProvider={() => void signOut(true)} />
+        <AccountMenu />
       </TopBar>
       <StatusBars />
       {dropped.length === 0 ? null : (
@@ -82,14 +71,7 @@ export function ConsoleFrame({ children }: { readonly children: ReactNode }): Re
       <MissingNotice />
       {paletteOpen ? (
         <Suspense fallback={<div aria-hidden className="fixed inset-0 z-40 bg-black/45" />}>
-          <Palette
-            query={paletteQuery}
-            onQuery={setPaletteQuery}
-            addingTo={addingTo}
-            onNewKey={setAddingTo}
-            onClose={close}
-            onSignOut={() => void signOut()}
-          />
+          <Palette query={paletteQuery} onQuery={setPaletteQuery} addingTo={addingTo} onNewKey={setAddingTo} onClose={close} />
         </Suspense>
       ) : null}
     </div>

@@ -19,6 +19,7 @@ import {
 import { useTheme } from 'next-themes';
 import { usePathname, useRouter } from 'next/navigation';
 import { type ReactElement, useDeferredValue } from 'react';
+import { useSignOut } from './shell/sign-in/use-sign-out.ts';
 import { MASK } from './policies/secret-masking.tsx';
 import { snippetOf } from './search/snippet.ts';
 import { ANY_NODE, READ_MODE_LABELS, THEME_LABELS, ZONE_LABELS } from './shell/navigation/preference-labels.ts';
@@ -58,11 +59,10 @@ export interface PaletteProps {
   readonly addingTo: readonly string[] | null;
   readonly onNewKey: (environments: readonly string[]) => void;
   readonly onClose: () => void;
-  readonly onSignOut: () => void;
 }
 
 /** Command palette, which finds all pages and actions of the console by their names. */
-export function Palette({ query, onQuery, addingTo, onNewKey, onClose, onSignOut }: PaletteProps): ReactElement {
+export function Palette({ query, onQuery, addingTo, onNewKey, onClose }: PaletteProps): ReactElement {
   const { api } = useConsole();
   const router = useRouter();
   const search = useDeferredValue(query.trim());
@@ -81,7 +81,7 @@ export function Palette({ query, onQuery, addingTo, onNewKey, onClose, onSignOut
   });
   const valueMatches = useInfiniteQuery({ ...searchQuery(api, search, 'value', RESULTS_MAX), enabled: searching, staleTime: 5000 });
   const isSecret = useSecretKeys();
-  const actions = useActions(onSignOut, onNewKey);
+  const actions = useActions(onNewKey);
   const pages = usePages();
   if (addingTo !== null)
     return (
@@ -201,8 +201,9 @@ function usePages(): readonly Command[] {
   }));
 }
 
-function useActions(onSignOut: () => void, onNewKey: (environments: readonly string[]) => void): readonly Command[] {
+function useActions(onNewKey: (environments: readonly string[]) => void): readonly Command[] {
   const { choice, setChoice } = useConsole();
+  const signOut = useSignOut();
   const { setTheme } = useTheme();
   const { choose } = useZoneChoice();
   const { status } = useLive();
@@ -242,6 +243,6 @@ function useActions(onSignOut: () => void, onNewKey: (environments: readonly str
       Icon: Server,
       run: () => setChoice({ ...choice, node }),
     })),
-    { id: 'sign-out', label: 'Sign out', Icon: LogOut, run: onSignOut },
+    { id: 'sign-out', label: 'Sign out', Icon: LogOut, run: () => void signOut() },
   ];
 }

@@ -4,12 +4,15 @@ import { useRouter } from 'next/navigation';
 import type { ReactElement } from 'react';
 import type { Edit } from '../lib/changes/edit.ts';
 import { groupBy } from '../lib/kernel/group-by.ts';
+import { usePendingEdits } from './entries/table/pending-edits.ts';
 import { paths } from './shell/paths.ts';
 import { useStoredDrafts } from './shell/use-stored-draft.ts';
 import { Button } from './ui/button.tsx';
 import { pluralize } from './ui/format.ts';
 import { Menu } from './ui/menu.tsx';
 import { toast } from './ui/toast.ts';
+
+const isEditor = (subject: string): boolean => subject.startsWith('editor/');
 
 function placesOf([subject, draft]: [string, unknown]): { label: string; href: string; count: number }[] {
   if (subject === 'edits')
@@ -18,6 +21,7 @@ function placesOf([subject, draft]: [string, unknown]): { label: string; href: s
       href: paths.namespace(namespace),
       count: length,
     }));
+  if (isEditor(subject)) return [{ ...(draft as { label: string; href: string }), count: 1 }];
   if (!subject.startsWith('settings/')) return [{ label: `Comment “${String(draft).slice(0, 30)}”`, href: subject, count: 1 }];
   const path = subject.slice('settings/'.length);
   return [{ label: `Settings of ${path}`, href: paths.settings(path), count: 1 }];
@@ -28,9 +32,15 @@ export function UnsavedMenu(): ReactElement {
   const router = useRouter();
   const [drafts, update] = useStoredDrafts();
   const places = Object.entries(drafts).flatMap(placesOf);
+  const { edits, add } = usePendingEdits();
+  const undo = (): void => {
+    update((newer) => ({ ...drafts, ...newer }));
+    add([...edits.values()]);
+  };
   const discard = (): void => {
     update(() => ({}));
-    toast({ title: 'Changes discarded', action: { label: 'Undo', run: () => update((newer) => ({ ...drafts, ...newer })) } });
+    const kept = Object.keys(drafts).some(isEditor) && { detail: 'Text in an editor stays there until you discard it.' };
+    toast({ title: 'Changes discarded', ...kept, action: { label: 'Undo', run: undo } });
   };
   return (
     <Menu

@@ -1,5 +1,6 @@
 import type { Locator } from '@playwright/test';
 import { paths } from '../../components/shell/paths.ts';
+import { EntryPage } from '../pages/entry-page.ts';
 import { ServicePage } from '../pages/service-page.ts';
 import { SettingsPage } from '../pages/settings-page.ts';
 import { expect, expectAccessible, test } from '../support/fixtures.ts';
@@ -45,6 +46,17 @@ test('unsaved input shows on every page, and closing the tab asks', async ({ as,
   await expect(count).toBeHidden();
   await expect.poll(async () => page.evaluate(() => dispatchEvent(new Event('beforeunload', { cancelable: true })))).toBe(true);
   await page.getByRole('button', { name: 'Undo' }).click();
+  await expect(count).toHaveText('2 unsaved');
+
+  const entry = new EntryPage(page);
+  await page.goto(paths.newEntry(`${namespace}/prod`, 'region'));
+  await entry.replaceValue('eu');
+  await expect(count).toHaveText('3 unsaved');
+  const question = page.waitForEvent('dialog').then(async (dialog) => dialog.dismiss());
+  await page.getByRole('button', { name: /^Account/ }).click();
+  await page.getByRole('menuitem', { name: 'Sign out' }).click();
+  await question;
+  await entry.reviewAndSave();
   await expect(count).toHaveText('2 unsaved');
 });
 

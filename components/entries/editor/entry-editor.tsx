@@ -50,7 +50,7 @@ export function EntryEditor(props: EntryEditorProps): ReactElement {
   const { clusterId } = useConsole();
   const base = useMemo(() => baseOf(entry), [entry]);
   const draftName = `confman_draft_${clusterId}_${JSON.stringify([namespace, base === null ? '' : entryKey])}`;
-  const { draft, dispatch, restored, hasOthers, showOther } = useDraft(draftName, base);
+  const { draft, dispatch, restored, hasOthers, showOther } = useDraft(draftName, base, `${entry?.key ?? 'New key'} in ${namespace}`);
   useInheritedType(props, dispatch);
   const saving = useSave(namespace, entryKey);
   const [dialog, setDialog] = useState<OpenDialog>(null);

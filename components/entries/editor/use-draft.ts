@@ -3,6 +3,7 @@
 import { useEffect, useEffectEvent, useReducer, useState } from 'react';
 import { type Base, type Draft, type DraftAction, draftReducer, isDirty, newDraft } from './draft.ts';
 import { StoredDrafts, newTabName, tabName } from './stored-drafts.ts';
+import { useStoredDraft } from '../../shell/use-stored-draft.ts';
 
 /** Pause after typing before the draft is stored. */
 const STORE_DELAY_MS = 300;
@@ -24,8 +25,9 @@ export interface DraftState {
  *
  * @param name name of the draft, which is different for each cluster and entry
  * @param base the entry that was read; null for a new one
+ * @param label what the top bar calls the draft
  */
-export function useDraft(name: string, base: Base | null): DraftState {
+export function useDraft(name: string, base: Base | null, label: string): DraftState {
   const [draft, dispatch] = useReducer(draftReducer, base, (first) => newDraft(first));
   const [restored, setRestored] = useState(false);
   const [loaded, setLoaded] = useState(false);
@@ -72,6 +74,12 @@ export function useDraft(name: string, base: Base | null): DraftState {
       onHide();
     };
   }, []);
+
+  const [subject] = useState(`editor/${name}`);
+  const [, updateLink] = useStoredDraft(subject);
+  const list = useEffectEvent((on: boolean) => updateLink(() => (on ? { label, href: location.pathname + location.search } : null)));
+  const dirty = isDirty(draft);
+  useEffect(() => (loaded ? list(dirty) : undefined), [loaded, dirty]);
 
   const showOther = (): void => {
     storeDraft(name, draft);

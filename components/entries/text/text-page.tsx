@@ -74,7 +74,7 @@ function TextEditor({ namespace, read }: { readonly namespace: string; readonly 
     }),
     [read, entries, masks],
   );
-  const { draft, dispatch } = useDraft(`confman_text_${clusterId}_${namespace}`, base);
+  const { draft, dispatch } = useDraft(`confman_text_${clusterId}_${namespace}`, base, `Text of ${namespace}`);
   const discard = (): void => {
     dispatch({ type: 'rebased', onto: base });
     dispatch({ type: 'discarded' });

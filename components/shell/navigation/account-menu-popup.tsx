@@ -8,7 +8,7 @@ import { choiceOf } from '../../ui/menu.tsx';
 import { Popup as MenuPopup } from '../../ui/menu-popup.tsx';
 import type { PopupProps } from '../../ui/on-demand.tsx';
 import { grantLines } from '../grant-lines.ts';
-import type { AccountMenuProps } from './account-menu.tsx';
+import { useSignOut } from '../sign-in/use-sign-out.ts';
 import { LOCAL_ISSUER } from '../../../lib/contract/users.ts';
 import { THEME_LABELS, ZONE_LABELS } from './preference-labels.ts';
 import { useConsole } from '../console-provider.tsx';
@@ -16,7 +16,8 @@ import { useConsole } from '../console-provider.tsx';
 const CHANGE_PASSWORD = '/sign-in/password';
 
 /** Popup with the choices of `AccountMenu`. */
-export function Popup({ trigger, onSignOut, onSignOutAtProvider }: AccountMenuProps & PopupProps): ReactElement {
+export function Popup({ trigger }: PopupProps): ReactElement {
+  const signOut = useSignOut();
   const { choice, choose } = useZoneChoice();
   const { key, grants, issuer } = useConsole().session;
   const { theme, setTheme } = useTheme();
@@ -47,9 +48,9 @@ export function Popup({ trigger, onSignOut, onSignOutAtProvider }: AccountMenuPr
         ...(issuer === LOCAL_ISSUER
           ? [{ kind: 'action', label: 'Change password', Icon: KeyRound, onChoose: () => location.assign(CHANGE_PASSWORD) } as const]
           : []),
-        { kind: 'action', label: 'Sign out', Icon: LogOut, onChoose: onSignOut },
+        { kind: 'action', label: 'Sign out', Icon: LogOut, onChoose: () => void signOut() },
         ...(issuer !== undefined && issuer !== LOCAL_ISSUER
-          ? [{ kind: 'action', label: 'Sign out of SSO too', Icon: LogOut, onChoose: onSignOutAtProvider } as const]
+          ? [{ kind: 'action', label: 'Sign out of SSO too', Icon: LogOut, onChoose: () => void signOut(true) } as const]
           : []),
       ]}
     />
