@@ -76,7 +76,7 @@ export function RequestActions({ resolution, ...props }: RequestProps & { readon
   const deletions = request.changes.filter(({ op }) => op === 'delete');
   const guarded = useGuardsDeletions(resolution)(namespace, deletions) && deletions.length > 0;
   const previews = useRolloutPreviews([namespace]);
-  const preview = previews.get(namespace);
+  const preview = previews.get(namespace) ?? undefined;
   const revert = useQuery({ ...revertQuery(api, request), enabled: state === 'published' }).data ?? null;
   const { data: rollout, error: rolloutError } = useLatestRollout(request);
   // Instances drop out while their nodes are unreachable, which must not move another button under the pointer.

@@ -5,8 +5,8 @@ import { Link } from '../ui/link.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { isActive } from '../../lib/contract/rollouts.ts';
 
-/** What is known of rollouts, by namespace. A preview that is still loading is undefined, and one that has failed is absent. */
-export type RolloutPreviews = ReadonlyMap<string, RolloutPreview | undefined>;
+/** What is known of rollouts, by namespace. A preview is undefined while it loads. After a failure it is absent, or null for a write. */
+export type RolloutPreviews = ReadonlyMap<string, RolloutPreview | null | undefined>;
 
 interface RolloutNoticesProps {
   readonly previews: RolloutPreviews;
@@ -16,13 +16,11 @@ interface RolloutNoticesProps {
 
 /** Links to the rollouts that a write to these entries would end, or that are in the way of its own rollout. */
 export function RolloutNotices({ previews, entries, isGradual }: RolloutNoticesProps): readonly ReactElement[] {
-  return [...previews].flatMap(([namespace, { latest } = { latest: null }]) =>
-    latest === null ||
-    !(isGradual === true
-      ? isActive(latest.state)
-      : entries.some((entry) => entry.namespace === namespace && latest.keys.includes(entry.key))) ? (
-      []
-    ) : (
+  return [...previews].flatMap(([namespace, preview]) => {
+    const latest = preview?.latest;
+    const overlaps = entries.some((entry) => entry.namespace === namespace && latest?.keys.includes(entry.key));
+    if (!latest || !(isGradual === true ? isActive(latest.state) : overlaps)) return [];
+    return (
       <Notice
         key={namespace}
         variant="warn"
@@ -34,6 +32,6 @@ export function RolloutNotices({ previews, entries, isGradual }: RolloutNoticesP
       >
         {isGradual === true ? 'Another rollout cannot start until it ends.' : 'Saving rolls that rollout back.'}
       </Notice>
-    ),
-  );
+    );
+  });
 }

@@ -1,6 +1,8 @@
 'use client';
 
 import { useQueries } from '@tanstack/react-query';
+import { isConfmanError, isNotFound } from '../../lib/client/errors.ts';
+import type { RolloutPreview } from '../../lib/contract/schemas/rollouts.ts';
 import type { RolloutPreviews } from './rollout-notice.tsx';
 import { useConsole } from '../shell/console-provider.tsx';
 import { rolloutPreviewQuery } from './queries.ts';
@@ -8,15 +10,23 @@ import { rolloutPreviewQuery } from './queries.ts';
 /** Each preview asks all nodes, so a large import gets them only for its first namespaces. */
 const NAMESPACES_MAX = 12;
 
-/** Loads the plans, instances and rollouts of namespaces whose change requests the user may see. */
-export function useRolloutPreviews(namespaces: readonly string[]): RolloutPreviews {
+/**
+ * Loads the plans, instances and rollouts of namespaces whose change requests the user may see.
+ *
+ * @param isForWrite whether only a fresh response proves that there are no instances
+ */
+export function useRolloutPreviews(namespaces: readonly string[], isForWrite = false): RolloutPreviews {
   const { api } = useConsole();
   const names = [...new Set(namespaces)].slice(0, NAMESPACES_MAX);
   const results = useQueries({ queries: names.map((name) => rolloutPreviewQuery(api, name)) });
   return new Map(
-    names.flatMap((name, at) => {
-      const preview = results[at]?.data?.data;
-      return preview === undefined && results[at]?.errorUpdateCount !== 0 ? [] : [[name, preview] as const];
+    results.flatMap(({ data, error, errorUpdateCount, isFetchedAfterMount }, at): [string, RolloutPreview | null | undefined][] => {
+      const name = names[at] ?? '';
+      if (isForWrite && (data?.data.instances ?? 0) === 0) {
+        if (!isFetchedAfterMount) return [[name, undefined]];
+        if (error !== null && !isNotFound(error) && !isConfmanError(error, 'forbidden')) return [[name, null]];
+      }
+      return data === undefined && errorUpdateCount > 0 ? [] : [[name, data?.data]];
     }),
   );
 }

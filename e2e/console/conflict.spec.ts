@@ -25,7 +25,8 @@ test('merges two people who edit the same entry in different places', async ({ a
   await expect(first.mergeResult).toContainText('"shop-eu"');
   await expect(first.mergeResult).toContainText('"debug": true');
   await expectDialogFits(first.page);
-  await first.saveResult.click();
+  await first.reviewResult.click();
+  await first.save.click();
   await expect(first.committed).toBeVisible();
 
   const merged = base.replace('"shop"', '"shop-eu"').replace('"debug": false', '"debug": true');
@@ -49,7 +50,7 @@ test('lets the user resolve each conflict, and edit the result', async ({ as, ap
   await entry.editor.click();
   await page.keyboard.press('ControlOrMeta+s');
   await expect(entry.review).toContainText('You both changed the same 2 places');
-  await expect(entry.saveResult).toBeDisabled();
+  await expect(entry.reviewResult).toBeDisabled();
 
   await entry.review.getByRole('group', { name: 'Place 1 of 2' }).getByRole('radio', { name: 'Theirs', exact: true }).check();
   await entry.review.getByRole('group', { name: 'Place 2 of 2' }).getByRole('radio', { name: 'Mine', exact: true }).check();
@@ -70,7 +71,8 @@ test('lets the user resolve each conflict, and edit the result', async ({ as, ap
   await page.keyboard.press('Escape');
   await expect(entry.editor).toContainText('"region": "us"');
   await page.getByRole('button', { name: 'Compare and merge' }).click();
-  await entry.saveResult.click();
+  await entry.reviewResult.click();
+  await entry.save.click();
   await expect(entry.committed).toBeVisible();
   const merged = base.replace('"max": 10', '"max": 30').replace('"region": "eu"', '"region": "us"').replace('"shop"', '"mart"');
   expect((await api.entry(namespace, 'service')).value).toBe(`${merged}\n`);
@@ -120,6 +122,7 @@ test('creates an entry again that was deleted while it was edited', async ({ as,
   await expect(entry.review).toContainText('This key was deleted before you saved');
   await expectAccessible(page, 'dialog');
   await entry.review.getByRole('button', { name: 'Recreate with my text' }).click();
+  await entry.save.click();
   await expect(entry.committed).toBeVisible();
   expect((await api.entry(namespace, 'shared')).value).toBe('mine');
 });

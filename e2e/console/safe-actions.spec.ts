@@ -1,5 +1,6 @@
 import type { Page } from '@playwright/test';
 import { paths } from '../../components/shell/paths.ts';
+import { problem } from '../../lib/client/testing/scripted-server.ts';
 import { EntryPage } from '../pages/entry-page.ts';
 import { RequestPage } from '../pages/request-page.ts';
 import { ServicePage } from '../pages/service-page.ts';
@@ -52,15 +53,42 @@ test('a review describes only the chosen way, and Enter follows it', async ({ as
     await page.keyboard.press('Enter');
     await expect(service.dialog).toBeHidden();
 
-    await review('pool in prod', '7');
+    // A merge is reviewed too, and unknown instances may exist.
+    await page.route(PREVIEW, async (route) => route.fulfill({ status: 503, json: problem('no-leader').body }));
+    const entry = new EntryPage(page);
+    await page.goto(paths.entry(prod, 'pool'));
+    await entry.replaceValue('7');
+    await api.fill(prod, { pool: 8 });
+    await page.getByRole('button', { name: 'Compare and merge' }).click();
+    await page.getByRole('radio', { name: 'Mine', exact: true }).check();
+    await entry.reviewResult.click();
+    await expect(service.dialog).toContainText('The instances could not be listed');
+    await page.unroute(PREVIEW);
     await expect(service.way('Gradually')).toBeChecked();
-    await page.keyboard.press('Enter');
+    await entry.message.press('Enter');
     await expect(new RequestPage(page).button('Roll back')).toBeVisible();
-    expect([await api.values(dev), await api.values(prod)]).toEqual([{ pool: '6' }, { pool: '6' }]);
+    expect([await api.values(dev), await api.values(prod)]).toEqual([{ pool: '6' }, { pool: '8' }]);
+
+    await page.goto(paths.service(namespace));
+    await review('pool in prod', '9');
+    await expect(service.dialog.getByRole('button', { name: 'Roll out gradually' })).toBeDisabled();
     await api.client.changeRequests.close({ namespace: prod, number: 1 }, { iteration: 1 });
   } finally {
     instances.abort();
   }
+});
+
+test('an early Enter saves once production is known to have no instances', async ({ as, api, namespace }) => {
+  await api.fill(`${namespace}/prod`, { pool: 5 });
+  const service = new ServicePage(await as('editor', { at: paths.service(namespace) }));
+  const release = await hold(service.page, PREVIEW);
+  await service.edit('pool in prod', '6');
+  await service.review.click();
+  await expect(service.dialog).toContainText('5 → 6');
+  await expect(service.save).toBeDisabled();
+  await service.dialog.getByRole('textbox').press('Enter');
+  release();
+  await expect.poll(async () => api.values(`${namespace}/prod`)).toEqual({ pool: '6' });
 });
 
 test.describe('a request', () => {

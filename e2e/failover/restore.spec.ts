@@ -70,7 +70,8 @@ test('says what a restore has lost, shows what there is, and lets what was typed
   await page.getByRole('button', { name: 'Compare and merge' }).click();
   await expect(entry.review).toContainText('in the backup');
   await entry.review.getByRole('radio', { name: 'Mine', exact: true }).check();
-  await entry.saveResult.click();
+  await entry.reviewResult.click();
+  await entry.save.click();
   await expect(entry.committed).toBeVisible();
   expect(await api.entry(namespace, 'limit')).toMatchObject({ value: 'typed, not saved', revision: 2 });
 });

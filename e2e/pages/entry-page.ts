@@ -64,8 +64,8 @@ export class EntryPage {
     return this.page.locator('.cm-content').and(this.page.getByRole('textbox', { name: 'Result of the merge' }));
   }
 
-  get saveResult(): Locator {
-    return this.review.getByRole('button', { name: /^Save result/ });
+  get reviewResult(): Locator {
+    return this.review.getByRole('button', { name: /^Review result/ });
   }
 
   get more(): Locator {

@@ -20,6 +20,7 @@ export interface ConflictDialogProps {
   readonly title?: string | undefined;
   /** What else saving does. */
   readonly warning?: string | undefined;
+  readonly submit?: string;
   readonly namespace: string;
   readonly draft: Draft;
   /** Current entry; null if it was deleted. */
@@ -27,7 +28,7 @@ export interface ConflictDialogProps {
   readonly message: string;
   readonly onMessage: (message: string) => void;
   readonly onClose: () => void;
-  /** Saves a text as the next version after the current one. */
+  /** Submits a text as the next version after the current one. */
   readonly onSave: (value: string, type: EntryType) => void;
   /** Continues to edit a text that is based on the current version. */
   readonly onEdit: (value: string, type: EntryType) => void;
@@ -112,7 +113,7 @@ function MergeDialog({ draft, theirs, ...props }: ConflictDialogProps & { readon
             <>
               <Button onClick={() => props.onEdit(merge.result, merge.type)}>Keep editing</Button>
               <Button type="submit" variant="primary" disabled={merge.open > 0} aria-keyshortcuts="Control+Enter">
-                Save result
+                {props.submit ?? 'Save result'}
                 <Kbd>Ctrl ⏎</Kbd>
               </Button>
             </>

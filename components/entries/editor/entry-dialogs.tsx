@@ -39,7 +39,7 @@ export function EntryDialogs({ namespace, entryKey, entry, draft, dispatch, savi
   const { outcome, save, reset } = saving;
   usePreloadedDialogs(session.role !== 'viewer');
   const choices = useRef<Pick<SaveRequest, 'draft' | 'rollout'>>({ draft: false });
-  const rollouts = useRolloutPreviews(open === 'review' ? [namespace] : []);
+  const rollouts = useRolloutPreviews(open === 'review' ? [namespace] : [], true);
   const edits = useMemo(
     () => (open === 'review' ? [{ namespace, key: entryKey, before: draft.base, after: draft }] : []),
     [open, namespace, entryKey, draft],
@@ -55,8 +55,9 @@ export function EntryDialogs({ namespace, entryKey, entry, draft, dispatch, savi
     if (outcome.kind === 'conflict') reset();
   };
 
-  const saveOnto = async (newBase: Base | null, value: string, type: EntryType): Promise<void> => {
-    const saved = await save({ value, type, message: message.trim(), base: newBase, ...choices.current });
+  const saveDraft = async (): Promise<void> => {
+    const { base, value, type } = draft;
+    const saved = await save({ value, type, message: message.trim(), base, ...choices.current });
     if (saved === null) return;
     onOpen(null);
     if (saved.request !== undefined) {
@@ -69,7 +70,6 @@ export function EntryDialogs({ namespace, entryKey, entry, draft, dispatch, savi
   };
 
   const failed = outcome.kind === 'refused' || outcome.kind === 'unknown';
-  const saveDraft = (): void => void saveOnto(draft.base, draft.value, draft.type);
 
   // The entry may have changed again during a merge. After a conflict, the page may not have read yet what the server has reported.
   const noticeNewer = (): void => {
@@ -77,18 +77,11 @@ export function EntryDialogs({ namespace, entryKey, entry, draft, dispatch, savi
     if (newest !== null) dispatch({ type: 'read', base: newest });
   };
 
-  const applyMerge = (theirs: Entry | null, value: string, type: EntryType): Base | null => {
-    const newBase = baseOf(theirs);
-    dispatch({ type: 'merged', onto: newBase, value, entryType: type });
+  const applyMerge = (theirs: Entry | null, value: string, type: EntryType, next: 'review' | null): void => {
+    dispatch({ type: 'merged', onto: baseOf(theirs), value, entryType: type });
     noticeNewer();
-    return newBase;
-  };
-
-  const saveMerged = async (theirs: Entry | null, value: string, type: EntryType): Promise<void> => {
-    // The draft takes this text and its new base even if the save fails. The review then shows the result.
-    const newBase = applyMerge(theirs, value, type);
-    onOpen('review');
-    await saveOnto(newBase, value, type);
+    reset();
+    onOpen(next);
   };
 
   const takeTheirs = (theirs: Entry | null): void => {
@@ -107,7 +100,7 @@ export function EntryDialogs({ namespace, entryKey, entry, draft, dispatch, savi
           title={draft.base === null ? 'Review new key' : 'Review changes'}
           edits={edits}
           resolution={resolution}
-          notices={failed ? <SaveFailure outcome={outcome} type={draft.type} role={session.role} onRetry={saveDraft} /> : null}
+          notices={failed ? <SaveFailure outcome={outcome} type={draft.type} role={session.role} onRetry={() => void saveDraft()} /> : null}
           submit="Save"
           ready
           rollouts={rollouts}
@@ -118,7 +111,7 @@ export function EntryDialogs({ namespace, entryKey, entry, draft, dispatch, savi
           onTrim={() => dispatch({ type: 'typed', value: draft.value.trim() })}
           onSubmit={(chosen) => {
             choices.current = { draft: chosen.draft, rollout: chosen.rollout };
-            saveDraft();
+            void saveDraft();
           }}
           onClose={close}
         />
@@ -132,11 +125,9 @@ export function EntryDialogs({ namespace, entryKey, entry, draft, dispatch, savi
           message={message}
           onMessage={setMessage}
           onClose={close}
-          onSave={(value, type) => void saveMerged(merging.theirs, value, type)}
-          onEdit={(value, type) => {
-            applyMerge(merging.theirs, value, type);
-            close();
-          }}
+          submit="Review result"
+          onSave={(value, type) => applyMerge(merging.theirs, value, type, 'review')}
+          onEdit={(value, type) => applyMerge(merging.theirs, value, type, null)}
           onTakeTheirs={() => takeTheirs(merging.theirs)}
         />
       )}

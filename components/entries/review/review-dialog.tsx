@@ -109,13 +109,13 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
   const [draft, setDraft] = useState(false);
   const [sentPlan, setSentPlan] = useState<RolloutPlan>();
   const mayDraft = waiting.size === 0;
-  const isProposed = proposed.length > 0;
-  const isDraft = draft && mayDraft && isProposed;
+  const isDraft = draft && mayDraft && proposed.length > 0;
   const fits = batches === 1 && props.deletes === undefined && !isDraft;
   const { plan, isLoading, control, effect } = useRolloutChoice(props.rollouts, {
+    namespace: edits[0]?.namespace,
     fits,
     isSame: edits.length > 0 && resolution.edits.every(changesNothing),
-    isProposed,
+    proposed,
     sent: locked ? { plan: sentPlan } : null,
   });
   const label = submitLabel(plan === undefined ? props.submit : 'Roll out gradually', proposed.length, groups.length);

@@ -44,7 +44,10 @@ export function Review({ children, split, onClose, ...proposal }: ReviewProps): 
   const [typedMessage, setTypedMessage] = useState<string | null>(null);
   const [choices, setChoices] = useState<ReviewChoices>({ confirmed: [], draft: false });
   const router = useRouter();
-  const rollouts = useRolloutPreviews(remaining.map(({ namespace }) => namespace));
+  const rollouts = useRolloutPreviews(
+    remaining.map(({ namespace }) => namespace),
+    true,
+  );
   const message = typedMessage ?? proposal.message ?? '';
   const inFlight = outcome.kind === 'saving' || outcome.kind === 'unknown';
   const savedEdits = useMemo(() => saved.flatMap(({ edits }) => edits), [saved]);

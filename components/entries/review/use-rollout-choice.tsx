@@ -1,18 +1,20 @@
 'use client';
 
-import { type ReactElement, useState } from 'react';
+import { type ReactElement, type ReactNode, useState } from 'react';
 import { isProduction } from '../../../lib/changes/stages.ts';
-import type { RolloutPlan } from '../../../lib/contract/schemas/rollouts.ts';
+import { isActive } from '../../../lib/contract/rollouts.ts';
+import type { RolloutPlan, RolloutPreview } from '../../../lib/contract/schemas/rollouts.ts';
 import { useEnvironment, useNeedsRollout } from '../../policies/environment.tsx';
 import { PlanChoice, type PlanInput, planOf } from '../../rollouts/plan-fields.tsx';
 import type { RolloutPreviews } from '../../rollouts/rollout-notice.tsx';
 
 const AT_ONCE = 'Reaches all instances, with no stages and no automatic rollback.';
+const UNKNOWN = 'The instances could not be listed. Those that are connected get the change in stages.';
 
 interface RolloutChoice {
   /** Whether a rollout may yet be preselected. */
   readonly isLoading?: boolean;
-  /** undefined for all at once; null while the edited plan is invalid. */
+  /** undefined for all at once; null while the rollout cannot start. */
   readonly plan?: RolloutPlan | null | undefined;
   readonly control?: ReactElement | null;
   /** What the chosen way does. */
@@ -20,44 +22,62 @@ interface RolloutChoice {
 }
 
 interface ReviewState {
+  readonly namespace: string | undefined;
   /** Whether the change fits into a rollout. */
   readonly fits: boolean;
   /** Whether programs get the same values as before, so that a rollout would prove nothing. */
   readonly isSame: boolean;
-  readonly isProposed: boolean;
+  readonly proposed: readonly string[];
   /** Set once the change may be saved: a retry must not turn a rollout into a direct write, or the reverse. */
   readonly sent: Pick<RolloutChoice, 'plan'> | null;
 }
 
 /** The choice between a rollout and a direct write, where instances are connected. */
-export function useRolloutChoice(rollouts: RolloutPreviews, { fits, isSame, isProposed, sent }: ReviewState): RolloutChoice {
-  const [[namespace, preview] = ['', undefined]] = rollouts;
+export function useRolloutChoice(rollouts: RolloutPreviews, { namespace = '', fits, isSame, proposed, sent }: ReviewState): RolloutChoice {
+  const preview = rollouts.get(namespace);
   const [input, setInput] = useState<PlanInput | null>(null);
   const [chosen, setChosen] = useState<boolean | null>(null);
   // Instances drop out while their nodes are unreachable, which must not turn the rollout into a direct write.
   const [offeredIn, setOfferedIn] = useState<string | null>(null);
   const { label } = useEnvironment(namespace);
-  const isPreselected = useNeedsRollout()(namespace) || (!isSame && [namespace, label?.value].some((name = '') => isProduction(name)));
-  if (!fits && !isProposed && [...rollouts.values()].some((one) => (one?.instances ?? 0) > 0))
-    return { effect: <p className="text-sm text-ink-soft">{AT_ONCE} A rollout takes one batch in one environment.</p> };
-  if (!fits || preview === undefined) return { isLoading: fits && isPreselected && rollouts.size > 0, ...sent };
+  const needsRollout = useNeedsRollout()(namespace);
+  const isPreselected = needsRollout || (!isSame && [namespace, label?.value].some((name = '') => isProduction(name)));
+  if (!fits) return { ...sent, effect: <NoRollout rollouts={rollouts} proposed={proposed} /> };
   if (offeredIn !== namespace) {
-    if (preview.instances > 0 || preview.required) setOfferedIn(namespace);
-    return { ...sent };
+    if (preview === null ? isPreselected : isOffered(preview)) setOfferedIn(namespace);
+    return { isLoading: isPreselected && preview === undefined && rollouts.has(namespace), ...sent };
   }
-  const edited = preview.required ? null : input;
-  const { plan } = sent ?? { plan: preview.required || (chosen ?? isPreselected) ? (edited === null ? {} : planOf(edited)) : undefined };
+  const { required, latest } = preview ?? { required: needsRollout, latest: null };
+  const edited = required ? null : input;
+  const isProposed = proposed.length > 0;
+  const gradualPlan = (): RolloutPlan | null =>
+    !required && !isProposed && isActive(latest?.state) ? null : edited === null ? {} : planOf(edited);
+  const { plan } = sent ?? { plan: required || (chosen ?? isPreselected) ? gradualPlan() : undefined };
   const isGradual = plan !== undefined;
+  const stages = preview ? <PlanChoice preview={preview} input={edited} readOnly={sent !== null} onChange={setInput} /> : UNKNOWN;
   return {
     plan,
-    control: preview.required ? null : <Ways isGradual={isGradual} disabled={sent !== null} onChange={setChosen} />,
-    effect: (
-      <section aria-label="Rollout" className="flex flex-col gap-1.5 rounded-md border bg-ground px-3 py-2 text-sm">
-        {isProposed ? <p>{isGradual ? 'The rollout starts once the request is approved.' : 'Once it is approved and published:'}</p> : null}
-        {isGradual ? <PlanChoice preview={preview} input={edited} readOnly={sent !== null} onChange={setInput} /> : AT_ONCE}
-      </section>
-    ),
+    control: required ? null : <Ways isGradual={isGradual} disabled={sent !== null} onChange={setChosen} />,
+    effect: <Effect isProposed={isProposed} stages={isGradual ? stages : null} />,
   };
+}
+
+const isOffered = (preview?: RolloutPreview | null): boolean => Boolean(preview && (preview.instances > 0 || preview.required));
+
+function NoRollout({ rollouts, proposed }: Pick<ReviewState, 'proposed'> & { readonly rollouts: RolloutPreviews }): ReactNode {
+  const isDirect = [...rollouts].some(([name, preview]) => !proposed.includes(name) && isOffered(preview));
+  return isDirect && <p className="text-sm text-ink-soft">{AT_ONCE} A rollout takes one batch in one environment.</p>;
+}
+
+function Effect({ isProposed, stages }: Readonly<{ isProposed: boolean; stages: ReactNode }>): ReactElement {
+  return (
+    <section aria-label="Rollout" className="flex flex-col gap-1.5 rounded-md border bg-ground px-3 py-2 text-sm">
+      {isProposed ? (
+        <p>{stages === null ? 'Once it is approved and published:' : 'The rollout starts once the request is approved.'}</p>
+      ) : null}
+      {stages ?? AT_ONCE}
+    </section>
+  );
 }
 
 function Ways(props: Readonly<{ isGradual: boolean; disabled: boolean; onChange: (isGradual: boolean) => void }>): ReactElement {
