@@ -115,14 +115,7 @@ interface Actions {
   readonly menu: readonly RequestAction[];
 }
 
-/** @param expectsPreview false if the preview has failed. Otherwise an open request waits for it, because it decides the buttons. */
-export function actionsOf(situation: Situation, expectsPreview: boolean): Actions {
-  const { request, preview } = situation;
-  const isUndecided = expectsPreview && preview === undefined && request.state === 'open' && !isActive(request.rollout?.state);
-  return isUndecided ? { next: undefined, buttons: [], menu: [] } : offeredActions(situation);
-}
-
-function offeredActions(situation: Situation): Actions {
+export function actionsOf(situation: Situation): Actions {
   const { request, userId, isReverted } = situation;
   const { state, allowed, approved, changes } = request;
   const ownVerdict = request.reviews.find(({ reviewer }) => reviewer.id === userId)?.verdict;

@@ -65,6 +65,53 @@ function stepOf(action: RequestAction, { request, iteration }: RequestProps, com
   }
 }
 
+interface ActionButtonsProps extends ReturnType<typeof actionsOf>, Readonly<Record<'awaitsPreview' | 'awaitsDiff' | 'pending', boolean>> {
+  readonly request: RequestProps['request'];
+  readonly onChoose: (action: RequestAction) => void;
+}
+
+function ActionButtons({ request, next, awaitsPreview, awaitsDiff, pending, onChoose, ...offered }: ActionButtonsProps): ReactElement {
+  // The preview decides the buttons of an open request.
+  const isUndecided = awaitsPreview && request.state === 'open' && !isActive(request.rollout?.state);
+  const isLoading = isUndecided || awaitsDiff;
+  const buttons = isUndecided ? [] : offered.buttons;
+  const menu = isLoading ? [...offered.buttons, ...offered.menu].filter((action) => STOPS.has(action)) : offered.menu;
+  const isSettled = useSettled(buttons.map((action) => labelOf(action, request)).join());
+  const isEnabled = (action: RequestAction): boolean => !pending && isSettled && (!awaitsDiff || STOPS.has(action));
+  return (
+    <>
+      {buttons.map((action) => (
+        <Button
+          key={action}
+          variant={action === next ? 'primary' : 'plain'}
+          className="aria-disabled:pointer-events-none"
+          aria-disabled={!isEnabled(action)}
+          onClick={() => (isEnabled(action) ? onChoose(action) : undefined)}
+        >
+          {labelOf(action, request)}
+        </Button>
+      ))}
+      {menu.length === 0 ? null : (
+        <Menu
+          // While loading it is another menu, away from where the buttons will appear.
+          key={String(isLoading)}
+          parts={menu.map((action) => ({ kind: 'action', label: labelOf(action, request), onChoose: () => onChoose(action) }))}
+          trigger={
+            <Button
+              size="icon"
+              className={isLoading ? 'ml-auto' : ''}
+              aria-label={isLoading ? 'Ways to stop' : 'More actions'}
+              aria-disabled={pending}
+            >
+              <Ellipsis aria-hidden />
+            </Button>
+          }
+        />
+      )}
+    </>
+  );
+}
+
 /** One sentence on what a change request still needs, the next action, and the other steps that change its state. */
 export function RequestActions({ resolution, ...props }: RequestProps & { readonly resolution: Resolution }): ReactElement {
   const { request } = props;
@@ -83,10 +130,7 @@ export function RequestActions({ resolution, ...props }: RequestProps & { readon
   const [hadInstances, setHadInstances] = useState(false);
   if (!hadInstances && (preview?.instances ?? 0) > 0) setHadInstances(true);
   const situation = { request, preview, hadInstances, rollout, userId: session.actor.id, isReverted: revert !== null };
-  const { next, buttons, menu } = actionsOf(situation, previews.has(namespace));
-  const isSettled = useSettled(buttons.map((action) => labelOf(action, request)).join());
-  const isReady = (action: RequestAction): boolean => !resolution.isLoading || STOPS.has(action);
-  const isEnabled = (action: RequestAction): boolean => !pending && isSettled && isReady(action);
+  const actions = actionsOf(situation);
   const isRolling = isActive(request.rollout?.state);
   const isRisky = useKeepsRolledBackValue(request) || guarded;
   const needsDialog: Partial<Record<RequestAction, boolean>> = {
@@ -118,32 +162,18 @@ export function RequestActions({ resolution, ...props }: RequestProps & { readon
         ))}
         <PlannedPublication request={request} preview={preview} />
         <ApprovalHint request={request} />
-        {[...buttons, ...menu].includes('approve') && comment.text !== '' ? (
+        {[...actions.buttons, ...actions.menu].includes('approve') && comment.text !== '' ? (
           <p className="truncate">Approving also sends your comment: “{comment.text}”</p>
         ) : null}
         <fieldset aria-label="Actions" className="mt-2 flex flex-wrap gap-2 empty:hidden">
-          {buttons.map((action) => (
-            <Button
-              key={action}
-              variant={action === next ? 'primary' : 'plain'}
-              aria-disabled={!isEnabled(action)}
-              onClick={() => (isEnabled(action) ? choose(action) : undefined)}
-            >
-              {labelOf(action, request)}
-            </Button>
-          ))}
-          {menu.length === 0 ? null : (
-            <Menu
-              parts={menu
-                .filter(isReady)
-                .map((action) => ({ kind: 'action', label: labelOf(action, request), onChoose: () => choose(action) }))}
-              trigger={
-                <Button size="icon" aria-label="More actions" aria-disabled={pending}>
-                  <Ellipsis aria-hidden />
-                </Button>
-              }
-            />
-          )}
+          <ActionButtons
+            {...actions}
+            request={request}
+            awaitsPreview={preview === undefined && previews.has(namespace)}
+            awaitsDiff={resolution.isLoading}
+            pending={pending}
+            onChoose={choose}
+          />
           {revert === null ? null : (
             <Link href={paths.request(revert)} className={buttonStyle()}>
               {revert.state === 'published' ? 'Reverted by' : 'Revert proposed in'} #{revert.number}

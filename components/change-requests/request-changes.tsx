@@ -48,9 +48,6 @@ export function RequestChanges({ resolution, ...props }: RequestProps & { readon
   const canEdit = request.allowed.includes('edit');
   const rollback = request.steps.findLast(({ kind }) => kind === 'rollout-rollback');
   const hasFailed = isRolledBack(request) && rollback !== undefined && !isByUser(rollback);
-  // The diff stays while a related request is loaded.
-  const [isShown, setShown] = useState(false);
-  if (!isShown && !resolution.isLoading) setShown(true);
   const onClose = (): void => setDialog(null);
   const renderActions = ({ key }: Edit): ReactNode => {
     const change = request.changes.find((each) => each.key === key);
@@ -98,7 +95,7 @@ export function RequestChanges({ resolution, ...props }: RequestProps & { readon
   };
   return (
     <>
-      {resolution.isLoading && !isShown ? (
+      {resolution.isLoading ? (
         <SkeletonLines lines={3} />
       ) : (
         <EditList

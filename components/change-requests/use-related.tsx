@@ -1,7 +1,7 @@
 'use client';
 
 import { type UseQueryResult, useQueries } from '@tanstack/react-query';
-import { Fragment, type ReactElement, useMemo } from 'react';
+import { Fragment, type ReactElement, useMemo, useState } from 'react';
 import type { Edit } from '../../lib/changes/edit.ts';
 import type { RequestName } from '../../lib/client/resources/change-requests.ts';
 import type { Answer } from '../../lib/client/types.ts';
@@ -71,8 +71,11 @@ export function useRelated(request: ChangeRequest): Relations {
     [request, related],
   );
   const resolution = useResolution(ownEdits, relatedEdits, isPending);
+  // The diff and its actions stay while a further related request is loaded.
+  const [isShown, setShown] = useState(false);
+  if (!isShown && !resolution.isLoading && !isLoading) setShown(true);
   return {
-    resolution: { ...resolution, isLoading: resolution.isLoading || isLoading },
+    resolution: { ...resolution, isLoading: !isShown },
     description: waitsFor.reduce((text, one) => text.replace(dependencyLine(one), ''), request.description).trim(),
     notices: (
       <>

@@ -35,7 +35,7 @@ export function Popup({
               className="max-w-[min(22rem,92vw)] max-h-(--available-height) min-w-52 overflow-auto rounded-lg border bg-raised p-1 text-sm shadow-float transition duration-100 outline-none data-ending-style:opacity-0 data-starting-style:opacity-0"
             >
               {parts.map((part, at) => (
-                <Part key={at} part={part} />
+                <Part key={'label' in part ? `${at} ${part.label}` : at} part={part} />
               ))}
             </Base.Popup>
           </Base.Positioner>

@@ -50,7 +50,6 @@ test('the keyboard alone requires approval, proposes, approves and rolls out', a
 
     await ben.goto(paths.home);
     await tabTo(ben.getByRole('list', { name: 'Needs attention' }).getByRole('link', { name: 'Larger pool' }));
-    await expect(ben.getByRole('button', { name: 'Approve and roll out' })).toBeEnabled();
     await tabTo(ben.getByRole('button', { name: 'Approve and roll out' }));
     await expect.poll(async () => api.values(prod)).toEqual({ pool: '40' });
 

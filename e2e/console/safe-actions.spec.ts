@@ -109,14 +109,15 @@ test.describe('a request', () => {
     await page.goto(paths.request({ namespace, number: 1 }));
     await expect(request.main).toContainText('Needs 1 approval');
     await expect(request.button('Approve')).toHaveCount(0);
+    await expect(request.button('Ways to stop')).toBeVisible();
     releasePreview();
     await expect(request.button('Approve')).toBeDisabled();
     await expect(page.getByRole('list', { name: /^Changes in/ })).toHaveCount(0);
-    await request.button('Approve').click({ force: true });
+    await request.button('Approve').press('Enter');
     releasePolicies();
     await expect(request.main).toContainText('5 → 6');
     await expect(request.button('Approve')).toBeEnabled();
-    await api.client.changeRequests.close({ namespace, number: 1 }, { iteration: 1 });
+    expect((await api.client.changeRequests.close({ namespace, number: 1 }, { iteration: 1 })).data.reviews).toEqual([]);
   });
 
   test('is not published by a double click on Approve', async ({ api, namespace }) => {
