@@ -15,22 +15,15 @@ export interface SecretProps {
   /** Whether the button gets the focus at once. */
   readonly takesFocus?: boolean | undefined;
   readonly onReveal?: (() => void) | undefined;
+  readonly onReplace?: (() => void) | undefined;
   /** What is shown below the button while the values are masked. */
   readonly preview?: ReactNode;
   readonly children: ReactNode;
 }
 
 /** Shows the values of a key. If they are secret, a button shows them first. */
-export function Secret({
-  namespace,
-  entryKey,
-  values,
-  always,
-  takesFocus = false,
-  onReveal,
-  preview,
-  children,
-}: SecretProps): ReactElement {
+export function Secret(props: SecretProps): ReactElement {
+  const { namespace, entryKey, values, always, takesFocus = false, onReveal, onReplace, preview, children } = props;
   const { masked, reveal } = useMasking(namespace, entryKey, values, always);
   const [revealed, setRevealed] = useState(false);
   if (masked) {
@@ -52,6 +45,7 @@ export function Secret({
             <Eye aria-hidden />
             Show the value of {entryKey}
           </Button>
+          {onReplace && <Button onClick={onReplace}>Replace</Button>}
         </div>
         {preview}
       </>

@@ -152,7 +152,8 @@ test('a review names white space around a secret, and trims it', async ({ as, ap
   await trimAndSave('region');
 
   await page.goto(paths.entry(namespace, 'password'));
-  await page.getByRole('button', { name: 'Show the value of password' }).first().click();
+  await page.getByRole('button', { name: 'Replace', exact: true }).click();
+  await expect(entry.editor).toHaveText('');
   await entry.replaceValue('hunter2\n');
   await entry.reviewButton.click();
   await expect(service.dialog).toContainText('ends with a line break');

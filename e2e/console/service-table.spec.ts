@@ -86,6 +86,8 @@ test('a secret is copied and replaced without being shown', async ({ as, api, na
   await service.replaceInDialog('long');
   await page.getByRole('button', { name: 'Keep for review' }).click();
   await service.review.click();
+  await expect(service.save).toBeEnabled();
+  await expect(page.locator('body')).not.toContainText('Marker-', { useInnerText: true });
   await service.save.click();
   await expect(service.dialog).toBeHidden();
   expect(await api.entry(prod, 'DB_PASSWORD')).toMatchObject({ value: 'short' });
@@ -94,7 +96,11 @@ test('a secret is copied and replaced without being shown', async ({ as, api, na
 
 test('seven environments with long keys can be told apart, and the menus fit', async ({ as, api, namespace }) => {
   for (const name of ENVIRONMENTS)
-    await api.fill(`${namespace}/${name}`, { [POOL]: 5, URL: `jdbc:postgresql://checkout-db.${name}.internal:5432/checkout` });
+    await api.fill(`${namespace}/${name}`, {
+      [POOL]: 5,
+      PASSWORD: 'x',
+      URL: `jdbc:postgresql://checkout-db.${name}.internal:5432/checkout`,
+    });
   const page = await as('admin', { at: paths.service(namespace) });
   const service = new ServicePage(page);
   for (const size of [
@@ -106,9 +112,11 @@ test('seven environments with long keys can be told apart, and the menus fit', a
     await expect.poll(async () => visibleText(service.cell('URL in prod-us'))).toContain('prod-us');
     await page.getByRole('button', { name: 'Actions for URL' }).click();
     await expect(page.getByRole('menuitem', { name: /^Delete/ })).toBeInViewport({ ratio: 0.9 });
-    await page.keyboard.press('Escape');
+    await page.locator('[role=menu]:focus-within').press('Escape');
     await expect(page.getByRole('menu')).toBeHidden();
   }
+  await page.getByRole('button', { name: 'Replace PASSWORD in qa' }).hover();
+  await page.getByRole('link', { name: 'Open PASSWORD in qa' }).click({ trial: true });
   await page.getByRole('button', { name: 'Collapse sidebar' }).click();
   await expect(page.getByLabel('Filter namespaces')).toBeHidden();
   await expectAccessible(page);
@@ -124,4 +132,29 @@ test('seven environments with long keys can be told apart, and the menus fit', a
   await expect(service.cell('DB in prod-us')).toContainText('prod-us');
   await expect(page.getByRole('link', { name: 'URL', exact: true })).toBeHidden();
   expect(await api.entry(`${namespace}/dev`, 'DB')).toMatchObject({ value: expect.stringContaining('.dev.') });
+});
+
+test('a key is renamed and duplicated with its value and its mask', async ({ as, api, namespace }) => {
+  const dev = `${namespace}/dev`;
+  await api.fill(dev, { licence: 'ABC-1', pin: 'restricted' });
+  await api.client.policies.put(namespace, { secret: ['licence'], restricted: ['pin*'] });
+  const page = await as('admin');
+  const { dialog } = new ServicePage(page);
+  for (const [at, action, key, newKey] of [
+    [paths.service(namespace), 'Rename', 'licence', 'serial'],
+    [paths.namespace(dev), 'Duplicate', 'serial', 'spare'],
+    [paths.namespace(dev), 'Rename', 'pin', 'pin2'],
+  ] as const) {
+    await page.goto(at);
+    await page.getByRole('button', { name: `Actions for ${key}` }).click();
+    await page.getByRole('menuitem', { name: action }).click();
+    await dialog.getByLabel('New key').fill(newKey);
+    await dialog.getByRole('button', { name: action }).click();
+    await expect(dialog).toBeHidden();
+    await expect(page).toHaveURL(at === paths.namespace(dev) ? paths.entry(dev, newKey) : at);
+  }
+  expect((await api.client.policies.get(namespace)).data.own?.policy?.secret).toEqual(['licence', 'serial']);
+  expect((await api.client.policies.get(dev)).data.own?.policy?.secret).toEqual(['spare']);
+  await api.client.policies.delete(namespace);
+  expect(await api.values(dev)).toEqual({ serial: 'ABC-1', spare: 'ABC-1', pin2: 'restricted' });
 });

@@ -16,5 +16,6 @@ test.each([
 
 test('production is compared with its own staging, and never with a sibling', () => {
   expect(defaultPromotion('prod-us', ['prod-eu', 'prod-us'])).toBeNull();
+  expect(defaultPromotion('prod', ['dev', 'demo', 'prod'])?.from).toBe('dev');
   expect(defaultPromotion('prod-eu', ['staging-eu', 'staging-us', 'prod-eu', 'prod-us'])?.from).toBe('staging-eu');
 });

@@ -65,6 +65,6 @@ export function defaultPromotion(namespace: string, names: readonly string[]): {
   const to = promotionTarget(namespace, environments);
   if (to !== undefined) return { from: namespace, to };
   const sources = environments.filter((name) => name !== namespace && !isProduction(name));
-  const from = nearestTo(namespace, sources.toReversed());
+  const from = nearestTo(namespace, sources.filter((name) => stageOf(name) !== UNKNOWN_STAGE).toReversed()) ?? sources.at(-1);
   return from === undefined ? null : { from, to: namespace };
 }

@@ -9,7 +9,7 @@ import { useConsole } from '../../shell/console-provider.tsx';
 import { addPattern } from '../../policies/policy-writes.ts';
 import { useRoleCheck } from '../../shell/permissions.ts';
 import { useNamespaceNames } from '../../shell/queries/use-namespace-names.ts';
-import type { Edit } from '../../../lib/changes/edit.ts';
+import { type Edit, storedContentOf } from '../../../lib/changes/edit.ts';
 import { usePolicyOf } from '../../policies/environment.tsx';
 import { nearNames } from '../near-names.ts';
 import { paths } from '../../shell/paths.ts';
@@ -19,14 +19,14 @@ import { isOwnKey, isRestrictedKey } from '../../../lib/contract/policy.ts';
 import { isSecretKey } from '../../../lib/contract/secrets.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import { UNMASKED_WARNING } from './action-messages.ts';
-import { LATEST } from '../../shell/queries/console-api.ts';
+import { LATEST_LISTED } from '../../shell/queries/console-api.ts';
 import { showAcknowledged } from '../../shell/writes/show-acknowledged.ts';
 import { currentEntries } from '../queries/change.ts';
 
 export interface CopyEntryProps {
   readonly rename: boolean;
   readonly namespace: string;
-  /** If `namespace` is a service: the environments in which to rename the key. */
+  /** If `namespace` is a service: its environments. */
   readonly environments?: readonly string[] | undefined;
   readonly entryKey: string;
   readonly onChanged: () => void;
@@ -42,16 +42,13 @@ export function CopyEntry({ rename, namespace, environments, entryKey, onChanged
   const [key, setKey] = useState(entryKey);
   const [target, setTarget] = useState(namespace);
   const may = useRoleCheck();
-  const { data: entries = [], notice } = useSnapshot(async ({ client }) => {
-    const found =
-      environments &&
-      (await currentEntries(
-        api,
-        environments.map((one) => ({ namespace: one, key: entryKey })),
-      ));
-    const holders = found?.flatMap((entry) => entry?.namespace ?? []) ?? [namespace];
-    return Promise.all(holders.map(async (one) => (await client.config.get(one, entryKey, LATEST)).data));
+  const { data: found = [], notice } = useSnapshot(async ({ client }) => {
+    if (environments === undefined) return [(await client.config.get(namespace, entryKey, LATEST_LISTED)).data];
+    const names = environments.map((one) => ({ namespace: one, key: entryKey }));
+    return (await currentEntries(api, names)).filter((entry) => entry !== null);
   });
+  const readOnly = found.flatMap((entry) => (rename && !may('editor', entry.namespace) ? entry.namespace : []));
+  const entries = found.filter((entry) => !readOnly.includes(entry.namespace));
   const edits: Edit[] = [];
   const marks: (readonly [string, 'secret' | 'own'])[] = [];
   for (const entry of isKey(key) && isNamespace(target) && (key !== entryKey || target !== namespace) ? entries : []) {
@@ -67,7 +64,7 @@ export function CopyEntry({ rename, namespace, environments, entryKey, onChanged
       namespace: into,
       key,
       before: null,
-      after: entry,
+      after: storedContentOf(entry),
       description: entry.description,
       secret,
       restrictedOrigin: isRestrictedKey(policy, entryKey) ? entry : undefined,
@@ -79,14 +76,18 @@ export function CopyEntry({ rename, namespace, environments, entryKey, onChanged
             ? 'The new key is not marked as environment-specific. An administrator can mark it.'
             : undefined,
     });
-    if (rename) edits.push({ namespace: into, key: entryKey, before: entry, after: null });
+    if (rename) edits.push({ namespace: into, key: entryKey, before: storedContentOf(entry), after: null });
   }
+  // A service's mark also covers the environments that have no value yet.
+  const pathOf = (into: string, list: 'secret' | 'own'): string =>
+    rename && may('admin', namespace) && (list === 'own' ? isOwnKey : isSecretKey)(policyOf(namespace), entryKey) ? namespace : into;
   const keepMarks = async (report: (done: string) => void): Promise<void> => {
     if (marks.length === 0) return;
-    for (const [into, list] of marks) {
-      await addPattern(api, into, list, key);
-      report(`Marked ${key} as ${list === 'own' ? 'environment-specific' : list}.`);
-    }
+    for (const list of ['secret', 'own'] as const)
+      for (const path of new Set(marks.flatMap(([into, kind]) => (kind === list ? pathOf(into, list) : [])))) {
+        await addPattern(api, path, list, key);
+        report(`Marked ${key} as ${list === 'own' ? 'environment-specific' : list}.`);
+      }
     await showAcknowledged(queries, keys.policies());
   };
   return (
@@ -103,6 +104,7 @@ export function CopyEntry({ rename, namespace, environments, entryKey, onChanged
     >
       <NameField first label="New key" value={key} error={keyError(key)} onChange={setKey} />
       {rename ? null : <TargetField value={target} onChange={setTarget} />}
+      {readOnly.length === 0 ? null : <p className="text-sm text-warn">The old key stays where you cannot write: {readOnly.join(', ')}</p>}
       {notice}
     </Review>
   );

@@ -64,15 +64,16 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
   );
   const recordWrite = useOwnWrite();
   const prepare = async (report: (done: string) => void): Promise<void> => {
+    // This comes first, because the node may refuse the keys as patterns.
+    for (const namespace of restricted.length > 0 ? production : []) {
+      await updatePolicy(api, namespace, (policy) => ({ ...policy, restricted: [...new Set(restricted.concat(policy.restricted ?? []))] }));
+      report(`Restricted the secrets of ${namespace}.`);
+      await showAcknowledged(queries, keys.policies());
+    }
     // Production is protected before it exists, in case a later step fails.
     for (const namespace of shouldProtect ? production : []) {
       await updatePolicy(api, namespace, (policy) => ({ ...policy, label: 'production', colour: 'red', protected: true }));
       report(`Protected ${namespace}.`);
-      await showAcknowledged(queries, keys.policies());
-    }
-    for (const namespace of restricted.length > 0 ? production : []) {
-      await updatePolicy(api, namespace, (policy) => ({ ...policy, restricted: [...new Set(restricted.concat(policy.restricted ?? []))] }));
-      report(`Restricted the secrets of ${namespace}.`);
       await showAcknowledged(queries, keys.policies());
     }
     for (const namespace of environments.filter((name) => !existing?.some((one) => one.namespace === name))) {
@@ -148,7 +149,6 @@ function useStartingValues(
   }, [environments, plan, separator, policies, policyOf, secretsOwner]);
   const secretFields = (
     <>
-      {' '}
       {secretKeys.length === 0 || environments.length === 1 ? null : (
         <Field
           label="The file’s secrets belong to"

@@ -57,14 +57,21 @@ export function EntryEditor(props: EntryEditorProps): ReactElement {
   const readOnly = !useHasRole('editor', namespace);
   const shouldFocus = useValueFocus(paths.entry(namespace, entryKey));
   const [revealed, setRevealed] = useState(false);
+  const [replacing, setReplacing] = useState(false);
+  const replace = (): void => {
+    dispatch({ type: 'typed', value: '' });
+    setReplacing(true);
+  };
   const [seen, setSeen] = useState<SeenRevision | null>(() => (entry === null ? null : seenRevisionOf(entry)));
   const markSeen = (): void => setSeen(entry === null ? null : seenRevisionOf(entry));
   const discard = (): void => {
     dispatch({ type: 'discarded' });
+    setReplacing(false);
     markSeen();
   };
   const handleSaved = ({ revision }: SaveResult, value: string, type: EntryType): void => {
     setSeen({ revision, value, type });
+    setReplacing(false);
     onSaved?.();
   };
 
@@ -85,7 +92,7 @@ export function EntryEditor(props: EntryEditorProps): ReactElement {
       draft={draft}
       readOnly={readOnly}
       blocked={blocked !== null}
-      takesFocus={shouldFocus || revealed}
+      takesFocus={shouldFocus || revealed || replacing}
       onChange={(value) => dispatch({ type: 'typed', value })}
       onReview={review}
       onDiscard={discard}
@@ -117,7 +124,7 @@ export function EntryEditor(props: EntryEditorProps): ReactElement {
         onSeen={markSeen}
       />
       <div className={cx('flex shrink-0 flex-col', heightClassOf(draft))}>
-        {entry === null ? (
+        {entry === null || replacing ? (
           editor
         ) : (
           <Secret
@@ -125,6 +132,7 @@ export function EntryEditor(props: EntryEditorProps): ReactElement {
             entryKey={entryKey}
             values={[entry.value]}
             takesFocus={shouldFocus}
+            onReplace={readOnly || isDirty(draft) ? undefined : replace}
             onReveal={() => setRevealed(true)}
           >
             {editor}

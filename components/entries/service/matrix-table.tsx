@@ -40,8 +40,8 @@ const MOVES: Readonly<Record<string, readonly [number, number]>> = {
   End: [Infinity, 0],
   Home: [-Infinity, 0],
 };
-/** A narrow cell has room for its link only while it is in use, and never beside a secret. Its menu has the link too. */
-const NARROW_LINK = '@max-[10rem]:group-has-data-secret:hidden @max-[10rem]:group-[:not(:hover,:focus-within)]:sr-only';
+/** A narrow cell has room for its link only while it is in use. Its menu has the link too. */
+const NARROW_LINK = '@max-[10rem]:group-[:not(:hover,:focus-within)]:sr-only';
 const HEAD = 'sticky top-0 h-10 border-b bg-sunken px-3 text-left text-xs font-medium text-ink-soft';
 
 export interface MatrixTableProps {
@@ -299,7 +299,7 @@ function MatrixRow(props: MatrixRowProps): ReactElement {
             title={missingReason}
             className={cx('group border-b border-l border-line/60 pl-3', cell.namespace !== phoneColumn && 'max-sm:hidden')}
           >
-            <span className="flex @container items-center gap-1.5">
+            <span className="flex @container/cell items-center gap-1.5">
               <ValueCell
                 cell={cell}
                 name={name}

@@ -124,8 +124,9 @@ export function ServiceMatrix({ service, environments, RequestsBar, onAction }: 
               path={service}
               entryKey={key}
               cells={cells}
+              environments={environments}
               tabIndex={tabIndex}
-              onAction={() => onAction({ kind: 'rename', key, environments: writable })}
+              onAction={() => onAction({ kind: 'rename', key, environments })}
             />
           )}
         />

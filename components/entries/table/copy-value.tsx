@@ -26,10 +26,10 @@ export function CopyValueButton({ cell, name, tabIndex }: ValueCellProps): React
   const copy = useCopyValue();
   return (
     <Button
-      data-secret
       size="icon-xs"
       variant="quiet"
-      className="relative z-1"
+      // A narrow cell has it only in its menu.
+      className="relative z-1 @max-[10rem]/cell:hidden"
       tabIndex={tabIndex}
       aria-label={`Copy ${name}`}
       onClick={() => copy(cell)}

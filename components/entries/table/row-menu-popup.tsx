@@ -113,7 +113,7 @@ function useSharingActions({ path, entryKey: key, cells, cellName }: RowMenuProp
 }
 
 /** Actions that set a key's visibility, or mark it as environment-specific, in the policy of the table's path. */
-function useMarkActions({ path, entryKey: key, cells }: RowMenuProps): readonly MenuPart[] {
+function useMarkActions({ path, entryKey: key, cells, environments = [path] }: RowMenuProps): readonly MenuPart[] {
   const { api } = useConsole();
   const queries = useQueryClient();
   const may = useRoleCheck();
@@ -144,7 +144,7 @@ function useMarkActions({ path, entryKey: key, cells }: RowMenuProps): readonly 
   });
   const namesWith = (wanted: string, among = states): string =>
     among.flatMap((one) => (one.visibility === wanted ? one.name : [])).join(', ');
-  const restrictions = cells.map(({ namespace }) => patternsOfKey(policyOf(namespace), 'restricted', key).at(0));
+  const restrictions = environments.map((namespace) => patternsOfKey(policyOf(namespace), 'restricted', key).at(0));
   const restriction = restrictions.includes(undefined) ? undefined : restrictions[0];
   const setVisibility = async (chosen: string): Promise<void> => {
     // Settings shows who would lose access.
@@ -154,8 +154,8 @@ function useMarkActions({ path, entryKey: key, cells }: RowMenuProps): readonly 
       ...new Set(fixed.map(({ visibility }) => `${key} stays ${visibility.toLowerCase()} in ${namesWith(visibility, fixed)}.`)),
     ];
     // The nearest policy decides, so environments with a pattern of their own for this key change too.
-    const nearerRules = cells
-      .flatMap(({ namespace }) => policyOf(namespace).secret)
+    const nearerRules = environments
+      .flatMap((namespace) => policyOf(namespace).secret)
       .filter(({ from, value }) => isWithin(from, path) && matchesPattern(value.replace(/^!/, ''), key));
     const exemption = nearerRules.find(({ value }) => value.startsWith('!') && value !== `!${key}`);
     if (chosen === 'Masked' && exemption !== undefined)
@@ -166,7 +166,7 @@ function useMarkActions({ path, entryKey: key, cells }: RowMenuProps): readonly 
       limits.join(' '),
     );
   };
-  const ownRules = cells.flatMap(({ namespace }) => policyOf(namespace).own).filter(({ value }) => matchesPattern(value, key));
+  const ownRules = environments.flatMap((namespace) => policyOf(namespace).own).filter(({ value }) => matchesPattern(value, key));
   const lockedRule = ownRules.find(({ value, from }) => value !== key || from === '' || !may('admin', from));
   const markOwn = async (): Promise<void> => {
     if (ownRules.length === 0) return saveIn([path], async (target) => addPattern(api, target, 'own', key));

@@ -14,6 +14,8 @@ export interface RowMenuProps {
   readonly path: string;
   readonly entryKey: string;
   readonly cells: readonly CellValue[];
+  /** All environments of a service, also those without a column. */
+  readonly environments?: readonly string[];
   /** Set for the menu of one cell, which has only the actions on its value. */
   readonly cellName?: string;
   readonly tabIndex: number;
