@@ -98,7 +98,7 @@ export function SecretLine({ entryKey, tabIndex, mask = MASK, children }: Secret
       {shown ? (
         <span className="min-w-0 truncate [&>button]:max-w-[calc(100%+0.75rem)]">{children}</span>
       ) : (
-        <span className="min-w-0 text-xs text-ink-faint">{mask}</span>
+        <span className="w-12 min-w-0 overflow-x-clip text-xs text-ink-faint">{mask}</span>
       )}
       <button
         type="button"

@@ -117,7 +117,8 @@ test.describe('a request', () => {
     releasePolicies();
     await expect(request.main).toContainText('5 → 6');
     await expect(request.button('Approve')).toBeEnabled();
-    expect((await api.client.changeRequests.close({ namespace, number: 1 }, { iteration: 1 })).data.reviews).toEqual([]);
+    await api.client.changeRequests.close({ namespace, number: 1 }, { iteration: 1 });
+    expect((await api.client.changeRequests.get({ namespace, number: 1 })).data.reviews).toEqual([]);
   });
 
   test('is not published by a double click on Approve', async ({ api, namespace }) => {

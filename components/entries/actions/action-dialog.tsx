@@ -39,7 +39,7 @@ export type EntryAction =
   /** `only` contains the keys to export; null for all entries. */
   | { readonly kind: 'export'; readonly only: ReadonlySet<string> | null; readonly count: number }
   | { readonly kind: 'delete'; readonly entries: readonly Entry[] }
-  | { readonly kind: 'copy' | 'rename'; readonly key: string; readonly environments?: readonly string[] }
+  | { readonly kind: 'copy' | 'rename'; readonly key: string; readonly environments?: readonly string[] | undefined }
   | { readonly kind: 'edit-namespace' | 'delete-namespace'; readonly about: Namespace };
 
 export interface ActionDialogProps {

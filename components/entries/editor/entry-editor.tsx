@@ -56,22 +56,21 @@ export function EntryEditor(props: EntryEditorProps): ReactElement {
   const [dialog, setDialog] = useState<OpenDialog>(null);
   const readOnly = !useHasRole('editor', namespace);
   const shouldFocus = useValueFocus(paths.entry(namespace, entryKey));
-  const [revealed, setRevealed] = useState(false);
-  const [replacing, setReplacing] = useState(false);
-  const replace = (): void => {
-    dispatch({ type: 'typed', value: '' });
-    setReplacing(true);
-  };
+  const [opened, setOpened] = useState<'revealed' | 'replacing' | null>(null);
   const [seen, setSeen] = useState<SeenRevision | null>(() => (entry === null ? null : seenRevisionOf(entry)));
   const markSeen = (): void => setSeen(entry === null ? null : seenRevisionOf(entry));
   const discard = (): void => {
     dispatch({ type: 'discarded' });
-    setReplacing(false);
+    setOpened(null);
     markSeen();
+  };
+  const replace = (): void => {
+    dispatch({ type: 'typed', value: '' });
+    setOpened('replacing');
   };
   const handleSaved = ({ revision }: SaveResult, value: string, type: EntryType): void => {
     setSeen({ revision, value, type });
-    setReplacing(false);
+    setOpened(null);
     onSaved?.();
   };
 
@@ -92,7 +91,7 @@ export function EntryEditor(props: EntryEditorProps): ReactElement {
       draft={draft}
       readOnly={readOnly}
       blocked={blocked !== null}
-      takesFocus={shouldFocus || revealed || replacing}
+      takesFocus={shouldFocus || opened !== null}
       onChange={(value) => dispatch({ type: 'typed', value })}
       onReview={review}
       onDiscard={discard}
@@ -124,7 +123,7 @@ export function EntryEditor(props: EntryEditorProps): ReactElement {
         onSeen={markSeen}
       />
       <div className={cx('flex shrink-0 flex-col', heightClassOf(draft))}>
-        {entry === null || replacing ? (
+        {entry === null || opened === 'replacing' ? (
           editor
         ) : (
           <Secret
@@ -133,24 +132,14 @@ export function EntryEditor(props: EntryEditorProps): ReactElement {
             values={[entry.value]}
             takesFocus={shouldFocus}
             onReplace={readOnly || isDirty(draft) ? undefined : replace}
-            onReveal={() => setRevealed(true)}
+            onReveal={() => setOpened('revealed')}
           >
             {editor}
           </Secret>
         )}
       </div>
       {props.context}
-      <EntryDialogs
-        namespace={namespace}
-        entryKey={entryKey}
-        entry={entry}
-        draft={draft}
-        dispatch={dispatch}
-        saving={saving}
-        open={dialog}
-        onOpen={setDialog}
-        onSaved={handleSaved}
-      />
+      <EntryDialogs {...props} draft={draft} dispatch={dispatch} saving={saving} open={dialog} onOpen={setDialog} onSaved={handleSaved} />
     </div>
   );
 }

@@ -1,4 +1,5 @@
 import { queryOptions } from '@tanstack/react-query';
+import { fullClient } from '../../../lib/client/create-client.ts';
 import type { Answer } from '../../../lib/client/types.ts';
 import type { AuditEvent } from '../../../lib/contract/model.ts';
 import { keys } from '../../shell/queries/keys.ts';
@@ -45,12 +46,13 @@ export function latestChangesQuery(api: ConsoleApi) {
   return queryOptions({
     queryKey: keys.latest(),
     queryFn: async ({ signal }): Promise<Answer<readonly LatestChange[]>> => {
+      const client = fullClient(api.client);
       const options = { ...api.options(), limit: PAGE_SIZE, signal };
-      const first = await api.client.audit(options).page();
+      const first = await client.audit(options).page();
       const events = [...first.data.items];
       let cursor = first.data.nextCursor;
       for (let page = 1; page < PAGES_MAX && cursor !== null && latestChanges(events).length < NAMESPACES_MAX; page += 1) {
-        const { data } = await api.client.audit({ ...options, cursor }).page();
+        const { data } = await client.audit({ ...options, cursor }).page();
         events.push(...data.items);
         cursor = data.nextCursor;
       }

@@ -120,14 +120,7 @@ export function ServiceMatrix({ service, environments, RequestsBar, onAction }: 
           canWrite={(namespace) => may('editor', namespace)}
           onOffset={setRequestedOffset}
           renderActions={(key, cells, tabIndex) => (
-            <RowMenu
-              path={service}
-              entryKey={key}
-              cells={cells}
-              environments={environments}
-              tabIndex={tabIndex}
-              onAction={() => onAction({ kind: 'rename', key, environments })}
-            />
+            <RowMenu path={service} entryKey={key} cells={cells} environments={environments} tabIndex={tabIndex} onAction={onAction} />
           )}
         />
       ) : search !== '' || differences ? (

@@ -32,7 +32,7 @@ import { moveToSource } from './move-to-source.ts';
 import type { CellValue } from './value-cell.tsx';
 import type { RowMenuProps } from './row-menu.tsx';
 import { useInherited } from '../../inheritance/inherited.tsx';
-import { useCopyValue } from './copy-value.tsx';
+import { useCopyValue } from './value-actions.tsx';
 
 async function attempt(run: () => Promise<void> | void): Promise<void> {
   try {
@@ -84,7 +84,7 @@ export function Popup({ trigger, ...row }: RowMenuProps & PopupProps): ReactElem
   if (writable.length > 0 && onAction !== undefined)
     changes.unshift(
       ...(single ? [action('Duplicate', Copy, () => onAction({ kind: 'copy', key }))] : []),
-      action('Rename', PencilLine, () => onAction({ kind: 'rename', key })),
+      action('Rename', PencilLine, () => onAction({ kind: 'rename', key, environments: row.environments })),
     );
   if (single && overriding.length > 0) changes.push(action('Reset to inherited', Undo2, async () => reset(single)));
   const where = single && !cellName ? '' : ` in ${deletable.map(({ namespace }) => leafOf(namespace)).join(', ')}`;

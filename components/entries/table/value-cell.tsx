@@ -21,7 +21,8 @@ import { lazyPart, optionalPart } from '../../ui/lazy-part.ts';
 import { useHydrated } from '../../ui/use-hydrated.ts';
 
 const Origin = lazyPart(async () => (await import('../../inheritance/origin.tsx')).Origin);
-const CopyValueButton = optionalPart(async () => (await import('./copy-value.tsx')).CopyValueButton);
+const CopyValueButton = optionalPart(async () => (await import('./value-actions.tsx')).CopyValueButton);
+const ReplaceButton = optionalPart(async () => (await import('./value-actions.tsx')).ReplaceButton);
 const SchemaMark = optionalPart(async () => (await import('../editor/schema-hint.tsx')).SchemaMark);
 
 const NUMBER = /^-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?(?:[eE][+-]?[0-9]+)?$/;
@@ -122,20 +123,9 @@ function needsDialog({ truncated, type }: CellValue, value = ''): boolean {
 }
 
 function MaskedValue(props: ValueCellProps & { readonly onReplace: () => void; readonly children: ReactElement }): ReactElement {
-  const { name, tabIndex, editing, onReplace, children } = props;
+  const { name, tabIndex, editing, children } = props;
   const isHydrated = useHydrated();
-  const mask = editing && (
-    <button
-      type="button"
-      tabIndex={tabIndex}
-      aria-label={`Replace ${name}`}
-      onClick={onReplace}
-      className="relative z-1 block h-7 w-12 max-w-full overflow-hidden text-left"
-    >
-      <span className="in-[td:focus-within,td:hover]:hidden">{MASK}</span>
-      <span className="hidden text-accent in-[td:focus-within,td:hover]:inline">Replace</span>
-    </button>
-  );
+  const mask = <Suspense fallback={MASK}>{isHydrated && editing ? <ReplaceButton {...props} /> : MASK}</Suspense>;
   return (
     <>
       <SecretLine entryKey={name} tabIndex={tabIndex} mask={mask}>

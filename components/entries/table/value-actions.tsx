@@ -2,6 +2,7 @@ import { Copy } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { editId } from '../../../lib/changes/edit.ts';
 import { useInherited } from '../../inheritance/inherited.tsx';
+import { MASK } from '../../policies/secret-masking.tsx';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { copyText } from '../../ui/copy-text.ts';
 import { toast } from '../../ui/toast.ts';
@@ -36,5 +37,20 @@ export function CopyValueButton({ cell, name, tabIndex }: ValueCellProps): React
     >
       <Copy aria-hidden />
     </Button>
+  );
+}
+
+export function ReplaceButton({ name, tabIndex, onReplace }: ValueCellProps & { readonly onReplace: () => void }): ReactElement {
+  return (
+    <button
+      type="button"
+      tabIndex={tabIndex}
+      aria-label={`Replace ${name}`}
+      onClick={onReplace}
+      className="relative z-1 block h-7 w-full -outline-offset-2 text-left"
+    >
+      <span className="in-[td:focus-within,td:hover]:hidden">{MASK}</span>
+      <span className="hidden text-accent in-[td:focus-within,td:hover]:inline">Replace</span>
+    </button>
   );
 }
