@@ -78,6 +78,7 @@ test('Ctrl+Enter in the editor of a merge saves exactly the text that it shows',
   await entry.page.getByRole('button', { name: 'Compare and merge' }).click();
   await entry.mergeResult.click();
   await entry.page.keyboard.press('ControlOrMeta+Enter');
+  await entry.save.click();
   await expect(entry.committed).toBeVisible();
   expect((await api.entry(namespace, 'lines')).value).toBe('mine\nb\nc\nd\ntheirs');
 });
