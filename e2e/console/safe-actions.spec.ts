@@ -23,7 +23,7 @@ test('a review describes only the chosen way, and Enter follows it', async ({ as
   const instances = new AbortController();
   try {
     for (const one of [dev, prod]) {
-      await api.fill(one, { pool: 5 });
+      await api.fill(one, { pool: '5' });
       await api.client.subscribe(one, { apply: () => undefined, service: 'web', signal: instances.signal });
       await expect.poll(async () => (await api.client.changeRequests.previewRollout(one)).data.instances).toBe(1);
     }
@@ -58,7 +58,7 @@ test('a review describes only the chosen way, and Enter follows it', async ({ as
     const entry = new EntryPage(page);
     await page.goto(paths.entry(prod, 'pool'));
     await entry.replaceValue('7');
-    await api.fill(prod, { pool: 8 });
+    await api.fill(prod, { pool: '8' });
     await page.getByRole('button', { name: 'Compare and merge' }).click();
     await page.getByRole('radio', { name: 'Mine', exact: true }).check();
     await entry.reviewResult.click();
