@@ -25,10 +25,10 @@ export function changeTitle(change: TimelineChange): string {
   return change.message || (count > 1 ? `${formatNumber(count)} keys changed` : actionText(`config.${first.action}`));
 }
 
-/** Returns a function that opens the review of a change's revert; null if it wrote no value, or the user may not write. */
+/** Returns a function that opens the review of a change's revert; null if it wrote no key, or the user may not write. */
 export function useRevert({ parts, message, version }: TimelineChange): (() => void) | null {
   const may = useRoleCheck();
-  const writes = parts.filter(({ keys }) => keys.some(({ action }) => action !== 'described'));
+  const writes = parts.filter(({ keys }) => keys.length > 0);
   if (!writes.some(({ namespace }) => may('editor', namespace))) return null;
   return () => openReview(revertOf(writes, message === '' ? version : `“${message}”`));
 }

@@ -169,6 +169,18 @@ test('shows an older change with its own diff, and reverts only that', async ({ 
   expect(await api.values(namespace)).toEqual({ pool: '5', old: 'x', later: 'z', shared: 'c' });
 });
 
+test('History reverts a description', async ({ as, api, namespace }) => {
+  await api.fill(namespace, { pool: 5 });
+  await api.client.config.batch(namespace, { message: 'Explain', operations: [{ op: 'describe', key: 'pool', description: 'Wrong' }] });
+  const page = await as('editor', { at: paths.changes(namespace) });
+  const { dialog } = new ConfigPages(page);
+  await page.getByRole('button', { name: /^Revert “Explain/ }).click();
+  await expect(dialog).toContainText('Removes the description');
+  await dialog.locator('[type=submit]').click();
+  await expect(page.getByRole('button', { name: 'Undo' })).toBeVisible();
+  expect((await api.entry(namespace, 'pool')).description).toBeUndefined();
+});
+
 test('marks and describes a key, and a rename of its namespace keeps both', async ({ as, api, namespace }) => {
   const [dev, staging, prod] = environments(namespace);
   await api.fill(dev, { licence: 'ABC-1' });

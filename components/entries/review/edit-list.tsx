@@ -131,7 +131,9 @@ function EditRow({
         </span>
       </div>
       {origin === undefined ? null : <p className="-mt-1 text-xs break-words text-ink-soft md:pl-18">{origin}</p>}
-      {edit.description ? <p className="-mt-1 text-xs break-words text-ink-faint md:pl-18">{edit.description}</p> : null}
+      {edit.description === undefined ? null : (
+        <p className="-mt-1 text-xs break-words text-ink-faint md:pl-18">{edit.description || 'Removes the description'}</p>
+      )}
       {warning === undefined ? null : (
         <Notice
           variant="warn"

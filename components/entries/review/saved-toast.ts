@@ -12,7 +12,7 @@ export function toastSaved(batches: readonly SavedBatch[], title?: string, undoa
     if (saved.length > 0) toastSaved(saved, undefined, undoable);
     return;
   }
-  const writes = saved.filter(({ edits }) => !edits.every(changesNothing));
+  const writes = saved.filter(({ edits }) => edits.some((edit) => !changesNothing(edit) || edit.description !== undefined));
   const run = (): void => openReview(revertOf(writes, writes.map(({ version }) => version).join(', ')));
   toast({
     title: title ?? `${pluralize(saved.flatMap((batch) => batch.edits).length, 'change', 'changes')} saved`,
