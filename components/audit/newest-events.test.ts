@@ -1,21 +1,19 @@
 import { QueryClient } from '@tanstack/react-query';
-import { expect, test, vi } from 'vitest';
-import { Listing } from '../../lib/client/listing.ts';
+import { expect, test } from 'vitest';
+import { CoreClient } from '../../lib/client/core-client.ts';
 import { clusterAuditQuery } from '../cluster/queries.ts';
 import { moveTimesQuery } from '../shards/queries.ts';
 import type { ConsoleApi } from '../shell/queries/console-api.ts';
 
-vi.mock('../../lib/client/create-client.ts', () => ({ fullClient: (core: unknown) => core }));
-
 /** An audit log whose pages have these numbers of events, for every action. */
 function apiWith(sizes: readonly number[]): ConsoleApi {
-  const audit = ({ action }: { readonly action: string }): unknown =>
-    new Listing((cursor = '0') => {
-      const at = Number(cursor);
-      const items = Array.from({ length: sizes[at] ?? 0 }, () => ({ action, message: 'm1', time: new Date(5).toISOString() }));
-      return Promise.resolve({ data: { items, nextCursor: at + 1 < sizes.length ? String(at + 1) : null }, meta: {} as never });
-    }, undefined);
-  return { client: { audit }, options: () => ({}) } as unknown as ConsoleApi;
+  const call = ({ path }: { readonly path: string }): unknown => {
+    const { action, cursor = '0' } = Object.fromEntries(new URLSearchParams(path.split('?')[1]));
+    const at = Number(cursor);
+    const items = Array.from({ length: sizes[at] ?? 0 }, () => ({ action, message: 'm1', time: new Date(5).toISOString() }));
+    return Promise.resolve({ data: { items, nextCursor: at + 1 < sizes.length ? String(at + 1) : null }, meta: {} });
+  };
+  return { client: new CoreClient({ call } as never), options: () => ({}) } as unknown as ConsoleApi;
 }
 
 test('finds the events after short and empty pages', async () => {

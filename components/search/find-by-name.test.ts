@@ -1,10 +1,8 @@
-import { expect, test, vi } from 'vitest';
-import type { ReadOptions } from '../../lib/client/types.ts';
+import { expect, test } from 'vitest';
+import { CoreClient } from '../../lib/client/core-client.ts';
 import { findQuery, searchedWord } from './find-by-name.ts';
 import { createQueryClient } from '../shell/queries/query-client.ts';
 import type { ConsoleApi } from '../shell/queries/console-api.ts';
-
-vi.mock('../../lib/client/create-client.ts', () => ({ fullClient: (core: unknown) => core }));
 
 const stored = [
   ['payments/prod', 'features/new'],
@@ -16,19 +14,15 @@ const stored = [
 ] as const;
 
 /** Imitates a node that returns two entries per page. */
-const api = {
-  options: () => ({}),
-  client: {
-    search: ({ search, cursor }: ReadOptions & { search: string; cursor?: string }) => ({
-      page: () => {
-        const from = Number(cursor ?? 0);
-        const all = stored.filter(([, key]) => key.includes(search)).map(([namespace, key]) => ({ namespace, key }));
-        const nextCursor = from + 2 < all.length ? String(from + 2) : null;
-        return Promise.resolve({ data: { items: all.slice(from, from + 2), nextCursor } });
-      },
-    }),
-  },
-} as unknown as ConsoleApi;
+function call({ path }: { readonly path: string }): unknown {
+  const { search = '', cursor } = Object.fromEntries(new URLSearchParams(path.split('?')[1]));
+  const from = Number(cursor ?? 0);
+  const all = stored.filter(([, key]) => key.includes(search)).map(([namespace, key]) => ({ namespace, key }));
+  const nextCursor = from + 2 < all.length ? String(from + 2) : null;
+  return Promise.resolve({ data: { items: all.slice(from, from + 2), nextCursor } });
+}
+
+const api = { options: () => ({}), client: new CoreClient({ call } as never) } as unknown as ConsoleApi;
 
 async function find(typed: string): Promise<readonly string[]> {
   const found = await createQueryClient().query(findQuery(api, typed, ['payments/prod', 'payments/staging', 'shop/prod'], 8));
