@@ -59,12 +59,16 @@ function reviewField<K extends keyof Review>(name: K, label: string, parse: (tex
   };
 }
 
-function rolloutField<K extends keyof Rollout>(name: K, label: string, parse: (text: string) => Rollout[K]): PolicyField {
+function rolloutField<K extends Exclude<keyof Rollout, 'metrics'>>(
+  name: K,
+  label: string,
+  parse: (text: string) => Rollout[K],
+): PolicyField {
   return {
     label,
     pointer: `/rollout/${name}`,
     read: ({ rollout }) => {
-      const value: Rollout[keyof Rollout] = rollout?.[name];
+      const value: Rollout[Exclude<keyof Rollout, 'metrics'>] = rollout?.[name];
       if (Array.isArray(value)) return `${value.join('%, ')}%`;
       return value === true ? ON : value === false ? '' : String(value ?? '');
     },
