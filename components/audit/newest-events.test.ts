@@ -13,7 +13,7 @@ function apiWith(sizes: readonly number[]): ConsoleApi {
     const items = Array.from({ length: sizes[at] ?? 0 }, () => ({ action, message: 'm1', time: new Date(5).toISOString() }));
     return Promise.resolve({ data: { items, nextCursor: at + 1 < sizes.length ? String(at + 1) : null }, meta: {} });
   };
-  return { client: new CoreClient({ call } as never), options: () => ({}) } as unknown as ConsoleApi;
+  return { client: new CoreClient({ call } as never), options: () => ({}) };
 }
 
 test('finds the events after short and empty pages', async () => {
