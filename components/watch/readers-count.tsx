@@ -2,6 +2,9 @@ import { Fragment, type ReactElement } from 'react';
 import type { ReaderList } from '../../lib/contract/schemas/readers.ts';
 import { cx } from '../ui/cx.ts';
 import { formatNumber } from '../ui/format.ts';
+import { leafOf } from '../../lib/changes/stages.ts';
+import { paths } from '../shell/paths.ts';
+import { Link } from '../ui/link.tsx';
 
 export const CLIENT_STATE_LABELS = { has: 'up to date', told: 'unconfirmed', behind: 'behind', stalled: 'stopped confirming' } as const;
 
@@ -37,5 +40,13 @@ export function ReadersCount({ list: { counts, stalled, readers, missing } }: { 
       ))}
       {missing.length === 0 ? null : ` (clients of ${missing.join(', ')} not counted)`}
     </span>
+  );
+}
+
+export function ReadersLink({ namespace, named, list }: Readonly<{ namespace: string; named: boolean; list: ReaderList }>): ReactElement {
+  return (
+    <Link href={paths.clients(namespace)} className="py-1 pl-1.5 text-2xs text-ink-soft hover:underline">
+      {named ? `Clients in ${leafOf(namespace)}:` : 'Clients:'} <ReadersCount list={list} />
+    </Link>
   );
 }

@@ -2,7 +2,6 @@ import type { Exchange } from './exchange.ts';
 import { type ConsoleEvent, type EventsOptions, consoleEvents } from './console-events.ts';
 import { Resource } from './resources/resource.ts';
 import { ChangeRequests } from './resources/change-requests.ts';
-import { SignIn } from './resources/sign-in.ts';
 import { Config } from './resources/config.ts';
 import { Namespaces } from './resources/namespaces.ts';
 import { Readers } from './resources/readers.ts';
@@ -25,7 +24,6 @@ export class CoreClient extends Resource {
   readonly changeRequests: ChangeRequests;
   readonly policies: Policies;
   readonly inheritance: Inheritance;
-  readonly signIn: SignIn;
   readonly readers: Readers;
   readonly restarts: Restarts;
   readonly #exchange: Exchange;
@@ -39,7 +37,6 @@ export class CoreClient extends Resource {
     this.changeRequests = new ChangeRequests(exchange);
     this.policies = new Policies(exchange);
     this.inheritance = new Inheritance(exchange);
-    this.signIn = new SignIn(exchange);
     this.readers = new Readers(exchange);
     this.restarts = new Restarts(exchange);
   }

@@ -19,6 +19,7 @@ import type { Answer, ClientOptions, ReadOptions } from './types.ts';
 import type { SubscribeOptions, View } from './view/view.ts';
 import type { WatchItem, WatchOptions } from './watch.ts';
 import { Shards } from './resources/shards.ts';
+import { SignIn } from './resources/sign-in.ts';
 import { Users } from './resources/users.ts';
 import { Webhooks } from './resources/webhooks.ts';
 import type { AuditEvent, AuditList } from '../contract/schemas/audit.ts';
@@ -60,6 +61,7 @@ export class ConfmanClient extends CoreClient {
   readonly accessRules: AccessRules;
   readonly people: People;
   readonly ownKeys: OwnKeys;
+  readonly signIn: SignIn;
   readonly users: Users;
   readonly webhooks: Webhooks;
   readonly lab: Lab;
@@ -73,6 +75,7 @@ export class ConfmanClient extends CoreClient {
     this.keys = new Keys(exchange);
     this.accessRules = new AccessRules(exchange);
     this.people = new People(exchange);
+    this.signIn = new SignIn(exchange);
     this.users = new Users(exchange);
     this.webhooks = new Webhooks(exchange);
     this.ownKeys = new OwnKeys(exchange);

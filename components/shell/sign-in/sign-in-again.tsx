@@ -5,6 +5,7 @@ import { SESSION_ENDED } from '../labels.ts';
 import { SignInForm } from './sign-in-form.tsx';
 import { buttonStyle } from '../../ui/button.tsx';
 import { Dialog, DialogBody } from '../../ui/dialog.tsx';
+import { fullClient } from '../../../lib/client/create-client.ts';
 import { useConsole } from '../console-provider.tsx';
 import { useSignIn, WRONG_KEY, WRONG_PASSWORD } from './use-sign-in.ts';
 import { PasswordForm } from './password-form.tsx';
@@ -19,7 +20,9 @@ export function SignInAgain({ open, onDone }: { readonly open: boolean; readonly
   const isLocal = session.issuer === LOCAL_ISSUER;
   const { pending, error, signIn } = useSignIn(onDone, isLocal ? WRONG_PASSWORD : WRONG_KEY);
   const poll = useEffectEvent(async () => {
-    const identity = await api.client.signIn.whoAmI({ session: false }).catch(() => null);
+    const identity = await fullClient(api.client)
+      .signIn.whoAmI({ session: false })
+      .catch(() => null);
     if (identity !== null) onDone();
   });
   useEffect(() => {

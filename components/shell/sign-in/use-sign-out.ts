@@ -1,3 +1,4 @@
+import { fullClient } from '../../../lib/client/create-client.ts';
 import { useConsole } from '../console-provider.tsx';
 import { paths } from '../paths.ts';
 import { useStoredDrafts } from '../use-stored-draft.ts';
@@ -11,7 +12,7 @@ export function useSignOut(): (atProvider?: boolean) => Promise<void> {
     update(() => ({}));
     let next = paths.signIn();
     try {
-      const { data } = await api.client.signIn.signOut();
+      const { data } = await fullClient(api.client).signIn.signOut();
       if (atProvider) next = data.provider ?? next;
     } finally {
       location.assign(next);
