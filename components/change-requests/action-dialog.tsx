@@ -47,7 +47,7 @@ export function ActionDialog(props: ActionDialogProps): ReactElement | undefined
       return (
         <StepDialog
           {...step}
-          lead="A policy requires the full bake time. Ending it early is recorded in the audit log."
+          lead="A policy requires the full bake time, and data of any metrics. Ending the stage without them is recorded in the audit log."
           call={async (requests, form) =>
             requests.controlRollout(request, { id: request.rollout?.id ?? '', action, emergency: fieldText(form, 'reason') })
           }

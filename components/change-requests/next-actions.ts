@@ -86,22 +86,26 @@ function helpsToProposeAgain(request: ChangeRequest): boolean {
   return request.allowed.includes('edit') && wouldHelp && canCopy && !isBlocked(request);
 }
 
-/** Whether advancing would cut short a bake time that a policy requires. */
+/** Whether advancing would cut short a bake time, or skip metrics, that a policy requires. */
 export function skipsRequiredBake({ preview, rollout }: Situation): boolean {
-  return preview?.required === true && rollout?.state === 'running' && rollout.plan.bake !== 'manual';
+  if (preview?.required !== true || rollout === undefined) return false;
+  const awaitsMetrics = rollout.metrics !== undefined && rollout.bakeRemainingMs === 0;
+  return rollout.state === 'running' ? rollout.plan.bake !== 'manual' || awaitsMetrics : rollout.cause === 'no-data';
 }
 
 function rolloutControls(situation: Situation): Partial<Record<RequestAction, boolean>> {
   const { request, rollout } = situation;
   if (rollout === undefined || !isActive(request.rollout?.state) || !request.allowed.includes('close')) return {};
-  if (rollout.state === 'paused') return { advance: rollout.cause === 'unaffected', resume: true, rollback: true };
-  return { advance: !skipsRequiredBake(situation) || request.allowed.includes('emergency'), pause: true, rollback: true };
+  const advance = !skipsRequiredBake(situation) || request.allowed.includes('emergency');
+  if (rollout.state === 'paused')
+    return { advance: advance && (rollout.cause === 'unaffected' || rollout.cause === 'no-data'), resume: true, rollback: true };
+  return { advance, pause: true, rollback: true };
 }
 
 /** The actions that would bring the request closer to its publication, best first. */
 function waysForward({ request, preview, rollout }: Situation): readonly RequestAction[] {
-  if (request.rollout?.state === 'paused') return ['advance', 'resume'];
-  if (request.rollout?.state === 'running') return rollout?.plan.bake === 'manual' ? ['advance'] : [];
+  if (request.rollout?.state === 'paused') return [rollout?.cause === 'unaffected' ? 'advance' : 'resume'];
+  if (request.rollout?.state === 'running') return rollout?.plan.bake === 'manual' && rollout.bakeRemainingMs === null ? ['advance'] : [];
   if (isBlocked(request)) return [];
   if (!request.approved) return ['ready', 'acknowledge', 'proposeAgain', 'approveAndRollOut', 'approve'];
   return isRolledBack(request) || preview === undefined ? [] : ['rollOut', 'publish'];

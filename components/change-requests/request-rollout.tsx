@@ -4,6 +4,7 @@ import { useQuery } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { useConsole } from '../shell/console-provider.tsx';
 import { useRolloutPreviews } from '../rollouts/use-rollout-previews.ts';
+import { MetricsChart } from '../rollouts/metrics-chart.tsx';
 import { RolloutInstances, RolloutServices, RolloutStages } from '../rollouts/rollout-progress.tsx';
 import { RestartsBar } from '../rollouts/restarts-bar.tsx';
 import { BUSY_POLL_MS, restartsQuery } from '../rollouts/restarts-query.ts';
@@ -29,6 +30,7 @@ export function RequestRollout({ request }: Pick<RequestProps, 'request'>): Reac
         <div className="flex flex-col gap-4">
           <RestartsBar namespaces={[request.namespace]} />
           <RolloutStages rollout={rollout.data} />
+          <MetricsChart rollout={rollout.data} />
           <RolloutServices rollout={rollout.data} />
           <RolloutInstances rollout={rollout.data} />
         </div>

@@ -14,12 +14,13 @@ export function parseLimit(text: string): number | string {
   return /^\d+$/.test(text) ? Number(text) : text.replaceAll(' ', '');
 }
 
-export function planText({ stages, bake, maxUnavailable, minInstances, requireHealthCheck }: Plan): string {
+export function planText({ stages, bake, maxUnavailable, minInstances, requireHealthCheck, metrics = [] }: Plan): string {
   return [
     `Stages: ${stages.join('%, ')}%. Bake time per stage: ${bake}.`,
     maxUnavailable === undefined ? [] : `Maximum unavailable per service: ${maxUnavailable}.`,
     minInstances === undefined ? [] : `Minimum instances: ${minInstances}.`,
     requireHealthCheck === true ? 'Every instance needs a health check.' : [],
+    metrics.length === 0 ? [] : `Metrics: ${metrics.map(({ name, max }) => `${name} up to ${max}`).join(', ')}.`,
   ]
     .flat()
     .join(' ');

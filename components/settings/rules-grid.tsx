@@ -30,7 +30,12 @@ const RULES = {
     const from = requiredBy ?? bindingPolicies(namespace, policyOf).find(({ value }) => value.rollout !== undefined)?.from;
     return from === undefined
       ? []
-      : [{ from, value: `${requiredBy === null ? 'Default' : 'Required'}: ${plan.stages.join(', ')}%, bake ${plan.bake}` }];
+      : [
+          {
+            from,
+            value: `${requiredBy === null ? 'Default' : 'Required'}: ${plan.stages.join(', ')}%, bake ${[plan.bake, ...(plan.metrics ?? []).map(({ name }) => name)].join(', ')}`,
+          },
+        ];
   },
   Schemas: (namespace, policyOf) => schemasInForce(namespace, policyOf).map(({ from, value }) => ({ from, value: value.keys })),
   'Required keys': requiredInForce,
