@@ -53,3 +53,18 @@ test('files that only the next start would use are checked, and a pipe is not re
   writeFileSync(config, '{ encryption-key-file: absent }');
   expect(recheck()).toContain('no such file');
 });
+
+test('the last step of a secret rotation may remove the accepted secret', () => {
+  const cwd = folder();
+  const file = join(cwd, 'accepted');
+  writeFileSync(file, 'o'.repeat(40));
+  const { recheck } = checkedSettings({
+    argv: [],
+    env: { CONFMAN_CLUSTER_SECRET: SECRET, CONFMAN_CLUSTER_SECRET_ACCEPTED_FILE: file },
+    cwd,
+  });
+  writeFileSync(file, '');
+  expect(recheck()).toBe('');
+  rmSync(file);
+  expect(recheck()).toBe('');
+});

@@ -27,7 +27,9 @@ export function checkedSettings(sources: NodeSources): CheckedSettings {
   checkCertificates(settings);
   const recheck = (): string => {
     try {
-      const { tls, peerTls, oidc } = loadNodeSettings({ ...sources, readSetting });
+      // The manifests set this variable at each start, if the file exists.
+      const env = { ...sources.env, CONFMAN_CLUSTER_SECRET_ACCEPTED_FILE: undefined };
+      const { tls, peerTls, oidc } = loadNodeSettings({ ...sources, env, readSetting });
       if (!isDeepStrictEqual([tls, peerTls], [settings.tls, settings.peerTls])) checkCertificates({ tls, peerTls, oidc: null });
       return oidcCaError(oidc?.caFile ?? null);
     } catch (error) {
