@@ -118,11 +118,6 @@ export class Formation {
     }
   }
 
-  /** Records that a formed node of `clusterId` was met. */
-  noteFormedPeer(clusterId: string): void {
-    this.#finish(clusterId);
-  }
-
   #formState(): FormState {
     return { stage: this.#identity.stage, listHash: this.#listHash, clusterId: this.#identity.clusterId, member: this.#options.self };
   }
