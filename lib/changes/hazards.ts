@@ -76,7 +76,9 @@ export function findHazards(edits: readonly Edit[], context: Context): readonly 
       if (entry === undefined) return before === null && consumers.includes(layer) && restricts(layer, key) && isMeant();
       // A consumer may not see the policy of its source.
       if (!restricts(layer, key) && (entry.value !== undefined || policyOf(layer) !== undefined)) return false;
-      return deleted.has(editId(entry)) || (entry.value === undefined ? before === null : entry.value === valueOf(after));
+      // A URL with another host may still have the same password.
+      const mayBeCopy = entry.value === undefined || (hasCredential(entry.value) && hasCredential(valueOf(after) ?? ''));
+      return deleted.has(editId(entry)) || (mayBeCopy && before === null) || (entry.value !== undefined && entry.value === valueOf(after));
     });
     return origin && `${key} is restricted in ${origin}, but not in ${namespace}, whose readers would see it: restrict it there first`;
   };

@@ -12,7 +12,7 @@ import { CommandError, UsageError, exitCodeOf, explain } from '../../exit.ts';
 import { print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
-import { openChangeRequest, type RequestProposal } from '../../../../lib/changes/proposal.ts';
+import { defaultTitle, openChangeRequest, type RequestProposal } from '../../../../lib/changes/proposal.ts';
 import { type ReusedRequest, type SupersedeResult, nameOf } from './supersede.ts';
 import type { WriteOrder } from '../../../../lib/changes/write-order.ts';
 import { COMMENT_CHARS_MAX, type Dependency, dependencyLine } from '../../../../lib/contract/change-requests.ts';
@@ -192,7 +192,7 @@ export async function proposeAll(
           part,
           dependsOn,
           kept: reused[at],
-          message: retyped.has(namespace) ? markedMessage(textOption(run, 'message')) : undefined,
+          message: retyped.has(namespace) ? markedMessage(textOption(run, 'message') ?? defaultTitle(operations)) : undefined,
           origin: earlier && 'apply',
         });
         lastByNamespace.set(namespace, opened);

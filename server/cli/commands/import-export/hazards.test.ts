@@ -93,6 +93,13 @@ test('an override of a restricted value passes if it is known to be no copy', as
   await expectStopped([`apply copy.env -n s/b -y --key ${key}`, 'apply copy.env -n s/b -y'], 'pin is restricted in s/shared');
 });
 
+test('an edited override of a restricted URL does not expose its password', async () => {
+  cli.api.put('s/shared', 'db', 'postgres://app:hidden@db1/app');
+  for (const policy of ['shared sharedWith=s restricted=db', 'a inherits=s/shared']) await ok(`policy set s/${policy} --yes`);
+  write({ 'own.env': 'db=postgres://app:hidden@db2/app' });
+  await expectStopped(['apply own.env -n s/a -y'], 'db is restricted in s/shared');
+});
+
 test('changes that expose nothing new pass', async () => {
   cli.api.put('shop', 'app', 'password_length: 8\npool: 1\n', 'yaml');
   await ok('policy set shop restricted=**password**,db/*');
