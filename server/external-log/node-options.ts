@@ -2,7 +2,7 @@ import type { CheckpointLimits } from '../node/snapshots/checkpoints.ts';
 import type { OpenedState } from '../node/snapshots/state-storage.ts';
 import type { Compression, SnapshotLimits } from './snapshots.ts';
 import type { ExternalLog } from './types.ts';
-import type { NodeOptions } from '../node/node-options.ts';
+import type { NodeOptions } from '../node/threads/node-options.ts';
 
 /** Receives the events of a node. */
 export interface LogNodeObserver {

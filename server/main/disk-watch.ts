@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from '../node/runtime.ts';
 import type { StateMachine } from '../state/types.ts';
-import type { DiskState } from '../node/node-options.ts';
+import type { DiskState } from '../node/threads/node-options.ts';
 
 type SizedState = Pick<StateMachine, 'sizeBytes' | 'usedBytes' | 'spaceUsage'>;
 

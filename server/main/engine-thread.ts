@@ -25,7 +25,7 @@ import { CertificateWatch } from './certificate-watch.ts';
 import { DiskWatch } from './disk-watch.ts';
 import { PeerCertificates, readTls } from './peer-tls.ts';
 import type { ConsensusThreadData, FromConsensus, ToConsensus } from './thread-messages.ts';
-import type { NodeOptions } from '../node/node-options.ts';
+import type { NodeOptions } from '../node/threads/node-options.ts';
 import { randomBytes } from 'node:crypto';
 
 export function postToMainThread(message: FromConsensus): void {

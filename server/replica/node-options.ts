@@ -7,7 +7,7 @@ import type { HostObserver } from './loop/host.ts';
 import type { LogTailLimits } from './loop/log-compactor.ts';
 import type { IdentityStore } from './loop/identity.ts';
 import type { FindPeers } from './cluster/joining.ts';
-import type { NodeOptions } from '../node/node-options.ts';
+import type { NodeOptions } from '../node/threads/node-options.ts';
 
 /** Dependencies of a node: the real ones on the consensus thread, or simulated ones. */
 export interface ConsensusNodeOptions extends NodeOptions {

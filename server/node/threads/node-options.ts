@@ -1,12 +1,12 @@
-import type { Reason } from '../../lib/contract/cluster.ts';
-import type { PeerHandlers, PeerTransport } from '../peers/types.ts';
-import type { BackgroundCheckpoint } from './snapshots/background-checkpoint.ts';
-import type { ClockStore } from './clock-reserve.ts';
-import type { StateHashes } from './snapshots/hash-jobs.ts';
-import type { RelayServer } from './relay.ts';
-import type { Logger, Runtime } from './runtime.ts';
-import type { StateStorage } from './snapshots/state-storage.ts';
-import type { EncryptionReporter } from './node-encryption.ts';
+import type { Reason } from '../../../lib/contract/cluster.ts';
+import type { PeerHandlers, PeerTransport } from '../../peers/types.ts';
+import type { BackgroundCheckpoint } from '../snapshots/background-checkpoint.ts';
+import type { ClockStore } from '../clock-reserve.ts';
+import type { StateHashes } from '../snapshots/hash-jobs.ts';
+import type { RelayServer } from '../relay.ts';
+import type { Logger, Runtime } from '../runtime.ts';
+import type { StateStorage } from '../snapshots/state-storage.ts';
+import type { EncryptionReporter } from '../node-encryption.ts';
 
 /** Dependencies of every node, whether Raft or an external store keeps its log. */
 export interface NodeOptions {
