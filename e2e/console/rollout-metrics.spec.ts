@@ -23,6 +23,9 @@ const test = base.extend({
   ],
 });
 
+// The dry run of a direct write returns `rollout-required`.
+test.use({ tolerated: /403.*dryRun=true/ });
+
 test('draws the metrics of a rollout, and needs a reason to advance without data', async ({ as, api, namespace }) => {
   await api.fill(namespace, { region: 'eu' });
   const metrics = ['errors', 'latency'].map((name) => ({ name, query: name, max: 0.01 }));
