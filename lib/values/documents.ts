@@ -7,7 +7,7 @@ import { type ValueViolation, violationAt, isViolation } from './violation.ts';
 import { typeOfFile } from './file-type.ts';
 import { jsonEntries } from './json-entries.ts';
 import { withoutComments } from './json.ts';
-import { withAnnotatedTypes } from './annotations.ts';
+import { withAnnotatedTypes, writeComments } from './annotations.ts';
 import type { FoundSettings } from './importers/types.ts';
 import { plainViolation } from './plain-violation.ts';
 import { propertiesDocuments, readProperties, writeProperties } from './properties.ts';
@@ -274,6 +274,9 @@ export function writeDocument(format: TransferFormat, namespace: string, entries
 export function writePlainDocument(format: 'json' | 'yaml', entries: readonly ParsedEntry[]): string {
   if (entries.length === 0) return '{}\n';
   const quote = format === 'json' ? (text: string): string => JSON.stringify(text) : (text: string): string => yamlString(text, 2);
-  const lines = entries.map(({ key, type, value }) => `${quote(key)}: ${type === 'number' || type === 'boolean' ? value : quote(value)}`);
+  const lines = entries.map(({ key, type, value, explicitType }) => {
+    const annotation = format === 'yaml' && explicitType === true ? writeComments(key, { type }) : '';
+    return `${annotation}${quote(key)}: ${type === 'number' || type === 'boolean' ? value : quote(value)}`;
+  });
   return format === 'json' ? `{\n  ${lines.join(',\n  ')}\n}\n` : `${lines.join('\n')}\n`;
 }

@@ -243,13 +243,13 @@ function freeName(key: string, usedNames: Set<string>): string {
   return name;
 }
 
-function formatVariable({ key, type, value, description }: ParsedEntry, name: string): string {
+function formatVariable({ key, type, value, description, explicitType }: ParsedEntry, name: string): string {
   const line = `${name}=${quoteValue(value)}\n`;
   const roundTrips = readEnv(line)[0]?.value === value;
   const annotation = {
     ...(name === key ? {} : { key }),
     ...(name === plainName(key) ? {} : { name }),
-    ...(type === 'text' ? {} : { type }),
+    ...(type === 'text' && explicitType !== true ? {} : { type }),
     ...(roundTrips ? {} : { value }),
   };
   const programs = misreaders(value);

@@ -62,8 +62,8 @@ function unescaped(text: string, line: number): string {
 export function writeProperties(entries: readonly ParsedEntry[]): string {
   return entries
     .map(
-      ({ key, type, value, description }) =>
-        `${writeComments(key, type === 'text' ? {} : { type }, description)}${escaped(key).replaceAll(/[ =:]/g, '\\$&')}=${escapedValue(value)}\n`,
+      ({ key, type, value, description, explicitType }) =>
+        `${writeComments(key, type === 'text' && explicitType !== true ? {} : { type }, description)}${escaped(key).replaceAll(/[ =:]/g, '\\$&')}=${escapedValue(value)}\n`,
     )
     .join('');
 }

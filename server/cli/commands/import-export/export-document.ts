@@ -17,7 +17,7 @@ import { shapeOption } from './shape-options.ts';
 import { writeWholeFile } from './write-file.ts';
 import { withClient } from '../../with-client.ts';
 import type { Entry } from '../../../../lib/contract/model.ts';
-import { planImport } from '../../../../lib/changes/plan-import.ts';
+import { RETYPE_MARK, planImport } from '../../../../lib/changes/plan-import.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
 import { skippedLines, skipRestricted } from '../../restricted.ts';
@@ -68,7 +68,9 @@ export async function writeDocuments(
     const allEntries = await readEntries(run, connection, format, namespace);
     const entries = allEntries.filter(({ restricted }) => restricted !== true).map((entry) => ({ ...entry, value: entry.value ?? '' }));
     const skippedKeys = allEntries.filter(({ restricted }) => restricted === true).map(({ key }) => key);
-    const text = await writerOf(run, format, namespace, file)(entries);
+    // Without its annotation, a type that files have set would count as reverted.
+    const typed = entries.map((entry) => ({ ...entry, explicitType: entry.revision > 1 && entry.message.startsWith(RETYPE_MARK) }));
+    const text = await writerOf(run, format, namespace, file)(typed);
     const annotatedText = withKeptKeys(format, text, skippedKeys);
     lacksKeptKeys ||= annotatedText === null;
     documents.push({ file, text: annotatedText ?? text, secret: entries.some((entry) => isSecret({ ...entry, namespace })) });

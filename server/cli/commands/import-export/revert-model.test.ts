@@ -57,6 +57,9 @@ test.each(SEEDS.flatMap((seed) => Object.entries(VALUES).map(([format, values]) 
       if (code !== 0) expect(await apply(format, documentOf(format, next))).toMatchObject({ code: 0 });
       head = next;
       expect((await apply(format, documentOf(format, head))).stdout).toContain('No changes');
+      const form = ['yaml', 'env', 'properties'][commits % 3]!;
+      const exported = await cli.confman(`export - -n app --format ${form}${form === 'yaml' ? ' --plain' : ''}`);
+      expect((await apply(form, exported.stdout)).stdout).toContain('No changes');
       while (parents.length > 0 && random.chance(commits === 1 ? 1 : 0.3)) {
         const parent = parents.pop()!;
         head = parent.commit;
