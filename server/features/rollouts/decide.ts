@@ -56,7 +56,9 @@ function trackInstances(
   { head, connected, reports, nowMs }: Observation,
 ): Pick<Timers, 'active' | 'silent' | 'progress'> {
   const queued = new Set(services.flatMap((service) => service.queued.map(({ instance }) => instance)));
-  let hasProgressed = isQueueMoving(queued, connected) || before?.progress.sequence !== head.sequence;
+  // An advance is no progress, or repeating it would keep a blocked rollout from pausing.
+  const position = [head.state, head.stageSequence, head.selected, head.leftInStage, head.total].join();
+  let hasProgressed = isQueueMoving(queued, connected) || before?.progress.position !== position;
   const active = new Map<string, TrackedInstance>();
   const silent = new Set<string>();
   for (const { instance } of services.flatMap((service) => service.active)) {
@@ -76,7 +78,7 @@ function trackInstances(
     hasProgressed ||= !isAccepted && !queued.has(instance) && nowMs - lastSeenMs < SILENT_MS;
     if (nowMs - lastSeenMs >= SILENT_MS) silent.add(instance);
   }
-  return { active, silent, progress: hasProgressed || before === null ? { sequence: head.sequence, atMs: nowMs } : before.progress };
+  return { active, silent, progress: hasProgressed || before === null ? { position, atMs: nowMs } : before.progress };
 }
 
 function updateTimers(

@@ -92,8 +92,8 @@ export interface Timers {
   readonly silent: ReadonlySet<string>;
   /** Selected instances that have been failing since before their candidate, or shut down before it came. They are not `active`: neither awaited nor blamed. */
   readonly excused: ReadonlySet<string>;
-  /** The rollout's sequence, and when that last changed or an instance was last seen switching. */
-  readonly progress: { readonly sequence: number; readonly atMs: number };
+  /** How far the rollout has got, and when that last changed or an instance was last seen switching. */
+  readonly progress: { readonly position: string; readonly atMs: number };
   /** When the bake ends unless another instance accepts. */
   readonly dueMs: number;
   /** Like `dueMs`, but null while an instance has yet to accept. */
