@@ -40,6 +40,7 @@ const CHECKS = [
   { name: 'sim-log-wrong-states', command: `${SIM} --seeds 200 --external-log wrong-states` },
   { name: 'sim-rollouts', command: `${SIM} --seeds 500 --rollouts` },
   { name: 'sim-holds', command: 'npm run sim -- --from 10100001 --seeds 200 --rollouts' },
+  { name: 'sim-metrics', command: 'npm run sim -- --from 30100001 --seeds 200 --rollouts' },
   { name: 'faults-raft', command: FAULTS },
   { name: 'faults-read-replicas', command: `${FAULTS} --read-replicas 1` },
   { name: 'faults-postgres', command: `${FAULTS} --standby synchronous`, needs: [postgres] },

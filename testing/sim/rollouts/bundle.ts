@@ -8,7 +8,11 @@ import type * as Runs from './runs.ts';
 const ENTRY = 'testing/sim/rollouts/runs.ts';
 const SYSTEM = join(import.meta.dirname, 'system');
 const PACKAGES = /^(?:fastify|node:(?:fs|fs\/promises|https?|net|tls|dns|dns\/promises|child_process|worker_threads|timers\/promises))$/;
-const FILES = new Set(['lib/client/node/http-fetch.ts', 'server/cli/commands/applications/run/program.ts']);
+const FILES = new Set([
+  'lib/client/node/http-fetch.ts',
+  'server/cli/commands/applications/run/program.ts',
+  'server/features/rollouts/metrics/post-query.ts',
+]);
 /** The state machine loads SQLite from the real disk. */
 const REAL = /^server\/libraries\/sqlite\//;
 
@@ -19,7 +23,7 @@ export const simulatedSystem: Plugin = {
   setup: (bundle) => {
     bundle.initialOptions.inject = [join(SYSTEM, 'globals.ts')];
     bundle.onResolve({ filter: PACKAGES }, ({ path, importer }) => (REAL.test(fromRoot(importer)) ? null : { path, namespace: 'system' }));
-    bundle.onResolve({ filter: /\/(?:http-fetch|program)\.ts$/ }, ({ path, importer }) =>
+    bundle.onResolve({ filter: /\/(?:http-fetch|program|post-query)\.ts$/ }, ({ path, importer }) =>
       FILES.has(fromRoot(join(dirname(importer), path))) ? { path: path.replace(/.*\//, ''), namespace: 'system' } : null,
     );
     // As CommonJS, a module need not have every name that is imported from it.

@@ -81,7 +81,7 @@ export class Cluster {
     const engine = this.log.engine(node);
     const api = createApi({
       engine,
-      settings: TEST_SETTINGS,
+      settings: { ...TEST_SETTINGS, prometheus: { url: 'http://prometheus.invalid', tokenFile: null, caFile: null, tenant: null } },
       sessionSecret: 'a secret of the simulated cluster',
       logger: pino({ level: 'warn', base: null, timestamp: false }, { write: (line) => this.#onLogLine(node, line) }),
       version: '0.0.0-test',

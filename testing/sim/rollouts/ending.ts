@@ -1,5 +1,6 @@
 /** The end of a run: once the faults have stopped, whatever is stuck needs a true cause, and a repair has to reach every instance. */
 import { REPORT_MS, planMs } from '../../../lib/contract/rollouts.ts';
+import { minUptimeMs } from './instance.ts';
 import type { Operator } from './operator.ts';
 import { type Program, reactionMs } from './program.ts';
 import type { Fleet, Guarantees } from './guarantees.ts';
@@ -12,6 +13,13 @@ const DEADLINE_MS = 900_000;
 const QUIET_MS = 35_000;
 /** Longest time for which an instance counts as down after its exit. */
 const EXIT_LEASE_MS = 330_000;
+
+/** Without a health check, a program that has exited counts as down for its minimum uptime. */
+function isBack(program: Program | undefined): boolean {
+  if (program?.isServing !== true) return false;
+  const { service, exits } = program.pod;
+  return service.checked || exits === 0 || kernel().nowMs >= program.startedMs + minUptimeMs(service);
+}
 
 export class Ending {
   readonly #fleet: Fleet;
@@ -87,7 +95,7 @@ export class Ending {
       const isBlocked = deployments.some(
         (one) =>
           one.service === service &&
-          one.podsSince(sinceMs).some((pod) => named.includes(pod.name) && one.instanceOf(pod)?.program.isServing !== true),
+          one.podsSince(sinceMs).some((pod) => named.includes(pod.name) && !isBack(one.instanceOf(pod)?.program)),
       );
       const isHeld = data.holds.some((hold) => hold.service === service.name);
       // Behind an agent, the holder of a permit serves until its next fetch, so the service is still moving.

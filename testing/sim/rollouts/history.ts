@@ -39,11 +39,19 @@ interface HistoryPoint {
 export interface HistoryListener {
   /** A rollout has changed its state. */
   readonly onRollout: (rollout: Rollout) => void;
+  /** A rollout has begun another stage, or is published. */
+  readonly onStageEnd: (rollout: Rollout) => void;
   readonly onHold: (hold: HoldRow) => void;
   readonly onHoldEnd: (hold: Hold) => void;
 }
 
 const keyOf = ({ namespace, service, values }: HoldRow): string => `${namespace} ${service} ${values}`;
+
+function endsStage(before: RolloutHead, after: RolloutHead): boolean {
+  if (after.state === 'published') return before.state !== 'published';
+  // The last stage can be repeated. A resumed one also gets a new sequence, but has no quota at first.
+  return after.stage !== before.stage || (after.stageSequence !== before.stageSequence && before.quota !== null && after.quota !== null);
+}
 
 export class History {
   readonly rollouts = new Map<string, Rollout>();
@@ -153,6 +161,7 @@ export class History {
       selectedMs: new Map(),
       firstSelectedMs: new Map(),
     };
+    if (endsStage(rollout.head, head)) this.#listener.onStageEnd(rollout);
     rollout.head = head;
     this.rollouts.set(id, rollout);
     for (const { instance, name, stage } of instances) {

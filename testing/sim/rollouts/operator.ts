@@ -6,10 +6,19 @@ import { TEST_ADMIN_SECRET } from '../../../server/engine/testing/test-cluster.t
 import { ENDPOINTS } from './cluster.ts';
 import type { Rollout } from './history.ts';
 import type { Network } from './network.ts';
+import { metricOf } from './prometheus.ts';
 import { type Change, FIRST_VALUE, KEYS, SOURCE, type Scenario, hostOf, namespacesOf } from './scenario.ts';
 import { kernel } from './system/kernel.ts';
 
+/** A call of `advance`, and the time in which it may have taken effect. */
+export interface Advance {
+  readonly rollout: Rollout;
+  readonly sentMs: number;
+  untilMs: number;
+}
+
 export class Operator {
+  readonly advances: Advance[] = [];
   readonly client: ConfmanClient;
 
   constructor(network: Network) {
@@ -32,7 +41,8 @@ export class Operator {
       const isConsumer = inherits && namespace !== SOURCE && !sharesWithHosts;
       const links = { ...(sharedWith.length > 0 && { sharedWith }), ...(isConsumer && { inherits: [SOURCE] }) };
       const paceWrites = scenario.paceWrites && namespace !== scenario.unpaced;
-      await this.client.policies.put(namespace, { rollout: { ...plan, stages: [...plan.stages], paceWrites }, ...links });
+      const metrics = scenario.metrics?.map((name) => metricOf(name, namespace));
+      await this.client.policies.put(namespace, { rollout: { ...plan, stages: [...plan.stages], paceWrites, metrics }, ...links });
     }
     for (const service of services.filter(({ hosts }) => hosts !== undefined))
       for (let pod = 1; pod <= service.size + 1; pod++) {
@@ -52,9 +62,13 @@ export class Operator {
     });
   }
 
-  async control({ namespace, number, head: { id } }: Rollout, action: RolloutAction, immediate = false): Promise<void> {
-    const body = { id, action, immediate: immediate || undefined };
+  async control(rollout: Rollout, action: RolloutAction, immediate = false): Promise<void> {
+    const { namespace, number, head } = rollout;
+    const call = { rollout, sentMs: kernel().nowMs, untilMs: Infinity };
+    if (action === 'advance') this.advances.push(call);
+    const body = { id: head.id, action, immediate: immediate || undefined };
     await this.#attempt(async () => this.client.changeRequests.controlRollout({ namespace, number }, body));
+    call.untilMs = kernel().nowMs;
   }
 
   async release(namespace: string): Promise<void> {

@@ -18,8 +18,8 @@ export async function replay(seed: number, without: readonly string[], lines: nu
   const scenario: Scenario = reduced(drawScenario(seed), without);
   const trace: string[] = [];
   const result = await simulate(scenario, (line) => void trace.push(line));
-  const { plan, inherits, paceWrites } = scenario;
-  print(`seed ${seed}: ${describe({ ...plan, stages: plan.stages.join(), inherits, paceWrites })}`);
+  const { plan, inherits, paceWrites, advanceMs } = scenario;
+  print(`seed ${seed}: ${describe({ ...plan, stages: plan.stages.join(), inherits, paceWrites, advanceMs })}`);
   for (const service of scenario.services) print(describe(service));
   for (const line of trace.slice(-lines)) print(line);
   print(`${result.events} events in ${(result.atMs / 1000).toFixed(1)} virtual seconds, trace ${result.traceHash.toString(16)}`);

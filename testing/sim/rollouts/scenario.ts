@@ -73,6 +73,8 @@ export interface Change {
   /** No other change has it. */
   readonly value: string;
   readonly harm: Harm | null;
+  /** A service whose programs pass their checks with it, and fail a fifth of their requests. */
+  readonly raisesErrorsOf?: string | undefined;
 }
 
 /** A pod by its index among those of the service, or the next one that gets new values, `afterMs` later. */
@@ -86,7 +88,21 @@ export type Disturbance =
   | { readonly type: 'election' | 'node-restart' | 'node-lag' | 'node-cut'; readonly node: number; readonly forMs: number }
   | { readonly type: 'loss'; readonly rate: number; readonly forMs: number };
 
+export interface PrometheusFault {
+  readonly type: 'prometheus';
+  /** `nan` and `spike` add one such series. */
+  readonly effect: 'slow' | 'down' | 'error' | 'empty' | 'nan' | 'spike';
+  /** Null for all. */
+  readonly metric: string | null;
+  readonly forMs: number;
+}
+
+/** What only scenarios with metrics have. A pause is of all rollouts. */
+type MetricAction = PrometheusFault | { readonly type: 'pause'; readonly forMs: number };
+type DrawnType = Exclude<Action, MetricAction>['type'];
+
 export type Action =
+  | MetricAction
   | Change
   | Disturbance
   | { readonly type: 'rollback'; readonly namespace: string; readonly immediate: boolean }
@@ -98,6 +114,10 @@ export type Action =
 export interface Scenario {
   readonly seed: number;
   readonly plan: Plan & { readonly maxUnavailable: number | string };
+  /** The names of the plan's metrics. */
+  readonly metrics?: readonly string[];
+  /** How often an operator advances all rollouts. */
+  readonly advanceMs?: number | undefined;
   readonly inherits: boolean;
   /** Always set where steps write directly. */
   readonly paceWrites: boolean;
@@ -135,7 +155,7 @@ function drawService(random: Random, name: string, namespace: string, isFirst: b
 }
 
 /** Relative frequencies. Each seed uses only some of the kinds, so that those meet more often. */
-const WEIGHTS: Readonly<Record<Action['type'], number>> = {
+const WEIGHTS: Readonly<Record<DrawnType, number>> = {
   rollout: 5,
   write: 4,
   rollback: 4,
@@ -161,17 +181,14 @@ const HOLD_WEIGHTS: Partial<typeof WEIGHTS> = { rollout: 7, write: 4, rollback: 
 /** From this seed on, services vary in their namespaces and options, keys are created, and pods crash. Odd seeds begin with a bad write. */
 export const VARIED_SEEDS_FROM = 20_000_000;
 
+/** From this seed on, plans also have metrics, and only every eighth run begins with a bad write. */
+export const METRIC_SEEDS_FROM = 30_000_000;
+
 export function namespacesOf({ inherits, services }: Pick<Scenario, 'inherits' | 'services'>): readonly string[] {
   return [...new Set([...(inherits ? [SOURCE] : []), ...services.map(({ namespace }) => namespace)])];
 }
 
-function drawAction(
-  random: Random,
-  type: Action['type'],
-  id: string,
-  fleet: Pick<Scenario, 'inherits' | 'services'>,
-  last: string,
-): Action {
+function drawAction(random: Random, type: DrawnType, id: string, fleet: Pick<Scenario, 'inherits' | 'services'>, last: string): Action {
   const { name: service, size } = random.pick(fleet.services);
   const target: Target = { service, pod: random.chance(0.5) ? 'switching' : random.int(8), afterMs: random.pick([100, 1000, 6000]) };
   const namespace = random.pick(namespacesOf(fleet));
@@ -212,9 +229,9 @@ export function drawScenario(seed: number): Scenario {
   const stages = random.pick([[1, 100], [1, 100], [1, 50, 100], [50, 100], [100]]);
   // The timeout covers the slowest program, and the bake time the latest failure with the check that finds it.
   const plan = { stages, bake: '15s', timeout: '40s', maxSilent: 5, maxUnavailable: random.pick(['25%', '25%', '50%', 1]) };
-  const holds = seed >= VARIED_SEEDS_FROM ? seed % 2 === 1 : seed >= HOLD_SEEDS_FROM;
+  const holds = seed >= VARIED_SEEDS_FROM ? seed % (seed >= METRIC_SEEDS_FROM ? 8 : 2) === 1 : seed >= HOLD_SEEDS_FROM;
   const used = Object.entries(holds ? HOLD_WEIGHTS : WEIGHTS).filter(([type]) => holds || type === 'rollout' || random.chance(0.6));
-  const types = used.flatMap(([type, weight]) => Array.from({ length: weight }, () => type as Action['type']));
+  const types = used.flatMap(([type, weight]) => Array.from({ length: weight }, () => type as DrawnType));
   const steps: Scenario['steps'][number][] = [];
   const count = 2 + random.int(7);
   const forcedChangeAt = random.int(2);
@@ -234,6 +251,7 @@ export function drawScenario(seed: number): Scenario {
   }
   const paceWrites = steps.some(({ action }) => action.type === 'write') || random.chance(0.3);
   const scenario = { seed, plan, inherits, paceWrites, services, steps };
+  if (seed >= METRIC_SEEDS_FROM) return withMetrics(varied(scenario, random), new Random(seed, 'metrics'));
   return seed >= VARIED_SEEDS_FROM ? varied(scenario, random) : scenario;
 }
 
@@ -261,6 +279,41 @@ function varied(scenario: Scenario, random: Random): Scenario {
   const steps = scenario.steps.map((step) => ({ ...step, action: variedAction(step.action, random) }));
   const timeoutMs = planMs(scenario.plan.timeout) + Math.max(...services.map(({ splayMs = 0 }) => splayMs));
   return { ...scenario, plan: { ...scenario.plan, timeout: `${timeoutMs / 1000}s` }, services, steps };
+}
+
+function drawMetricStep(random: Random, metrics: readonly string[]): Action {
+  if (random.chance(0.15)) return { type: 'pause', forMs: random.pick([2000, 25_000]) };
+  if (random.chance(0.2)) return { type: 'election', node: random.int(2), forMs: 2000 };
+  const effect = random.pick(['slow', 'down', 'error', 'empty', 'nan', 'spike'] as const);
+  const forMs = random.pick(effect === 'spike' ? [10_000, 20_000] : [12_000, 40_000, 100_000]);
+  return { type: 'prometheus', effect, metric: random.pick([null, ...metrics]), forMs };
+}
+
+function withMetrics(scenario: Scenario, random: Random): Scenario {
+  const metrics = random.pick([['errors'], ['latency', 'errors']]);
+  const advanceMs = random.chance(0.4) ? random.pick([12_000, 35_000, 90_000]) : undefined;
+  const bake = advanceMs !== undefined && random.chance(0.4) ? 'manual' : scenario.plan.bake;
+  const hasRollout = scenario.steps.some(({ action }) => action.type === 'rollout');
+  const steps = scenario.steps.map(({ action: drawn, ...step }) => {
+    const action: Action = drawn.type === 'write' && step.id !== 'bad' && !hasRollout ? { ...drawn, type: 'rollout' } : drawn;
+    // An advance cuts short the bake in which a health check would find the harm.
+    const keepsHarm = advanceMs === undefined && random.chance(0.3);
+    if (action.type !== 'rollout' || keepsHarm) return { ...step, action };
+    return { ...step, action: { ...action, harm: null, raisesErrorsOf: action.harm?.service } };
+  });
+  const startMs = steps.find(({ action }) => action.type === 'rollout')?.atMs ?? 0;
+  const added = Array.from({ length: 1 + random.int(4) }, (_, at) => ({
+    id: `m${at + 1}`,
+    atMs: startMs + random.int(60_000),
+    action: drawMetricStep(random, metrics),
+  }));
+  return {
+    ...scenario,
+    plan: { ...scenario.plan, bake },
+    metrics,
+    advanceMs,
+    steps: [...steps, ...added].toSorted((a, b) => a.atMs - b.atMs),
+  };
 }
 
 /** @param without ids of steps, and names of services */

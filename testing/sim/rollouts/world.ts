@@ -8,12 +8,15 @@ import { Director } from './director.ts';
 import { Ending } from './ending.ts';
 import { History } from './history.ts';
 import type { Instance, InstanceListener } from './instance.ts';
+import { MetricRule } from './metric-rule.ts';
 import { Network, RECOVERY_MS } from './network.ts';
 import { Operator } from './operator.ts';
 import { type Fleet, Guarantees } from './guarantees.ts';
+import { Prometheus } from './prometheus.ts';
 import { checkRead, readAll } from './reads.ts';
 import { type Action, SETTLE_MS, type Scenario, type Target, describe } from './scenario.ts';
 import { Kernel, kernel } from './system/kernel.ts';
+import { prometheusServers } from './system/modules.ts';
 
 export interface Result {
   readonly alarm: Error | null;
@@ -40,6 +43,7 @@ class World implements Fleet {
   readonly #operator = new Operator(this.network);
   readonly #guarantees: Guarantees;
   readonly #ending: Ending;
+  readonly #prometheus: Prometheus;
   /** Faults that wait for the next instance of a service that gets new values. */
   #armed: { readonly target: Target; readonly strike: (instance: Instance) => void }[] = [];
   /** Steps and faults that have not ended. */
@@ -50,11 +54,16 @@ class World implements Fleet {
     this.scenario = scenario;
     this.#guarantees = guarantees;
     this.#ending = new Ending(this, guarantees, this.#operator);
+    this.#prometheus = new Prometheus(this);
+    prometheusServers.set(kernel().world, async (_, query, timeoutMs) => this.#prometheus.query(query, timeoutMs));
+    const metricRule = new MetricRule(this, this.#prometheus.queries, this.#operator.advances);
     this.history = new History(this.cluster.log, scenario, {
       onRollout: (rollout) => {
         this.seen.add(`${rollout.head.state} ${rollout.head.cause?.code ?? ''}`.trim());
         guarantees.onRollout(rollout);
+        metricRule.onRollout(rollout);
       },
+      onStageEnd: (rollout) => metricRule.onStageEnd(rollout).forEach((outcome) => this.seen.add(outcome)),
       onHoldEnd: (hold) => guarantees.onHoldEnd(hold),
       onHold: (hold) => {
         this.seen.add(`hold of a ${hold.kind}`);
@@ -66,7 +75,10 @@ class World implements Fleet {
       onInterrupt: (program) => guarantees.onInterrupt(program),
       onPermit: (...response) => guarantees.onPermit(...response),
       onWorked: (program, values) => guarantees.onWorked(program, values),
-      onAccepted: (program, report) => guarantees.onAccepted(program, report),
+      onAccepted: (program, report) => {
+        guarantees.onAccepted(program, report);
+        metricRule.onAccepted(program, report);
+      },
       onRead: (instance, reply, values) => checkRead(this.history, instance, reply, values),
       onValues: (program, values) => {
         guarantees.onValues(program, values);
@@ -88,6 +100,7 @@ class World implements Fleet {
       await kernel().sleep(SETTLE_MS);
       return script(new Director(this, this.#guarantees, this.#operator.client));
     }
+    if (scenario.advanceMs !== undefined) void this.#keepAdvancing(scenario.advanceMs);
     for (const { id, atMs, action } of scenario.steps)
       this.#after(SETTLE_MS + atMs, async () => {
         kernel().log(`step ${id}`, describe(action));
@@ -99,6 +112,14 @@ class World implements Fleet {
     await this.#untilHealed();
     kernel().log('world', 'the faults have ended');
     await this.#ending.run();
+  }
+
+  async #keepAdvancing(everyMs: number): Promise<void> {
+    for (; ; await kernel().sleep(everyMs)) await this.#controlAll('advance');
+  }
+
+  async #controlAll(action: 'advance' | 'pause' | 'resume'): Promise<void> {
+    for (const rollout of this.history.active) await this.#operator.control(rollout, action);
   }
 
   async #untilHealed(): Promise<void> {
@@ -128,6 +149,14 @@ class World implements Fleet {
   async #perform(action: Action): Promise<void> {
     if ('namespace' in action) return this.#operate(action);
     if ('service' in action) return this.#supervise(action);
+    if (action.type === 'prometheus') {
+      this.#prometheus.disturb(action);
+      return kernel().sleep(action.forMs);
+    }
+    if (action.type === 'pause') {
+      await this.#controlAll('pause');
+      return this.#after(action.forMs, async () => this.#controlAll('resume'));
+    }
     this.#disturbed(action.forMs);
     if (action.type === 'loss') this.network.lose(action.rate, action.forMs);
     else kernel().after(0, this.cluster.process, () => this.cluster.disturb(action));

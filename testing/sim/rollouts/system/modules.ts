@@ -4,6 +4,7 @@ import type { Fetch } from '../../../../lib/client/fetch.ts';
 import { must } from '../../../../lib/kernel/assert.ts';
 import { onAbort } from '../../../../lib/kernel/on-abort.ts';
 import type { ProgramOptions } from '../../../../server/cli/commands/applications/run/program.ts';
+import type { postQuery } from '../../../../server/features/rollouts/metrics/post-query.ts';
 import { App } from './fastify.ts';
 import type { Handler } from './http.ts';
 import { type Process, kernel } from './kernel.ts';
@@ -28,6 +29,11 @@ export interface Container {
 
 export const containers = new WeakMap<Process, Container>();
 
+export type PostQuery = typeof postQuery;
+/** The Prometheus of each run, by the simulation's own process. */
+export const prometheusServers = new WeakMap<Process, PostQuery>();
+
+const post: PostQuery = async (...request) => must(prometheusServers.get(kernel().world), 'the run has a Prometheus')(...request);
 const container = (): Container => must(containers.get(kernel().current), 'the process has a container');
 const disk = (): Map<string, string> => kernel().current.disk;
 const noop = (): undefined => undefined;
@@ -117,5 +123,6 @@ export const MODULES: Readonly<Record<string, object>> = {
   'node:timers/promises': timers,
   fastify: { default: (options: ConstructorParameters<typeof App>[0]) => new App(options), LogController: Object },
   'http-fetch.ts': { httpFetch: () => ({ fetch: container().fetch, close: noop }) },
+  'post-query.ts': { postQuery: post },
   'program.ts': { Program, checkSize: noop },
 };
