@@ -56,7 +56,8 @@ export function immediateCommand({ namespace, number }: Pick<Rollout, 'namespace
 /** For a pause, the command that ends it. */
 export function resumeLines({ namespace, number, state, cause }: Rollout): readonly string[] {
   const action = cause === 'unaffected' ? 'advance' : 'resume';
-  const waive = cause === 'no-data' ? [`to end this stage without data: confman rollout advance ${namespace} ${number}`] : [];
+  const advance = `confman rollout advance ${namespace} ${number}`;
+  const waive = cause === 'no-data' ? [`to end this stage without data (a required plan needs --emergency REASON): ${advance}`] : [];
   return state === 'paused' ? [`to continue: confman rollout ${action} ${namespace} ${number}`, ...waive] : [];
 }
 
