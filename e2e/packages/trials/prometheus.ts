@@ -11,7 +11,7 @@ import { until } from '../../../testing/harness/until.ts';
 import { DEPLOY } from '../manifests.ts';
 import { programOf } from '../programs.ts';
 
-const PROGRAM = await programOf('prometheus', '2.34.0');
+export const PROGRAM = await programOf('prometheus', '2.34.0');
 export const hasPrometheus = PROGRAM !== null;
 
 interface Rule {
