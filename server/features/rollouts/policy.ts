@@ -106,7 +106,8 @@ export function weakenedRollout(
   const { minInstances = 1 } = before;
   const findings = {
     [`changes in ${where} no longer need a rollout`]: isLost('required'),
-    [`the required rollout plan of ${where} changes`]: staysSet('required') && !isSamePlan(completePlan(before), completePlan(after)),
+    [`the required rollout plan of ${where} changes`]:
+      staysSet('required') && !isSamePlan(completePlan(before), completePlan({ ...after, metrics: before.metrics })),
     [`rollouts in ${where} no longer need health checks`]: isLost('requireHealthCheck'),
     [`rollouts in ${where} no longer need ${minInstances} instances`]: (after.minInstances ?? 1) < minInstances,
     [`a metric of rollouts in ${where} is removed or changed`]: !hasMetricsOf(after, before),

@@ -118,6 +118,12 @@ test('saving refuses a new mistake, and warns of what would pause or has no effe
   });
 });
 
+test('removing a metric weakens a policy, and adding one does not', async () => {
+  const env = await prepared({ rollout: RULE });
+  expect((await save(env, { rollout: { ...RULE, metrics: [] } })).json['weaker']).toEqual([expect.stringContaining('a metric')]);
+  expect((await save(env, { rollout: RULE })).json['weaker']).toEqual([]);
+});
+
 test('a source is at least as strict as its consumer', async () => {
   const source = await prepared({ sharedWith: ['shop'], rollout: RULE });
   await prepared({ inherits: [source.ns.name], rollout: RULE });
