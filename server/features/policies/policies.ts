@@ -29,13 +29,13 @@ import { requireCluster, requireNamespace, requireRight } from '../../services/g
 import { lintSchemas } from '../schemas/policy-schemas.ts';
 import { changeDocument, readChange, readDocument, requireCommandLevel } from '../../services/rules/documents.ts';
 import { effectOf } from './effect.ts';
-import { checkMetrics } from '../rollouts/metrics/check-policy.ts';
+import { checkMetrics, displacedMetrics } from '../rollouts/metrics/check-policy.ts';
 import { needsServices } from '../rollouts/policy.ts';
 import { type PolicyEdit, newlyShared, weakeningsOf } from './weakened.ts';
 import { cancelAutoPublish, releasedRequests } from './cancel-auto-publish.ts';
 import { requiredInForce } from '../../../lib/contract/required.ts';
 import { type Delegations, checkDelegations } from '../inheritance/delegation.ts';
-import { requireValidLinks } from '../inheritance/link-rules.ts';
+import { policiesAfter, requireValidLinks } from '../inheritance/link-rules.ts';
 import { recheckLinks } from '../inheritance/recheck.ts';
 import { type RelinkResult, createEmptyLayer, planRelink, requireConsent } from '../inheritance/relink.ts';
 import { type LinkRemoval, removeLinks, describeLinkRemovals, planLinkRemovals } from '../inheritance/unshare.ts';
@@ -211,6 +211,12 @@ function sharingHeadline({ before, after }: PolicyEdit, weakenings: number, user
   return shared.length === 0 ? '' : `${SHARING_HEADLINE}${joinTruncated(shared, 1)}`;
 }
 
+/** What an edit weakens in other policies than its own. */
+function indirectEffects(services: RolloutServices, call: Call, edit: PolicyEdit): Delegations {
+  const { weaker, warnings } = checkDelegations(services, call, edit);
+  return { weaker: [...weaker, ...displacedMetrics(services, edit.path, policiesAfter(services, edit))], warnings };
+}
+
 /** Changes or deletes the policy of a path. */
 export async function putPolicy(services: RolloutServices, call: WriteCall, input: PutPolicyInput): Promise<WriteResult<PolicyChange>> {
   const { path, body } = input;
@@ -223,7 +229,7 @@ export async function putPolicy(services: RolloutServices, call: WriteCall, inpu
   const removals: LinkRemoval[] = [];
   const written = await changeDocument(services, call, { kind: KIND, name: path }, async (current) => {
     edit = validateEdit(services, call, shortage, input, current);
-    delegations = checkDelegations(services, call, edit);
+    delegations = indirectEffects(services, call, edit);
     relinked = await planRelink(services, call, edit);
     requireConsent(call, path, relinked, input.emergency);
     const plannedRemovals = input.unlink ? await planLinkRemovals(services, call, edit) : [];
@@ -276,7 +282,7 @@ export async function dryRunPolicy(services: RolloutServices, call: WriteCall, i
   const read = await readDocument(services, call, KIND, path);
   const { document } = read.data;
   const edit = validateEdit(services, call, null, input, document?.content === null ? null : document);
-  const delegations = checkDelegations(services, call, edit);
+  const delegations = indirectEffects(services, call, edit);
   const { links, warnings: linkWarnings } = await planRelink(services, call, edit);
   const { unlinked, weaker } = describeLinkRemovals(call, path, await planLinkRemovals(services, call, edit));
   const effect = await effectOf(services, call, edit, delegations, await releasedRequests(services, call, edit), true);

@@ -5,7 +5,7 @@ import {
   type Plan,
   SERVICE_FIELDS,
   completePlan,
-  hasMetricsOf,
+  type Metric,
   isSamePlan,
   isActive,
   waivesMetrics,
@@ -59,7 +59,7 @@ export function requirePlan({ rules }: Pick<Services, 'rules'>, namespace: strin
   if (!isSamePlan(plan, requiredPlan))
     throw new ServiceError(
       'rollout-required',
-      `${policyName(requiredBy)} prescribes another rollout plan: start the rollout without a plan of your own`,
+      `${policyName(requiredBy)} prescribes another rollout plan: start the rollout again, without a plan of your own`,
     );
 }
 
@@ -103,6 +103,7 @@ export function weakenedRollout(
 ): readonly string[] {
   const isLost = (field: 'required' | 'requireHealthCheck' | 'paceWrites'): boolean => before[field] === true && after[field] !== true;
   const staysSet = (field: 'required' | 'paceWrites'): boolean => before[field] === true && after[field] === true;
+  const isKept = ({ query, max }: Metric): boolean => after.metrics?.some((one) => one.query === query && one.max <= max) === true;
   const { minInstances = 1 } = before;
   const findings = {
     [`changes in ${where} no longer need a rollout`]: isLost('required'),
@@ -110,7 +111,7 @@ export function weakenedRollout(
       staysSet('required') && !isSamePlan(completePlan(before), completePlan({ ...after, metrics: before.metrics })),
     [`rollouts in ${where} no longer need health checks`]: isLost('requireHealthCheck'),
     [`rollouts in ${where} no longer need ${minInstances} instances`]: (after.minInstances ?? 1) < minInstances,
-    [`a metric of rollouts in ${where} is removed or changed`]: !hasMetricsOf(after, before),
+    [`a metric of rollouts in ${where} is removed or changed`]: !(before.metrics ?? []).every(isKept),
     [`direct writes in ${where} are no longer paced`]: isLost('paceWrites'),
     [`more instances may restart at once after a direct write in ${where}`]:
       staysSet('paceWrites') && allowsMoreUnavailable(before.maxUnavailable, after.maxUnavailable),

@@ -98,7 +98,9 @@ function statusText(head: RolloutHead, details: StatusDetails): string {
     return `rolled back: ${cause?.text}${recovery}${sparedCount > 0 ? `; ${countOf(sparedCount, 'instance')} never saw it` : ''}`;
   }
   const down = details.services.flatMap((service) => service.down);
-  return `${waiting}${down.length === 0 ? '' : `; ${downText(down)}`}${counts.left === 0 ? '' : `; ${countOf(counts.left, 'instance')} shut down`}`;
+  // The driver may not have seen an advance yet.
+  const text = head.advanced && waiting.startsWith('baking') ? 'advancing' : waiting;
+  return `${text}${down.length === 0 ? '' : `; ${downText(down)}`}${counts.left === 0 ? '' : `; ${countOf(counts.left, 'instance')} shut down`}`;
 }
 
 export async function getRollout(

@@ -11,7 +11,7 @@ import { windowMsOf } from './query.ts';
 const TIMEOUT_MS = 3_000;
 
 /** Plans are not merged, so one can hide the metrics of a policy above or below it. */
-function displacedMetrics({ rules }: RolloutServices, path: string, policyOf: PolicyOf): readonly string[] {
+export function displacedMetrics({ rules }: RolloutServices, path: string, policyOf: PolicyOf): readonly string[] {
   const below = rules.paths().filter((one) => one !== path && rules.policyOf(one)?.rollout?.metrics !== undefined);
   return [...(rules.policyOf(path)?.rollout === undefined ? [path] : []), ...below].flatMap((where) => {
     const kept = new Set(rolloutInForce(where, policyOf).plan.metrics?.map(({ name }) => name));
@@ -25,8 +25,7 @@ export async function checkMetrics(services: RolloutServices, call: Call, path: 
   const { rules, settings } = services;
   const { metrics = [], bake } = completePlan(policy.rollout ?? {});
   const policyOf: PolicyOf = (one) => (one === path ? policy : rules.policyOf(one));
-  const displaced = displacedMetrics(services, path, policyOf);
-  if (metrics.length === 0) return displaced;
+  if (metrics.length === 0) return [];
   const { connected } = await services.instances.census(call, { namespace: path, id: null });
   const instances = connected.length === 0 ? null : connected.map(({ name }) => name);
   const inForce = rolloutInForce(path, policyOf);
@@ -41,6 +40,10 @@ export async function checkMetrics(services: RolloutServices, call: Call, path: 
     const current = `the metric ${metricText(metric, now.value ?? now.problem)}`;
     const example = instances === null ? '' : `. $instances has names such as ${instances[0]}`;
     const findings = {
+      [`the metric ${name} has no matcher such as pod=~"$instances", so one canary may not show in it`]:
+        !/=~\s*["'`][^"'`]*\$instances\b/.test(query),
+      [`rollouts of a source ignore the metric ${name}, unless you set rollout.required`]:
+        inForce.requiredBy === null && (policy.inherits ?? []).length > 0,
       [`${current}, so a rollout would pause${example}`]: now.value === null,
       [`${current}, so a rollout would be rolled back unless it fixes that`]: (now.value ?? max) > max,
       [`the metric ${name} exceeds its limit without $others, so the last stage would be rolled back`]: (alone?.value ?? max) > max,
@@ -57,5 +60,5 @@ export async function checkMetrics(services: RolloutServices, call: Call, path: 
     };
     return Object.keys(findings).filter((text) => findings[text]);
   };
-  return [...displaced, ...(await Promise.all(metrics.map(check))).flat()];
+  return (await Promise.all(metrics.map(check))).flat();
 }

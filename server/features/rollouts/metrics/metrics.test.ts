@@ -8,7 +8,7 @@ import { type RolloutFixture, rolloutFixture } from '../testing/rollout-fixture.
 import { Fleet } from '../testing/virtual-fleet.ts';
 import { MetricMonitor } from './monitor.ts';
 import { readMetric } from './prometheus.ts';
-import { type MetricState, withSample } from './samples.ts';
+import { type MetricState, verdictOf, withSample } from './samples.ts';
 
 const vector = (...values: string[]) => ({ data: { result: values.map((one) => ({ metric: { pod: 'LABEL' }, value: [1, one] })) } });
 const SYNTAX = { code: 400, error: 'invalid parameter "query": 1:4: parse error: unclosed left parenthesis' };
@@ -111,7 +111,8 @@ test('saving refuses a new mistake, and warns of what would pause or has no effe
   expect((await save(env, { rollout: RULE, label: 'Live' })).json['warnings']).toContainEqual(expect.stringContaining('would pause'));
   respond = (query) => (query.includes('.+') ? vector('0') : vector());
   const { json } = await save(env, changed, `${env.ns.name}/below`);
-  for (const part of ['last stage', 'window', 'no effect']) expect(json['warnings']).toContainEqual(expect.stringContaining(part));
+  for (const part of ['one canary', 'last stage', 'window', 'no effect'])
+    expect(json['warnings']).toContainEqual(expect.stringContaining(part));
   expect(await readMetric(null, METRIC, FLEET, 1)).toMatchObject({
     isMistake: true,
     problem: expect.stringContaining('prometheus-url') as unknown,
@@ -122,6 +123,7 @@ test('removing a metric weakens a policy, and adding one does not', async () => 
   const env = await prepared({ rollout: RULE });
   expect((await save(env, { rollout: { ...RULE, metrics: [] } })).json['weaker']).toEqual([expect.stringContaining('a metric')]);
   expect((await save(env, { rollout: RULE })).json['weaker']).toEqual([]);
+  expect((await save(env, { rollout: { ...RULE, metrics: [{ ...METRIC, max: 0 }] } })).json['weaker']).toEqual([]);
 });
 
 test('a source is at least as strict as its consumer', async () => {
@@ -167,10 +169,21 @@ test("the probe of a shared value needs no data of other services' metrics, but 
   expect([fleet.run(60, withoutData(0)), fleet.selections]).toEqual(['pause no-data', [['a0'], ['b0']]]);
 });
 
-test('a plan above or below that displaces a metric gets a warning', async () => {
+test('a plan above or below that displaces a metric weakens the policy', async () => {
   const env = await prepared({ rollout: { metrics: [METRIC] } });
   const warning: unknown = expect.stringContaining('would not be judged by errors');
-  expect((await save(env, { rollout: { paceWrites: true } }, `${env.ns.name}/a`)).json['warnings']).toContainEqual(warning);
+  expect((await save(env, { rollout: { paceWrites: true } }, `${env.ns.name}/a`)).json['weaker']).toContainEqual(warning);
   await save(env, { rollout: RULE }, `${env.ns.name}/b`);
-  expect((await save(env, { rollout: { required: true } })).json['warnings']).toContainEqual(warning);
+  expect((await save(env, { rollout: { required: true } })).json['weaker']).toContainEqual(warning);
+});
+
+test('a manual bake lasts for the window of its query, however early it is advanced', async () => {
+  const fleet = new Fleet(1, { bake: 'manual' });
+  fleet.run(3);
+  const monitor = new MetricMonitor(prometheus, [{ ...METRIC, query: 'rate(e[20s])' }]);
+  const { head, instances, connected } = fleet;
+  for (const [at, verdict] of ['pending', 'pending', 'passed'].entries()) {
+    await monitor.poll(fleet.timers!, { head: { ...head, advanced: true }, instances, connected, nowMs: at * 10_000, wallMs: 0 });
+    expect(verdictOf(monitor.states[0]!, 0)).toBe(verdict);
+  }
 });

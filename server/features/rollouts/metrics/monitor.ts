@@ -34,9 +34,15 @@ export class MetricMonitor {
     if (fleet.instances.some((name) => !this.#covered.has(name))) this.#grownMs = nowMs;
     for (const name of fleet.instances) this.#covered.add(name);
     const query = async (state: MetricState): Promise<MetricState> => {
-      const next = withSample(state, { ...(await readMetric(this.#server, state, fleet, TIMEOUT_MS)), requestedMs: nowMs, wallMs });
-      if (next.failures <= state.failures || nowMs - this.#grownMs >= Math.min(windowMsOf(state.query), planMs(head.plan.bake)))
-        return next;
+      const isInWindow = nowMs - this.#grownMs < Math.min(windowMsOf(state.query), planMs(head.plan.bake));
+      const isEarly = isInWindow && head.plan.bake === 'manual' && !(head.advanced && head.waived === true);
+      const next = withSample(state, {
+        ...(await readMetric(this.#server, state, fleet, TIMEOUT_MS)),
+        requestedMs: nowMs,
+        wallMs,
+        isEarly,
+      });
+      if (next.failures <= state.failures || !isInWindow) return next;
       // The window still has older data. If that was high already, the candidate may be its fix.
       const before = await readMetric(this.#server, state, fleet, TIMEOUT_MS, head.startedMs);
       return (before.value ?? state.max) > state.max ? { ...next, failures: state.failures } : next;

@@ -45,7 +45,7 @@ export async function readMetric(
   timeoutMs: number,
   atMs?: number,
 ): Promise<Reading> {
-  if (server === null) return noData('the setting prometheus-url is missing on a node', true);
+  if (server === null) return noData('the setting prometheus-url is missing on a node, and each one needs it', true);
   const expanded = expandQuery(query, fleet);
   if (expanded === null) return noData('the names of the instances make the query longer than 1 MiB');
   const response = await postQuery(server, expanded, timeoutMs, atMs);

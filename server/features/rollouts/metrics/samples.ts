@@ -5,7 +5,8 @@ import type { Reading } from './prometheus.ts';
 
 const SAMPLES_MAX = 60;
 
-type Sample = Reading & { readonly requestedMs: MonotonicMs; readonly wallMs: WallMs };
+/** `isEarly`: a manual bake has not lasted for the window of the query, so a low value may come from before the candidate. */
+type Sample = Reading & { readonly requestedMs: MonotonicMs; readonly wallMs: WallMs; readonly isEarly?: boolean };
 
 export interface MetricState extends Metric {
   /** Oldest first. */
@@ -23,7 +24,8 @@ export function withSample(state: MetricState, sample: Sample): MetricState {
 export function verdictOf({ samples, max }: MetricState, bakeEndMs: number): 'pending' | 'passed' | 'exceeded' | 'no-data' {
   const last = samples.at(-1);
   if (last === undefined || last.requestedMs < bakeEndMs) return 'pending';
-  return last.value === null ? 'no-data' : last.value > max ? 'exceeded' : 'passed';
+  if (last.value === null) return 'no-data';
+  return last.value > max ? 'exceeded' : last.isEarly === true ? 'pending' : 'passed';
 }
 
 export function latestText(state: MetricState): string {
