@@ -1,8 +1,9 @@
-/** Measures the agent with 1,000 entries of 1 KB against a node and Consul: reads, memory and start. `npm run bench:agent`. */
+/** Measures the agent with 1,000 entries of 1 KB against a node, Consul and bare `node:http`: reads, memory and start. `npm run bench:agent`. */
 import { type ChildProcess, execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { entryPath } from '../lib/contract/api-paths.ts';
 import { must } from '../lib/kernel/assert.ts';
 import { freePorts } from '../testing/harness/ports.ts';
 import { findGenerator } from './load/generator.ts';
@@ -10,12 +11,15 @@ import { NAMESPACE_KEYS, paddedNumber, type RequestTemplate } from './load/plan.
 import { Processes } from './processes.ts';
 import { CPU, measurePoint, type Subject } from './rounds.ts';
 import { ratioOf, type Spread, spreadOf } from './stats.ts';
+import { startBare } from './subjects/bare.ts';
 import { cpuMsOf, memoryMbOf } from './usage.ts';
 import { confmanStores, consulStore, followerOf } from './workload/stores.ts';
 
 const ROOT = join(import.meta.dirname, '..');
 const CLI = join(ROOT, 'dist', 'cli.mjs');
 const [KEYS, CONNECTIONS, ROUNDS, SECONDS, WARM_UP_SECONDS] = [1000, 64, 7, 1, 2];
+/** V8 returns the garbage of the start only once the process has been idle. */
+const SETTLE_MS = 30_000;
 
 const print = (text: string): void => void process.stdout.write(`${text}\n`);
 const spread = ({ median, min, max }: Spread): string => `${median.toPrecision(3)} (${min.toPrecision(3)} to ${max.toPrecision(3)})`;
@@ -54,7 +58,13 @@ try {
   );
 
   const agent = { port, pid: (await startAgent()).pid ?? 0 };
-  const idleMb = memoryMbOf(agent.pid);
+  const printMemory = (when: string): void =>
+    print(`${when}: ${memoryMbOf(agent.pid, 'RssAnon').toFixed(0)} MiB private, ${memoryMbOf(agent.pid).toFixed(0)} MiB resident`);
+  printMemory('when ready');
+  await pause(SETTLE_MS);
+  printMemory(`after ${SETTLE_MS / 1000} idle seconds`);
+  const entry = await fetch(`http://127.0.0.1:${port}${entryPath(namespaces[0] ?? '', paddedNumber(0))}`);
+  const bare = await startBare(processes, await entry.text());
   const subject = (name: string, at: typeof agent, request: RequestTemplate, seconds = SECONDS): Subject => ({
     name,
     run: async (connections) => {
@@ -66,10 +76,12 @@ try {
   });
   const kv = { method: 'GET', path: '/v1/kv/bench/{namespace}/{n}?stale', headers: {}, responseBytesMin: 1000 };
   const loads: readonly (readonly [string, typeof agent, RequestTemplate])[] = [
+    ['bare node:http', bare, byKey.get('eventual')],
     ['agent', agent, byKey.get('eventual')],
     ['agent, with a token', agent, byKey.get('local')],
     ["agent, Consul's protocol", agent, kv],
     ['node', node, byKey.get('eventual')],
+    ['node, with a token', node, byKey.get('local')],
     ...(consul === null ? [] : [[`${consul.name} ?stale`, await followerOf(consul), consul.get('local')] as const]),
   ];
   const nodeRequests = async (): Promise<number> => {
@@ -90,13 +102,11 @@ try {
     ROUNDS,
   );
   for (const { name, perSecond, errors, extra } of point.subjects) {
-    const ratio = point.ratios[name];
+    const ratio = point.cpuRatios[name];
     const figures = `${Math.round(perSecond.median)}/s, ${extra[CPU]?.median.toFixed(1)} ${CPU}, ${errors} errors`;
-    print(`${name}: ${figures}${ratio === undefined ? '' : `; the agent's rate to this ${spread(ratio)}`}`);
+    print(`${name}: ${figures}${ratio === undefined ? '' : `; CPU time to bare node:http ${spread(ratio)}`}`);
   }
-  print(
-    `resident: ${idleMb.toFixed(0)} MB when ready, ${memoryMbOf(agent.pid).toFixed(0)} MB after the load by ${generator.name}, at most 80`,
-  );
+  printMemory(`after the load by ${generator.name}`);
 } finally {
   await processes.end();
 }

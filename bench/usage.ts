@@ -23,8 +23,8 @@ export function cpuMsOf(...pids: readonly number[]): number {
   }, 0);
 }
 
-/** @param field `VmHWM` for the peak since the process started */
-export function memoryMbOf(pid: number, field: 'VmRSS' | 'VmHWM' = 'VmRSS'): number {
+/** @param field `VmHWM` for the peak since the process started; `RssAnon` for private memory, without the program's files */
+export function memoryMbOf(pid: number, field: 'VmRSS' | 'VmHWM' | 'RssAnon' = 'VmRSS'): number {
   return Number(new RegExp(`^${field}:\\s+(\\d+) kB$`, 'm').exec(procFile(pid, 'status'))?.[1]) / 1_024;
 }
 

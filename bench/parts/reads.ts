@@ -21,7 +21,7 @@ interface EntryPoint {
 export async function measureReads(context: Context): Promise<readonly Point[]> {
   const { options, root, processes, generator } = context;
   const direct = await startEntryPoint(context, root, 'node');
-  const barePort = await startBare(processes, direct.body);
+  const { port: barePort } = await startBare(processes, direct.body);
   const barePlan = getPlan(direct.cluster, 'default/0:0');
   const bareLoad = async (connections: number, seconds: number): Promise<LoadResult> =>
     generator.run({ port: barePort, connections, seconds, plan: barePlan });
