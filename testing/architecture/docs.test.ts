@@ -173,7 +173,7 @@ describe('documents', () => {
   });
 
   test('list every resource and method of the client', () => {
-    const rows = textOf('docs/guides/client.md').split('\n');
+    const rows = textOf('docs/reference/client.md').split('\n');
     const classes = textOf('lib/client/core-client.ts') + textOf('lib/client/create-client.ts');
     const resources = [...classes.matchAll(/^ {2}readonly (\w+): (\w+);$/gm)];
     const sources = declaredIn('lib/client/resources/', /^export class (\w+ [^]*?)^}/gm);
