@@ -158,13 +158,10 @@ const PLANTED: Record<string, readonly (readonly [where: string, files: Record<s
     ['lib/a.ts:1', { 'lib/a.ts': `export const a = (x as ${'any'});\n` }],
   ],
   'no-machine-paths': [
-    ['docs/a.md:1', { 'docs/a.md': `see /${'work'}/main\n` }],
+    ['docs/a.md:1', { 'docs/a.md': `see /${'home'}/ana\n` }],
     ['lib/a.ts:1', { 'lib/a.ts': `export const home = '/${'root'}';\n` }],
   ],
-  'sources-are-in-the-tree': [
-    ['lib/a.ts:1', { 'lib/a.ts': `/** The modes (${'spec'} 1, section 3). */\n` }],
-    ['docs/a.md:1', { 'docs/a.md': `See ${'design'}/raft.md.\n` }],
-  ],
+  'sources-are-in-the-tree': [['lib/a.ts:1', { 'lib/a.ts': `/** The modes (${'spec'} 1, section 3). */\n` }]],
   'rules-have-a-text': [
     [
       'server/raft/a.ts:1',

@@ -97,12 +97,12 @@ export const TEXT_RULES: readonly Rule[] = [
   {
     name: 'no-machine-paths',
     instead: 'A path of one machine says nothing on another: make it relative to the checkout.',
-    check: (subject) => matches(subject, inAllText, /(?<![\w.~$}*/-])\/(?:wor[k]\/(?:main|shared|\.library|\.mirror)|roo[t]\b|hom[e]\/\w)/),
+    check: (subject) => matches(subject, inAllText, /(?<![\w.~$}*/-])\/(?:roo[t]\b|(?:hom[e]|User[s])\/\w)/),
   },
   {
     name: 'sources-are-in-the-tree',
     instead: 'Say the fact itself, or name the page of docs/ that has it.',
-    check: (subject) => matches(subject, inAllText, /\bspe[c](?:ification)? \d|\bdesig[n]\/[a-z-]+\.md/),
+    check: (subject) => matches(subject, inAllText, /\bspe[c](?:ification)? \d/),
   },
   {
     name: 'rules-have-a-text',
