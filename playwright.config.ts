@@ -5,7 +5,7 @@ import { chosenSuite, filesOf } from './scripts/suites.mjs';
 
 const executablePath = systemChromium();
 
-/** What keeps a browser on a closed network from knocking at doors that are not there. */
+/** Keeps the browser from making background requests, which fail on a closed network. */
 const QUIET = [
   '--no-sandbox',
   '--disable-quic',

@@ -55,7 +55,7 @@ export function useImport(namespace: string | null): ImportState {
         setResult({ plan: null, fault: `This file cannot be imported: ${readError}` });
         return;
       }
-      if (parsed.kind === 'fault') {
+      if (parsed.kind === 'error') {
         setResult({ plan: null, fault: `This is not valid ${IMPORT_FORMAT_LABELS[input.format]}: ${parsed.message}` });
         return;
       }

@@ -46,7 +46,7 @@ async function importAll(format: ImportFormat, texts: readonly string[], options
   let row: ImportRow | undefined;
   for (const text of texts) {
     const parsed = await parseDocument(format, text);
-    if (parsed.kind === 'fault') throw new Error(parsed.message);
+    if (parsed.kind === 'error') throw new Error(parsed.message);
     const existing = row === undefined ? [] : [{ ...port, key: row.key, type: row.desired.type, value: row.desired.value }];
     [row] = await planImport(parsed.entries, existing, options);
   }
@@ -96,7 +96,7 @@ test.each<[ImportFormat, string, string]>([
   ['properties', 'a=1', 'b=2'],
 ])('a merge conflict in %s is named, with its line', async (format, before, line) => {
   const text = `${before}\n<<<<<<< HEAD\n${line}\n=======\n${line}\n>>>>>>> topic\n`;
-  expect(await parseDocument(format, text)).toEqual({ kind: 'fault', message: 'line 2: it contains the markers of a merge conflict' });
+  expect(await parseDocument(format, text)).toEqual({ kind: 'error', message: 'line 2: it contains the markers of a merge conflict' });
   const [row] = await planImport([{ key: 'file', type: format === 'json' ? 'json' : 'yaml', value: text }], []);
   if (format === 'json' || format === 'yaml')
     expect(row).toMatchObject({ reason: 'it contains the markers of a merge conflict', valueLine: 2 });

@@ -11,7 +11,7 @@ const ENTRIES: readonly ParsedEntry[] = [
 /** Returns `key:type=value` of each entry with its description, and the lines of the notes. */
 async function read(format: ImportFormat, text: string): Promise<readonly string[]> {
   const parsed = await parseDocument(format, text, '/');
-  if (parsed.kind === 'fault') return [parsed.message];
+  if (parsed.kind === 'error') return [parsed.message];
   return [
     ...parsed.entries.map(({ key, type, value, description = '' }) => `${key}:${type}=${value} ${description}`.trim()),
     ...(parsed.notes ?? []).map(({ line }) => `note ${line}`),

@@ -59,7 +59,7 @@ describe('documents', () => {
       ],
     });
     expect(await parseDocument('json', '{ // one\n  "a": 1 "b": 2 }')).toEqual({
-      kind: 'fault',
+      kind: 'error',
       message: expect.stringMatching(/^line 2, column 10: /) as string,
     });
   });
@@ -98,7 +98,7 @@ describe('documents', () => {
     ['properties', '; said\n[db]\nhost=a\n[cache]\nhost=b\n', /^line 2 begins a section, as in INI and TOML/],
     ['properties', 'a=1\n#---\nspring.config.activate.on-profile=prod\na=2\n', /^it holds 2 documents/],
   ] as const)('of %s that cannot be read say why: %s', async (format, text, message) => {
-    expect(await parseDocument(format, text)).toEqual({ kind: 'fault', message: expect.stringMatching(message) as string });
+    expect(await parseDocument(format, text)).toEqual({ kind: 'error', message: expect.stringMatching(message) as string });
   });
 
   test.each([

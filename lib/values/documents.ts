@@ -32,7 +32,7 @@ export type ParseResult =
       readonly notes?: readonly DocumentNote[] | undefined;
     }
   /** The document as a whole is invalid. */
-  | { readonly kind: 'fault'; readonly message: string };
+  | { readonly kind: 'error'; readonly message: string };
 
 /** Key that marks documents written by an export, so that values and types come back unchanged. */
 const DOCUMENT_MARK = 'confman';
@@ -42,7 +42,7 @@ const FORMAT_VERSION = 1;
 const OLD_LINE_BREAK = 'parsers of YAML 1.1 read U+0085, U+2028 and U+2029 as line breaks: write them as escapes in double quotes';
 const CONSUL_NOTE =
   'this list is read as an export of Consul, so its values are decoded from base64: if they are plain, write a map of keys to values';
-const NO_MAP: ParseResult = { kind: 'fault', message: 'it must be a map of keys to values, or what an export has written' };
+const NO_MAP: ParseResult = { kind: 'error', message: 'it must be a map of keys to values, or what an export has written' };
 
 /** Returns the format that a file name suggests; null if it suggests none. */
 export function formatOfName(name: string): ImportFormat | null {
@@ -80,7 +80,7 @@ export function formatOfExport(text: string): 'json' | 'yaml' | null {
 /** Returns why a document must not be imported, even if it parses; null if it may be. An export may hold encrypted files as values. */
 export function documentError(source: string, parsed: ParseResult): string | null {
   const error = unreadableReason(source);
-  if (error === null || parsed.kind === 'fault') return error;
+  if (error === null || parsed.kind === 'error') return error;
   return parsed.entries.some(({ key, value }) => key !== 'sops' && unreadableReason(value) !== null) ? null : error;
 }
 
@@ -101,9 +101,9 @@ export async function parseDocument(
   const parsed = await parseText(format, text, shape, onNote);
   // Markers within a quoted value are part of it.
   const conflict = conflictLine(text);
-  if (conflict !== null && (parsed.kind === 'fault' || parsed.entries.some(({ line }) => line === conflict)))
-    return { kind: 'fault', message: `line ${conflict}: ${CONFLICT}` };
-  if (parsed.kind === 'fault') return parsed;
+  if (conflict !== null && (parsed.kind === 'error' || parsed.entries.some(({ line }) => line === conflict)))
+    return { kind: 'error', message: `line ${conflict}: ${CONFLICT}` };
+  if (parsed.kind === 'error') return parsed;
   const isFlattened = typeof shape.separator === 'string' && ['json', 'yaml', 'toml'].includes(format);
   // For Spring, the dotted and the nested form are one property, and the last one counts.
   const collision = isFlattened && shape.springProfiles === undefined ? collisionOf(parsed.entries) : null;
@@ -117,14 +117,14 @@ function collisionOf(entries: readonly ParsedEntry[]): ParseResult | null {
   const lines = new Map<string, number | undefined>();
   for (const { key, line } of entries) {
     const other = lines.get(key);
-    if (other !== undefined) return { kind: 'fault', message: `line ${line}: the key ${key} is also set in line ${other}` };
+    if (other !== undefined) return { kind: 'error', message: `line ${line}: the key ${key} is also set in line ${other}` };
     lines.set(key, line);
   }
   return null;
 }
 
 async function parseText(format: ImportFormat, text: string, shape: Shape, onNote: OnNote): Promise<ParseResult> {
-  if (text.trim() === '' && (format === 'json' || format === 'yaml')) return { kind: 'fault', message: 'there is nothing in it' };
+  if (text.trim() === '' && (format === 'json' || format === 'yaml')) return { kind: 'error', message: 'there is nothing in it' };
   const { springProfiles: profiles } = shape;
   switch (format) {
     case 'env':
@@ -160,14 +160,14 @@ function normalizeLineEnds(text: string): string {
 }
 
 function failureOf({ line, column, detail }: ValueViolation): ParseResult {
-  return { kind: 'fault', message: `line ${line}, column ${column}: ${detail}` };
+  return { kind: 'error', message: `line ${line}, column ${column}: ${detail}` };
 }
 
 function tryParse(read: () => readonly ParsedEntry[]): ParseResult {
   try {
     return { kind: 'entries', entries: read() };
   } catch (error) {
-    return { kind: 'fault', message: error instanceof Error ? error.message : String(error) };
+    return { kind: 'error', message: error instanceof Error ? error.message : String(error) };
   }
 }
 
@@ -231,7 +231,7 @@ function fromExport(content: unknown): ParseResult | null {
   if (!('entries' in content) || !Array.isArray(content.entries)) return null;
   const entries: ParsedEntry[] = [];
   for (const [at, item] of (content.entries as readonly unknown[]).entries()) {
-    if (!isEntry(item)) return { kind: 'fault', message: `entry ${at + 1} needs a key, a value and a type, all of them text` };
+    if (!isEntry(item)) return { kind: 'error', message: `entry ${at + 1} needs a key, a value and a type, all of them text` };
     entries.push({ key: item.key, value: item.value, type: item.type, description: item.description, explicitType: true });
   }
   const namespace = 'namespace' in content && typeof content.namespace === 'string' ? content.namespace : undefined;

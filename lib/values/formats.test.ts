@@ -8,7 +8,7 @@ import { readIni } from './ini/ini.ts';
 /** Returns `line key=value` for each entry, or the error. */
 async function read(format: ImportFormat, text: string, separator: string | null = '/'): Promise<readonly string[] | string> {
   const parsed = await parseDocument(format, text, separator);
-  if (parsed.kind === 'fault') return parsed.message;
+  if (parsed.kind === 'error') return parsed.message;
   return parsed.entries.map(({ line, key, value }) => `${line} ${key}=${value.replaceAll(/\n */g, '')}`);
 }
 

@@ -124,7 +124,7 @@ describe('a text is read as its own parser reads it, or gets a note or an error 
         const theirs = readings[at] ?? null;
         if (theirs === null) continue;
         const parsed = await parseDocument(format, text, shape);
-        if (parsed.kind === 'fault') {
+        if (parsed.kind === 'error') {
           if (!/\bline \d/.test(parsed.message)) misread.push({ text, error: parsed.message });
           continue;
         }
@@ -199,7 +199,7 @@ describe('a written text is read by its own parser as the same values', () => {
       for (const [at, document] of documents.entries()) {
         const shape = shapes[at % shapes.length] ?? {};
         const parsed = await parseDocument('json', JSON.stringify(document), shape);
-        texts.push(parsed.kind === 'fault' ? '' : writeStructured(format, parsed.entries.toReversed(), shape));
+        texts.push(parsed.kind === 'error' ? '' : writeStructured(format, parsed.entries.toReversed(), shape));
       }
       expect(parser.read(texts)).toEqual(documents);
     });

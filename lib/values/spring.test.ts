@@ -4,7 +4,7 @@ import { type ImportFormat, parseDocument } from './documents.ts';
 /** Returns `key=value` of each entry and the notes, or the error. */
 async function read(format: ImportFormat, text: string, profiles: string): Promise<readonly string[] | string> {
   const parsed = await parseDocument(format, text, { springProfiles: profiles.split(',') });
-  if (parsed.kind === 'fault') return parsed.message;
+  if (parsed.kind === 'error') return parsed.message;
   return [...parsed.entries.map(({ key, value }) => `${key}=${value}`), ...(parsed.notes ?? []).map((note) => note.text)];
 }
 
@@ -55,5 +55,5 @@ test('a document for a cloud platform and an unknown profile get notes', async (
 
 test('several documents are refused without backtracking over empty lines', async () => {
   const parsed = await parseDocument('properties', `a=1${'\n'.repeat(500_000)}#---\nb=1`);
-  expect(parsed.kind === 'fault' && parsed.message).toContain('2 documents');
+  expect(parsed.kind === 'error' && parsed.message).toContain('2 documents');
 });

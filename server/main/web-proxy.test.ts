@@ -20,17 +20,17 @@ const THREAD = `
 `;
 
 let dir = '';
-let door: WebProxy;
+let proxy: WebProxy;
 let server: Server;
 const failures: string[] = [];
 const attempts: number[] = [];
 
 beforeEach(async () => {
-  dir = mkdtempSync(join(tmpdir(), 'confman-door-'));
+  dir = mkdtempSync(join(tmpdir(), 'confman-proxy-'));
   writeFileSync(join(dir, 'thread.mjs'), THREAD);
   failures.length = 0;
   attempts.length = 0;
-  door = new WebProxy({
+  proxy = new WebProxy({
     root: dir,
     settings: { trustedProxies: [] } as unknown as NodeSettings,
     secret: 's',
@@ -45,11 +45,11 @@ beforeEach(async () => {
     onFailed: (message) => failures.push(message),
     onListening: (attempt) => attempts.push(attempt),
   });
-  server = createServer((outgoing, response) => door.handle(outgoing, response));
+  server = createServer((outgoing, response) => proxy.handle(outgoing, response));
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
 });
 afterEach(async () => {
-  await door.stop();
+  await proxy.stop();
   server.closeAllConnections();
   server.close();
   rmSync(dir, { recursive: true, force: true });
@@ -89,9 +89,9 @@ describe('the proxy to the web thread', () => {
     expect((await send('/')).status).toBe(200);
     expect((await send('/die')).status).toBe(502);
     await vi.waitFor(() => expect(failures.join()).toContain('the web thread ended with 3; started again in'), { timeout: 15_000 });
-    expect(door.open).toBe(false);
+    expect(proxy.open).toBe(false);
     expect((await send('/')).status).toBe(503);
-    await vi.waitFor(() => expect(door.open).toBe(true), { timeout: 15_000 });
+    await vi.waitFor(() => expect(proxy.open).toBe(true), { timeout: 15_000 });
     expect((await send('/')).status).toBe(200);
     expect(attempts).toEqual([1, 1]);
   });

@@ -150,7 +150,7 @@ async function readFormat(
   const parsed = await parseDocument(format, text, shape);
   const unreadable = documentError(text, parsed);
   if (unreadable !== null) throw new SourceError(unreadable);
-  if (parsed.kind === 'fault') throw new SourceError(parsed.message);
+  if (parsed.kind === 'error') throw new SourceError(parsed.message);
   const validEntries = parsed.entries.filter(({ fault }) => fault === undefined);
   // Programs that read such a document take the last of equal names.
   const lastByKey = new Map(validEntries.map((entry) => [entry.key, entry]));

@@ -19,7 +19,7 @@ test.each(['json', 'yaml', 'toml'] as const)('flattening undoes unflattening in 
     const shape = SHAPES[at % SHAPES.length] ?? {};
     const entries = keys.map((each): ParsedEntry => ({ key: each, type: 'text', value: each }));
     const parsed = await parseDocument(format, writeStructured(format, entries, shape), shape);
-    const read = parsed.kind === 'fault' ? parsed.message : new Map(parsed.entries.map((entry) => [entry.key, entry.value]));
+    const read = parsed.kind === 'error' ? parsed.message : new Map(parsed.entries.map((entry) => [entry.key, entry.value]));
     expect(read).toEqual(new Map(keys.map((each) => [each, each])));
   }
 });

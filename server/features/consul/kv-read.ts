@@ -1,6 +1,6 @@
 /** What a read of `/v1/kv` asks for, and its response. Nodes and the agent share this. */
 import { foldedPaths, readablePath } from '../../../lib/contract/paths.ts';
-import { ConsulFault, type ReadParameters, readParameters } from './parameters.ts';
+import { ConsulError, type ReadParameters, readParameters } from './parameters.ts';
 import type { ConsulResponse } from './response.ts';
 import { type PathEntry, entryJson } from './value.ts';
 
@@ -15,7 +15,7 @@ export function kvPath(target: string): string {
   try {
     return decodeURIComponent(target.slice('kv/'.length));
   } catch {
-    throw new ConsulFault(400, 'the path has a percent sign that is not followed by two hex digits of UTF-8');
+    throw new ConsulError(400, 'the path has a percent sign that is not followed by two hex digits of UTF-8');
   }
 }
 
@@ -23,7 +23,7 @@ export function kvRead(target: string, query: URLSearchParams): KvRead {
   const path = readablePath(kvPath(target));
   const parameters = readParameters(query);
   const isPrefix = parameters.form === 'entries' || parameters.form === 'keys';
-  if (!isPrefix && path === '') throw new ConsulFault(400, 'Missing key name');
+  if (!isPrefix && path === '') throw new ConsulError(400, 'Missing key name');
   return { path, isPrefix, parameters };
 }
 

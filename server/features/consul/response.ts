@@ -8,7 +8,7 @@ import type { ApiReply, ApiRequest } from '../../http/exchange.ts';
 import { toServiceError } from '../../http/problem-body.ts';
 import { sendText } from '../../http/respond.ts';
 import type { ApiRuntime } from '../../http/runtime.ts';
-import { ConsulFault } from './parameters.ts';
+import { ConsulError } from './parameters.ts';
 
 const JSON_TYPE = 'application/json';
 const TEXT_TYPE = 'text/plain; charset=utf-8';
@@ -55,7 +55,7 @@ export function sendConsulFailure(api: ApiRuntime, request: ApiRequest, reply: A
     return;
   }
   const { status, text } =
-    failure instanceof ConsulFault ? { status: failure.status, text: failure.message } : describeFailure(api, request, failure);
+    failure instanceof ConsulError ? { status: failure.status, text: failure.message } : describeFailure(api, request, failure);
   // OpenTofu and Terraform split a state into chunks only if the error contains "too large".
   sendConsul(api, request, reply, {
     status,

@@ -21,7 +21,7 @@ import { relayTo } from '../../http/relay.ts';
 import { disconnectSignal } from '../../http/request-context.ts';
 import { readerName } from '../watch/reader-routes.ts';
 import { type ConsulResponse, type IndexFacts, sendConsul, sendConsulFailure } from './response.ts';
-import { ConsulFault, type ReadParameters, readParameters, writeParameters } from './parameters.ts';
+import { ConsulError, type ReadParameters, readParameters, writeParameters } from './parameters.ts';
 import { CONSUL_PREFIX, splitOnce } from './target.ts';
 import { parseTransaction } from './transaction.ts';
 import { decodeText, entryJson } from './value.ts';
@@ -111,7 +111,7 @@ async function dispatch(request: ConsulRequest): Promise<ConsulResponse> {
       status: 200,
       body: { json: api.services.engine.members().flatMap(({ url, readReplica }) => (readReplica === true ? [] : new URL(url).host)) },
     };
-  throw new ConsulFault(404, 'Confman has the key-value part of Consul only: /v1/kv and /v1/txn');
+  throw new ConsulError(404, 'Confman has the key-value part of Consul only: /v1/kv and /v1/txn');
 }
 
 function callOf(request: ApiRequest, reply: ApiReply, body: Buffer, resource: string): WriteCall {
@@ -137,7 +137,7 @@ async function handleKv(request: ConsulRequest): Promise<ConsulResponse> {
     case 'DELETE':
       return remove(request);
     default:
-      throw new ConsulFault(405, `method ${request.method} not allowed`);
+      throw new ConsulError(405, `method ${request.method} not allowed`);
   }
 }
 
@@ -189,14 +189,14 @@ async function put({ api, target, query, body, call }: ConsulRequest): Promise<C
   // A key that ends with "/" and has no value is a folder, as user interfaces and exports create them. Confman has no empty folders.
   if (path.endsWith('/') && path !== '/' && body.length === 0) return { status: 200, body: { json: true } };
   const error = pathError(path);
-  if (error !== null) throw new ConsulFault(400, error);
+  if (error !== null) throw new ConsulError(400, error);
   return writeResponse(await putPath(api.services, call, path, decodeText(body, path), cas));
 }
 
 async function remove({ api, target, query, call }: ConsulRequest): Promise<ConsulResponse> {
   const { cas, recurse } = writeParameters(query);
   const path = readablePath(kvPath(target));
-  if (path === '') throw new ConsulFault(400, recurse ? 'Missing key name: without one this would empty the cluster' : 'Missing key name');
+  if (path === '') throw new ConsulError(400, recurse ? 'Missing key name: without one this would empty the cluster' : 'Missing key name');
   return writeResponse(recurse ? await deleteTree(api.services, call, path) : await deletePath(api.services, call, path, cas));
 }
 
@@ -205,7 +205,7 @@ function writeResponse({ done, wrote }: PathWriteResult): ConsulResponse {
 }
 
 async function handleTransaction({ api, method, query, body, call }: ConsulRequest): Promise<ConsulResponse> {
-  if (method !== 'PUT') throw new ConsulFault(405, `method ${method} not allowed`);
+  if (method !== 'PUT') throw new ConsulError(405, `method ${method} not allowed`);
   const { mode } = readParameters(query);
   const outcome = await transact(api.services, withMode(call, mode), parseTransaction(decodeText(body, 'the transaction')));
   if (outcome.kind === 'refused')

@@ -1,6 +1,6 @@
 /** The body of `PUT /v1/txn`: up to 128 operations. It is checked completely before anything is read or written. */
 import * as z from 'zod';
-import { ConsulFault, checkFlags } from './parameters.ts';
+import { ConsulError, checkFlags } from './parameters.ts';
 import { decodeText } from './value.ts';
 import type { PathOperation } from './fold-operations.ts';
 
@@ -40,32 +40,32 @@ const Operation = Fields.pipe(
   }),
 );
 
-/** @throws ConsulFault that names the first invalid operation */
+/** @throws ConsulError that names the first invalid operation */
 export function parseTransaction(body: string): readonly PathOperation[] {
   let content: unknown;
   try {
     content = JSON.parse(body);
   } catch {
-    throw new ConsulFault(400, 'Failed to parse body: it is not JSON');
+    throw new ConsulError(400, 'Failed to parse body: it is not JSON');
   }
-  if (!Array.isArray(content)) throw new ConsulFault(400, 'Failed to parse body: a transaction is a list of operations');
+  if (!Array.isArray(content)) throw new ConsulError(400, 'Failed to parse body: a transaction is a list of operations');
   if (content.length > OPERATIONS_MAX)
-    throw new ConsulFault(413, `Transaction contains too many operations (${content.length} > ${OPERATIONS_MAX})`);
+    throw new ConsulError(413, `Transaction contains too many operations (${content.length} > ${OPERATIONS_MAX})`);
   return content.map(operationOf);
 }
 
 function operationOf(content: unknown, at: number): PathOperation {
   const read = Operation.safeParse(content);
   if (!read.success)
-    throw new ConsulFault(
+    throw new ConsulError(
       400,
       `Operation ${at} is not an operation on keys: Confman knows {"KV": {"Verb": …, "Key": …}}, with Value in base64`,
     );
   const { verb, key: path, value, flags, index, session } = read.data.kv;
   if (session !== null && session !== undefined && session !== '')
-    throw new ConsulFault(400, `Operation ${at} names a session, which Confman does not have`);
+    throw new ConsulError(400, `Operation ${at} names a session, which Confman does not have`);
   if (!VERBS.includes(verb))
-    throw new ConsulFault(400, `Operation ${at} has the verb ${JSON.stringify(verb.slice(0, 40))}: Confman knows ${VERBS.join(', ')}`);
+    throw new ConsulError(400, `Operation ${at} has the verb ${JSON.stringify(verb.slice(0, 40))}: Confman knows ${VERBS.join(', ')}`);
   checkFlags(String(flags ?? 0));
   const name = verb as Verb;
   switch (name) {
@@ -89,6 +89,6 @@ function operationOf(content: unknown, at: number): PathOperation {
 function valueOf(base64: string | null | undefined, path: string): string {
   const text = base64 ?? '';
   if (text.length % 4 !== 0 || !/^[A-Za-z0-9+/]*={0,2}$/.test(text))
-    throw new ConsulFault(400, `Failed to decode the value of ${JSON.stringify(path.slice(0, 100))}: it is not base64`);
+    throw new ConsulError(400, `Failed to decode the value of ${JSON.stringify(path.slice(0, 100))}: it is not base64`);
   return decodeText(Buffer.from(text, 'base64'), path);
 }

@@ -1,14 +1,14 @@
 /** Values of Consul's protocol, which are bytes there and text in Confman. */
-import { ConsulFault } from './parameters.ts';
+import { ConsulError } from './parameters.ts';
 
 const UTF8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-/** @throws ConsulFault if the bytes are not text */
+/** @throws ConsulError if the bytes are not text */
 export function decodeText(bytes: Uint8Array, path: string): string {
   try {
     return UTF8.decode(bytes);
   } catch {
-    throw new ConsulFault(
+    throw new ConsulError(
       400,
       `The value of ${JSON.stringify(path.slice(0, 100))} is not UTF-8 text: encode it first, for example as base64`,
     );

@@ -23,7 +23,7 @@ afterAll(async () => {
 
 runApiSuite(
   {
-    name: 'the API on two processes, by the door of Next',
+    name: 'the API on two processes, through the Next.js route',
     baseUrl: () => leader.url,
     adminKey: () => cluster.adminKey,
     behindNext: true,
@@ -32,7 +32,7 @@ runApiSuite(
       return { node: id, url };
     },
   },
-  'door',
+  'listener',
 );
 
 test('the image optimizer of Next.js is off', async () => {

@@ -17,7 +17,7 @@ afterAll(async () => {
 });
 
 const target = {
-  name: 'the API on three processes, by the door of the node',
+  name: 'the API on three processes, through the listener of the node',
   baseUrl: () => leader.url,
   adminKey: () => cluster.adminKey,
   follower: () => {
@@ -26,7 +26,7 @@ const target = {
   },
 };
 
-runApiSuite(target, 'door', 'log');
+runApiSuite(target, 'listener', 'log');
 
 test('a page at the advertised address signs in through a proxy that uses another host name', async () => {
   const signIn = async (origin: string): Promise<string | number> => {

@@ -22,27 +22,27 @@ import { streamsSuite } from './streams-suite.ts';
 import { SuiteApi, type SuiteTarget } from '../testing/suite-api.ts';
 
 /** The parts that differ between clusters: the entry point to the routes, the log, or what serves the reads. */
-type Part = 'door' | 'log' | 'agent';
+type Part = 'listener' | 'log' | 'agent';
 
 /** Each suite, with the parts that can break what it expects. Whatever a route decides alone is tested on one cluster. */
 const SUITES: readonly (readonly [suite: (api: SuiteApi, target: SuiteTarget) => void, ...brokenBy: readonly Part[]])[] = [
-  [entriesSuite, 'door', 'log', 'agent'],
+  [entriesSuite, 'listener', 'log', 'agent'],
   [historySuite, 'log', 'agent'],
-  [resolvedSuite, 'door', 'agent'],
-  [consistencySuite, 'door', 'log', 'agent'],
+  [resolvedSuite, 'listener', 'agent'],
+  [consistencySuite, 'listener', 'log', 'agent'],
   [clockSuite, 'log'],
-  [requestsSuite, 'door'],
+  [requestsSuite, 'listener'],
   [idempotencySuite, 'log'],
   [accessSuite],
-  [sessionsSuite, 'door'],
+  [sessionsSuite, 'listener'],
   [nodeSuite],
   [policiesSuite],
   [changeRequestsSuite, 'log'],
   [compareSuite],
-  [openRoutesSuite, 'door'],
+  [openRoutesSuite, 'listener'],
   [rolesSuite],
-  [streamsSuite, 'door', 'log'],
-  [backupSuite, 'door', 'log'],
+  [streamsSuite, 'listener', 'log'],
+  [backupSuite, 'listener', 'log'],
 ];
 
 /** Whether every cluster runs the whole suite. That repeats much, and is no part of `npm test`. */

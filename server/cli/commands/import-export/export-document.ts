@@ -119,7 +119,7 @@ function writerOf(run: Run, format: ImportFormat, namespace: string, path: strin
       throw new CommandError(`${printable(error.message)}: ${advice}; nothing was written`);
     }
     const parsed = await parseDocument(format, text, shape);
-    const rows = await planImport(parsed.kind === 'fault' ? [] : parsed.entries, entries);
+    const rows = await planImport(parsed.kind === 'error' ? [] : parsed.entries, entries);
     const equal = new Set(rows.filter(({ kind }) => kind === 'equal').map(({ key }) => key));
     const changed = entries.map(({ key }) => key).filter((key) => !equal.has(key));
     const keys = printable([...changed.slice(0, KEYS_SHOWN_MAX), ...(changed.length > KEYS_SHOWN_MAX ? ['…'] : [])].join(', '));

@@ -4,7 +4,7 @@ import { MAX_WAIT_MS_DEFAULT } from '../../../../../lib/contract/headers.ts';
 import { pathOf, rangeWithin } from '../../../../../lib/contract/paths.ts';
 import { CATALOG, CATALOG_INDEX } from '../../../../features/consul/catalog.ts';
 import { type KvRead, kvRead, kvResponse } from '../../../../features/consul/kv-read.ts';
-import { ConsulFault, DATACENTER, type ReadParameters, readParameters } from '../../../../features/consul/parameters.ts';
+import { ConsulError, DATACENTER, type ReadParameters, readParameters } from '../../../../features/consul/parameters.ts';
 import { CONSUL_PREFIX } from '../../../../features/consul/target.ts';
 import type { PathEntry } from '../../../../features/consul/value.ts';
 import { ServiceError } from '../../../../services/errors.ts';
@@ -92,7 +92,7 @@ export class Consul {
         Member: { Name: 'agent', Addr: '127.0.0.1' },
       });
     if (route === 'catalog') return this.#catalog(incoming, CATALOG[target], readParameters(query));
-    throw new ConsulFault(404, "Confman's agent serves reads of /v1/kv only: send writes and transactions to the cluster");
+    throw new ConsulError(404, "Confman's agent serves reads of /v1/kv only: send writes and transactions to the cluster");
   }
 
   async #catalog({ disconnectSignal }: AgentRequest, json: unknown, { index, waitMs }: ReadParameters): Promise<Reply> {
@@ -110,7 +110,7 @@ export class Consul {
       .filter((range) => range !== null)
       .filter(({ keyPrefix }) => isPrefix || (keyPrefix !== '' && served.includes(keyPrefix)));
     if (!isPrefix && ranges.length === 0)
-      throw new ConsulFault(403, `Permission denied: the agent does not serve ${JSON.stringify(path.slice(0, 100))}; ask the cluster`);
+      throw new ConsulError(403, `Permission denied: the agent does not serve ${JSON.stringify(path.slice(0, 100))}; ask the cluster`);
     const isConsistent = query.has('consistent');
     const reply = (): Reply => {
       const { entries, index } = this.#paths.find(read);

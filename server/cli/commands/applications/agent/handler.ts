@@ -2,7 +2,7 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import { withNamesInPath } from '../../../../../lib/contract/api-paths.ts';
 import { PROBLEMS } from '../../../../../lib/contract/problems.ts';
-import { ConsulFault } from '../../../../features/consul/parameters.ts';
+import { ConsulError } from '../../../../features/consul/parameters.ts';
 import { CONSUL_PREFIX, consulTarget, splitOnce } from '../../../../features/consul/target.ts';
 import { PROBLEM_TYPE, problemOf, toServiceError } from '../../../../http/problem-body.ts';
 import { disconnectSignal, header, requestIdOf } from '../../../../http/request-context.ts';
@@ -37,7 +37,7 @@ function send(request: IncomingMessage, response: ServerResponse, id: string, { 
 }
 
 function failureReply(failure: unknown, isConsul: boolean, id: string, rest: Rest): Reply {
-  if (failure instanceof ConsulFault) return textReply(failure.status, failure.message);
+  if (failure instanceof ConsulError) return textReply(failure.status, failure.message);
   const { code, message, extras } = toServiceError(failure);
   const { status } = PROBLEMS[code];
   // Consul's clients know 403 for a missing token, and retry after a 500.
@@ -88,7 +88,7 @@ export function agentHandler(options: HandlerOptions): RequestListener {
     };
     const fail = (failure: unknown): void => {
       if (failure instanceof ClientGone || response.headersSent) return void response.destroy();
-      const isUnexpected = !(failure instanceof ConsulFault) && toServiceError(failure).code === 'internal-error';
+      const isUnexpected = !(failure instanceof ConsulError) && toServiceError(failure).code === 'internal-error';
       if (isUnexpected) onNotice(`request ${id} failed: ${explain(failure)}`);
       finish(failureReply(failure, isConsul, id, rest));
     };
