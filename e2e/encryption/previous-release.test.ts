@@ -21,7 +21,7 @@ let previous: Build;
 
 async function upgrade(fixture: EncryptionFixture, node: NodeProcess): Promise<void> {
   const { code } = await node.terminate();
-  // With an external log, the previous release exits with this error if it stops during a checkpoint.
+  // With an external log, the build before 0.1.0 exits with this error if it stops during a checkpoint.
   expect(code === 0 || node.output.includes('The database connection is not open'), node.output.slice(-2000)).toBe(true);
   node.program = PROGRAM;
   fixture.writeKeys(node, [OLD_KEY]);

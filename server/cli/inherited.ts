@@ -9,7 +9,7 @@ import type { Connection } from './connect.ts';
 import { withHint } from './exit.ts';
 import { printable } from './text-table.ts';
 
-/** The entries that a namespace inherits. Nodes of earlier releases and agents lack the route, and have none. */
+/** The entries that a namespace inherits. Agents and nodes before 0.4.0 lack the route, and have none. */
 async function inheritedEntries(client: ConfmanClient, namespace: string, options: InheritedOptions): Promise<InheritedList['items']> {
   try {
     return (await client.inheritance.list(namespace, options)).data.items;
@@ -31,7 +31,7 @@ export async function readLayers(client: ConfmanClient, namespace: string, optio
     const { items, sources = [] } = (await client.inheritance.list(namespace, { ...options, layers: true })).data;
     return { sources, entries: items };
   } catch (error) {
-    // Nodes of earlier releases and agents lack the route or its parameter, and one page has a limit.
+    // Agents and nodes before 0.5.0 lack the route or its parameter, and one page has a limit.
     if (!isNotFound(error) && !isConfmanError(error, 'invalid-parameter') && !isConfmanError(error, 'body-too-large')) throw error;
   }
   const { key } = options;

@@ -60,7 +60,7 @@ export class NodeThreads {
       secret,
       seedKeyHash,
       version,
-      // The bundle keeps its name: a running node of an earlier release loads it after the package has been replaced.
+      // The bundle keeps its name: a running node of any release loads it after the package has been replaced.
       snapshotScript: fileURLToPath(scriptUrl('copy-thread')),
     };
     this.#consensus = this.#start('consensus', settings.log.length > 0 ? 'log-thread' : 'consensus-thread', data);

@@ -118,7 +118,7 @@ export function contentHash(connection: Connection): string {
   if (ownsTransaction) sqlite.exec('BEGIN');
   try {
     const hash = createHash('sha256');
-    // What the cluster's level does not use yet is left out, so that hashes agree with those of the previous release during an upgrade.
+    // What the cluster's level does not use yet is left out, so that hashes agree between builds during any upgrade.
     const format = formatOf(connection);
     for (const declaration of TABLES.filter(({ since }) => since <= format)) {
       const { table, key } = declaration;

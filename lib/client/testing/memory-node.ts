@@ -12,7 +12,7 @@ export class MemoryNode {
   readonly reports: ReportReaderRequest[] = [];
   readonly availabilities: PermitRequest[] = [];
   readonly permits: PermitRequest[] = [];
-  /** Whether it lacks permits and refuses the newer fields of reports, as an earlier release does. */
+  /** Whether it lacks permits and refuses the newer fields of reports, as a node before 0.3.0 does. */
   isReleased = false;
   /** Response to requests for a permit. */
   permit: PermitState = 'granted';

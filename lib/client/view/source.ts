@@ -290,13 +290,13 @@ export class SnapshotSource {
       this.save(this.#lastSave.snapshot);
   }
 
-  /** Loads the saved snapshot, or else the cached pages of a list, which is what earlier releases saved. */
+  /** Loads the saved snapshot, or else the cached pages of a list, which is what clients before 0.1.0 saved. */
   async #load(): Promise<Snapshot | null> {
     const cache = this.#cache;
     if (cache === null) return null;
     const first =
       (await cache.load(snapshotPath(this.#namespace, this.#options))) ??
-      // Earlier releases saved own entries under the name that resolved ones have now.
+      // Clients before 0.4.0 saved own entries under the name that resolved ones have now.
       (await cache.load(snapshotPath(this.#namespace, { ...this.#options, inherit: true }))) ??
       (await cache.load(this.#listPath(undefined)));
     if (first === null) return null;

@@ -106,7 +106,7 @@ export class Trial {
       });
       return true;
     } catch (error) {
-      // For nodes of earlier releases, `applying` would start the bake time again, whereas a missing report only keeps it from ending.
+      // For nodes before 0.3.0, `applying` would start the bake time again, whereas a missing report only keeps it from ending.
       if (report.failure !== undefined && isUnknownField(error))
         return (report.status === 'applying' && this.#isAccepted) || this.#send({ ...report, failure: undefined }, signal);
       if (!isConfmanError(error) || !error.retryable) return true;

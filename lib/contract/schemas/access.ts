@@ -74,7 +74,7 @@ export const Session = z
   .object({
     actor: z.object({ id: z.string(), name: z.string(), kind: z.enum(ACTOR_KINDS) }),
     grants: z.array(Grant).meta({ description: 'What the caller may do: each role where it holds' }),
-    key: z.object({ id: z.string(), name: z.string() }).meta({ description: 'The same as `actor`, for older clients' }),
+    key: z.object({ id: z.string(), name: z.string() }).meta({ description: 'The same as `actor`, for clients before 0.1.0' }),
     role: Role.meta({ description: 'The highest of the grants' }),
     scope: z.array(z.string()).nullable().meta({ description: 'Of all grants together; null: everywhere' }),
     issuer: z.string().optional().meta({ description: 'Where a user signed in, in sessions that began with SSO or a password' }),

@@ -91,7 +91,7 @@ async function markAltered(
       return part.keys.flatMap(({ key, action }) => (action === 'described' ? [] : { write, key, hlc, layers }));
     });
     for (const namespace of new Set(candidates.flatMap(({ layers }) => layers.toReversed()))) {
-      // A node of an earlier release would not know the query.
+      // A node before 0.6.0 would not know the query.
       if (!remote.isHere(map.groupOf(namespace)) && engine.view(CLUSTER_GROUP).level < HELD_KEYS_LEVEL) continue;
       const asked = candidates.filter(({ layers }) => layers.includes(namespace));
       if (asked.length === 0 || !mayRead(call, namespace)) continue;

@@ -110,7 +110,7 @@ async function changeOf(
   return { op, ...put, revision, description: operation.description ?? null };
 }
 
-/** Earlier releases of `apply` name no origin, but make each operation conditional as in a batch. Then the origin is unknown. */
+/** Before 0.2.0, `apply` names no origin, but makes each operation conditional as in a batch. Then the origin is unknown. */
 function originOf({ origin, operations }: NewChangeRequest): RequestOrigin | undefined {
   const isConditional = operations.every((operation) => operation.ifMatch !== undefined || 'ifNoneMatch' in operation);
   return origin ?? (isConditional ? undefined : 'manual');

@@ -44,7 +44,7 @@ export async function approvalsFor(services: Services, call: Call, namespace: st
   throw new ServiceError('forbidden', `only editors, administrators and approvers of ${namespace} see its change requests`);
 }
 
-/** Whether a query might go to a node of the previous release. There are no requests while such a node is a member. */
+/** Whether a query might go to a node before 0.1.0. There are no requests while such a node is a member. */
 function mayQueryOlderNode({ engine, map, remote }: Services): boolean {
   return engine.view(CLUSTER_GROUP).level < REVIEW_LEVEL && map.groups.some((group) => !remote.isHere(group));
 }

@@ -146,7 +146,7 @@ class SharedReads {
     const { engine, reads, remote } = this.#services;
     const [{ group, rows }, afterIndex, toIndex] = [copy, copy.applied.index, position.index];
     if (afterIndex >= toIndex) return true;
-    // A node of an earlier release would not know the query.
+    // A node before 0.1.0 would not know the query.
     if (!remote.isHere(group) && engine.view(CLUSTER_GROUP).level < REVIEW_LEVEL) return false;
     const read = await reads.read(
       namespace,

@@ -29,14 +29,14 @@ test('patterns are counted, and requests held back, in every group', async () =>
   }
 });
 
-test('what nodes of the previous release do not enforce is refused or named', async () => {
+test('what nodes before 0.2.0 do not enforce is refused or named', async () => {
   const { api, apis } = fixture();
   const body = { type: 'raise-level', level: 5 } as const;
   apis.cluster.append({ level: 1, actor: { keyId: '', name: 'test' }, requestId: '', idempotency: null, body });
   await api.put(entry('shop', 'prod%2Fpin'), { value: '1' });
   await api.put(entry('shop/prod', 'token'), { value: '1' });
   const { warnings } = (await api.put(`${at('shop/prod')}/policy`, { restricted: ['pin', 'token'] })).json as PolicyChange;
-  expect(warnings).toEqual([expect.stringMatching(/^restricted pin .*previous release/)]);
+  expect(warnings).toEqual([expect.stringMatching(/^restricted pin .*before 0\.2\.0/)]);
   const policy = { review: { approvals: 1, except: ['shop/dev'] } };
   expectProblem(await api.put(`${at('shop')}/policy?confirm=true`, policy, { headers: { 'x-confman-max-wait': '20ms' } }), 'level-too-low');
 });

@@ -28,7 +28,7 @@ function patternWarnings({ engine }: Services, { patterns, complete, exposed }: 
   const isUpgrading = engine.view(CLUSTER_GROUP).level < PATHS_LEVEL;
   const warnings = patterns.flatMap(({ field, pattern, count, nearMiss, byPath }) => {
     if (isUpgrading && byPath === true)
-      return [`${field} ${pattern} matches some entries only by their path: nodes of the previous release do not enforce that`];
+      return [`${field} ${pattern} matches some entries only by their path: nodes before 0.2.0 do not enforce that`];
     if (count > 0) return [];
     const comma = pattern.includes(',') ? '; a comma is part of a pattern, and does not separate two' : '';
     const hint = nearMiss === undefined ? comma : `; ${nearMiss.pattern} would match ${nearMiss.key}`;

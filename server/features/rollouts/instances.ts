@@ -36,7 +36,7 @@ type OtherReader = readonly [name: string, consul: number];
 interface NodeCensus {
   readonly connected: readonly ConnectedInstance[];
   readonly reports: readonly (readonly [instance: string, status: LiveStatus, ageMs: number, failure?: Failure])[];
-  /** The length of `others`, which nodes of earlier releases do not send. */
+  /** The length of `others`, which nodes before 0.3.0 do not send. */
   readonly otherReaders: number;
   readonly others?: readonly OtherReader[];
   readonly disconnected?: readonly ConnectedInstance[];

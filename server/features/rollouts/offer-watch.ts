@@ -131,7 +131,7 @@ export class OfferWatch {
   async #search(group: string, index: number): Promise<void> {
     const { engine, remote } = this.#routing;
     const query = { type: 'activeRollouts' } as const;
-    // A node of the previous release would not know the query.
+    // A node before 0.1.0 would not know the query.
     if (remote.isHere(group) || engine.view(CLUSTER_GROUP).level >= REVIEW_LEVEL) {
       const read = remote.isHere(group) ? engine.read(group, query) : await this.#groupClient.read(group, query, index);
       if (read === null) return;

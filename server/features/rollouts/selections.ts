@@ -75,7 +75,7 @@ export class Selections {
     const { engine, map, remote } = this.#routing;
     map.refresh();
     const group = map.groupOf(namespace);
-    // A node of the previous release would not know the query.
+    // A node before 0.1.0 would not know the query.
     if (!remote.isHere(group) && engine.view(CLUSTER_GROUP).level < REVIEW_LEVEL) return null;
     const cached = this.#cachedSelection(namespace, group);
     return this.#store(namespace, group, cached, await this.#groupClient.readLatest(group, queryOf(namespace, cached)));

@@ -37,7 +37,7 @@ export async function listReaders(services: Services, readers: Subscribers, call
   const { namespace, key } = input;
   if (namespace === null) requireRight(call.principal, 'read');
   else checkNames(call, namespace, key);
-  // A caller's request that is relayed always has a maximum wait, and `fetchFromNode` sends none. That also holds for nodes of earlier releases.
+  // A caller's request that is relayed always has a maximum wait, and `fetchFromNode` sends none. That holds for every release.
   const isPeerRequest = call.relayed && call.consistency.maxWaitMs === null;
   const otherNodes = isPeerRequest ? [] : services.engine.members().filter(({ node }) => node !== services.engine.nodeId);
   const [restarts, entry, ...responses] = await Promise.all([
@@ -91,7 +91,7 @@ async function fetchFromNode(services: Services, call: Call, node: string, { nam
   return relayJson(services.engine, node, request, { timeoutMs: RELAY_TIMEOUT_MS, signal: call.disconnectSignal() });
 }
 
-/** Nodes of earlier releases send only the name and the two versions. */
+/** Nodes before 0.1.0 send only the name and the two versions. */
 function toSubscriber(row: Pick<ReaderRow, 'name' | 'told' | 'has'> & Partial<ReaderRow>): KnownSubscriber {
   const { name, told, has, reports = [], reportedAt = null, connected = true, unaffected = false } = row;
   return {

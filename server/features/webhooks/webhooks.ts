@@ -149,7 +149,7 @@ export async function putWebhook(services: Services, call: WriteCall, target: We
   const { engine, settings } = services;
   const validationError = body.url === undefined ? null : urlErrorOf(body.url, settings.webhookAllow);
   if (validationError !== null) throw invalidField('/url', validationError);
-  // An older leader would ignore these settings.
+  // A leader before 0.2.0 would ignore these settings.
   const usesNewSettings = body.batch === true || body.events?.some((event) => (topicOf(event) ?? event) === 'secrets') === true;
   await requireCommandLevel(services, call, usesNewSettings ? WEBHOOKS_LEVEL : REVIEW_LEVEL);
   const storedHook = decodeWebhook(

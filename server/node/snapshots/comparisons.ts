@@ -198,7 +198,7 @@ export class Comparisons {
       const bytes = await this.#options.transport.request(name, METHOD_COMPARE, packEnvelope(request), { timeoutMs: REQUEST_TIMEOUT_MS });
       return unpackEnvelope(bytes).header as CompareResponse;
     } catch {
-      // An unreachable or older node is left out of this comparison.
+      // A node that is unreachable or refuses the request is left out of this comparison.
       return null;
     }
   }

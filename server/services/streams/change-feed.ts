@@ -258,7 +258,7 @@ export class ChangeFeed {
     if (index <= at.index) return;
     // The term is not validated in a retired group, nor below the oldest one that is kept.
     let { term } = next;
-    // A node of an earlier release would not know the query.
+    // A node before 0.1.0 would not know the query.
     const mayQuery = remote.isHere(group) || engine.view(DEFAULT_GROUP).level >= REVIEW_LEVEL;
     if (!archived && mayQuery && at.term !== term) {
       // An empty range, of which only the position at its end is wanted.

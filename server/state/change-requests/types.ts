@@ -190,7 +190,7 @@ export interface RequestHead {
 export interface RequestRow extends RequestHead {
   /** Keys whose entries are no longer at their base revision. Empty for a finished request. */
   readonly outOfDate: readonly string[];
-  /** Keys that it changes; empty once it is finished, except by an emergency. Nodes of earlier releases leave them out. */
+  /** Keys that it changes; empty once it is finished, except by an emergency. Nodes before 0.2.0 leave them out. */
   readonly keys?: readonly string[] | undefined;
   /** Number of the request with the part before, while that is not published. */
   readonly waitsFor?: number | undefined;
@@ -225,7 +225,7 @@ export type RequestSortKey = readonly [createdMs: number, namespace: string, num
 export interface RequestQueries {
   /**
    * One request. `changes` adds its changes; `all` also their base values, and its steps. The changes are those of the iteration `asOf`
-   * if the result repeats it, which nodes of earlier releases do not.
+   * if the result repeats it, which nodes before 0.3.0 do not.
    */
   changeRequest: {
     readonly q: {

@@ -85,7 +85,7 @@ export async function listOpenRequests(
   return listed;
 }
 
-/** Earlier releases recorded no origin. Such a request counts as one of `apply` if an API key or workload has opened it. */
+/** Releases before 0.2.0 recorded no origin. Such a request counts as one of `apply` if an API key or workload has opened it. */
 function isFromOwnApply({ mine, origin, author, reverts }: RequestSummary): boolean {
   return mine === true && (origin === undefined ? author.kind !== 'person' && reverts === null : origin === 'apply');
 }

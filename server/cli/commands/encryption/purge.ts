@@ -9,7 +9,7 @@ import type { Run } from '../../declaration.ts';
 
 type Preview = Omit<PurgeDryRun, 'drafts'> & Partial<Pick<PurgeDryRun, 'drafts'>>;
 
-/** @param drafts missing in the response of an older node */
+/** @param drafts missing in the response of a node before 0.2.0 */
 function textOf(headline: string, { revisions, finishedRequests, openRequests, drafts = [], sameValue }: Preview): string {
   const draftLabels = new Map(drafts.map(({ number, author }) => [number, `draft #${number} of ${author}`]));
   const remaining = [

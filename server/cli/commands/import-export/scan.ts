@@ -102,7 +102,7 @@ export async function scanDocuments(root: string, options: ScanOptions, shape: S
     }
   }
   const namespaces = new Set(parts.flatMap((part) => part.namespaces));
-  // A file that is left out, such as `.env.example`, may have been applied by an earlier release. Its entries are not pruned.
+  // A file that is left out, such as `.env.example`, may have been applied by a CLI before 0.6.0. Its entries are not pruned.
   const isLeftOut = (path: string): boolean => listing.ignores(path) || listing.notes.some((note) => note.path === path);
   return {
     entries: parts.flatMap(({ entries }) => entries),

@@ -57,7 +57,7 @@ async function claimOf(
   return [{ namespace, kind: 'write', max, timeoutMs }];
 }
 
-/** Empty if the switch is not paced. No switch is paced while a node of an earlier release could be the coordinator. */
+/** Empty if the switch is not paced. No switch is paced while a node before 0.3.0 could be the coordinator. */
 export async function claimsOf(
   dependencies: ClaimDependencies,
   named: readonly NamespaceSwitch[],

@@ -158,7 +158,7 @@ export class RestartNode {
   async gather(selector: Selector): Promise<Omit<Restarts, 'holds'>> {
     const engine = this.#engine;
     const others = engine.members().flatMap(({ node }) => (node === engine.nodeId ? [] : node));
-    // A node of an earlier release would not know the method.
+    // A node before 0.3.0 would not know the method.
     const isSupported = engine.view(CLUSTER_GROUP).level >= SERVICES_LEVEL;
     const responses = await Promise.all(
       others.map(async (node) => (isSupported ? this.#callNode<Conditions>(node, 'RESTARTS', selector, RELAY_MS) : null)),

@@ -24,7 +24,7 @@ export interface SavedStateOptions {
   readonly onNotice: (text: string) => void;
 }
 
-/** Content of a file in the format of earlier releases. */
+/** Content of a file in the format of builds before 0.1.0. */
 interface Format1 {
   readonly savedAt: string;
   readonly settings: readonly { readonly namespace: string; readonly token: string | null; readonly entries: readonly Setting[] }[];
