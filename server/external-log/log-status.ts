@@ -2,7 +2,7 @@
 import type { ClusterStatus, LogStore, Reason } from '../../lib/contract/cluster.ts';
 import type { MetricSample } from '../engine/types.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
-import { type LoopStats, loopSamples, peerSamples } from '../node/metrics.ts';
+import { type LoopStats, loopSamples, peerSamples, labelled } from '../node/metrics.ts';
 import type { ReplicaView } from '../node/node-services.ts';
 import type { AsideNote } from '../node/snapshots/state-storage.ts';
 import { type ReplicaReport, replicaRole } from '../node/status.ts';
@@ -152,10 +152,8 @@ function logSamples(
   replica: LogReplica,
   { checkpoints, snapshots, isWritable, isDuplicate }: LogFacts & Alarms,
 ): readonly MetricSample[] {
-  const labels = { group: view.group };
+  const { gauge, counter } = labelled({ group: view.group });
   const { counters } = replica;
-  const gauge = (name: string, help: string, value: number): MetricSample => ({ name, type: 'gauge', help, labels, value });
-  const counter = (name: string, help: string, value: number): MetricSample => ({ name, type: 'counter', help, labels, value });
   return [
     gauge('confman_shared_log_writes', 'Whether this node writes to the log now.', view.role === 'leader' ? 1 : 0),
     gauge('confman_shared_log_writable', 'Whether the store responds to this node and accepts its writes.', isWritable ? 1 : 0),

@@ -3,6 +3,18 @@ import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import type { MetricSample } from '../engine/types.ts';
 import type { PeerTransport } from '../peers/types.ts';
 
+type SampleBuilder = (name: string, help: string, value: number) => MetricSample;
+
+/** Returns functions that build samples with these labels. */
+export function labelled(labels: MetricSample['labels']): Readonly<Record<MetricSample['type'], SampleBuilder>> {
+  return {
+    gauge: (name, help, value) => ({ name, type: 'gauge', help, labels, value }),
+    counter: (name, help, value) => ({ name, type: 'counter', help, labels, value }),
+  };
+}
+
+export const UNLABELLED = labelled(undefined);
+
 /** Measurements of the consensus thread's loop, for every kind of log. */
 export interface LoopStats {
   readonly loopLatenessMs: { readonly max: number; readonly p99: number };
@@ -24,31 +36,24 @@ export function loopSamples(groups: readonly string[], { loopLatenessMs, clockIg
     ...(comparisons === null ? [] : comparisonSamples(groups, comparisons)),
     { ...lateness, labels: { quantile: '0.99' }, value: loopLatenessMs.p99 },
     { ...lateness, labels: { quantile: '1' }, value: loopLatenessMs.max },
-    { name: 'confman_clock_ignored_total', type: 'counter', help: 'Clock values too far ahead to be taken over.', value: clockIgnored },
+    UNLABELLED.counter('confman_clock_ignored_total', 'Clock values too far ahead to be taken over.', clockIgnored),
   ];
 }
 
 function comparisonSamples(groups: readonly string[], comparisons: NonNullable<LoopStats['comparisons']>): readonly MetricSample[] {
-  const total: MetricSample = {
-    name: 'confman_state_comparisons_total',
-    type: 'counter',
-    help: 'Comparisons of the states of all replicas that this node has led to a verdict.',
-    value: comparisons.completed,
-  };
+  const total: MetricSample = UNLABELLED.counter(
+    'confman_state_comparisons_total',
+    'Comparisons of the states of all replicas that this node has led to a verdict.',
+    comparisons.completed,
+  );
   const groupSamples = groups.flatMap((group): readonly MetricSample[] => {
     const verdict = comparisons.verdict(group);
     if (verdict === null) return [];
-    const labels = { group };
+    const { gauge } = labelled({ group });
     const differs = verdict.kind === 'differ' ? 1 : 0;
     return [
-      {
-        name: 'confman_state_differs',
-        type: 'gauge',
-        help: 'Whether replicas held different states when last compared.',
-        labels,
-        value: differs,
-      },
-      { name: 'confman_state_compared_index', type: 'gauge', help: 'Applied index of the last comparison.', labels, value: verdict.index },
+      gauge('confman_state_differs', 'Whether replicas held different states when last compared.', differs),
+      gauge('confman_state_compared_index', 'Applied index of the last comparison.', verdict.index),
     ];
   });
   return [total, ...groupSamples];
@@ -70,56 +75,33 @@ export function statusSamples({ cluster, nodes, node: self }: ClusterStatus, bac
     })),
     ...[...distinct.values()].map((labels) => ({ ...reasons, labels })),
     ...(freeBytes === null ? [] : [{ ...disk, value: freeBytes }]),
-    { name: 'confman_cluster_failure_tolerance', type: 'gauge', help: 'Node failures that the cluster tolerates.', value: cluster.canLose },
-    {
-      name: 'confman_backup_last_success_timestamp_seconds',
-      type: 'gauge',
-      help: 'When this node last recorded a successful backup; 0 if it has recorded none since it started.',
-      value: Math.floor(backupMs / 1000),
-    },
+    UNLABELLED.gauge('confman_cluster_failure_tolerance', 'Node failures that the cluster tolerates.', cluster.canLose),
+    UNLABELLED.gauge(
+      'confman_backup_last_success_timestamp_seconds',
+      'When this node last recorded a successful backup; 0 if it has recorded none since it started.',
+      Math.floor(backupMs / 1000),
+    ),
   ];
 }
 
 export function peerSamples(transport: Pick<PeerTransport, 'stats' | 'states'>): readonly MetricSample[] {
+  const { counter } = UNLABELLED;
   const peers = transport.stats();
   const samples: MetricSample[] = [
-    { name: 'confman_peer_messages_sent_total', type: 'counter', help: 'Raft messages sent.', value: peers.raftMessagesOut },
-    { name: 'confman_peer_messages_received_total', type: 'counter', help: 'Raft messages received.', value: peers.raftMessagesIn },
-    {
-      name: 'confman_peer_messages_dropped_total',
-      type: 'counter',
-      help: 'Raft messages that found no connection or no room.',
-      value: peers.raftMessagesDropped,
-    },
-    {
-      name: 'confman_peer_connections_refused_total',
-      type: 'counter',
-      help: 'Connections refused: strangers, wrong cluster, lineage or incarnation.',
-      value: peers.connectionsRefused,
-    },
-    {
-      name: 'confman_peer_frames_invalid_total',
-      type: 'counter',
-      help: 'Connections closed for bytes that do not decode.',
-      value: peers.framesInvalid,
-    },
+    counter('confman_peer_messages_sent_total', 'Raft messages sent.', peers.raftMessagesOut),
+    counter('confman_peer_messages_received_total', 'Raft messages received.', peers.raftMessagesIn),
+    counter('confman_peer_messages_dropped_total', 'Raft messages that found no connection or no room.', peers.raftMessagesDropped),
+    counter(
+      'confman_peer_connections_refused_total',
+      'Connections refused: strangers, wrong cluster, lineage or incarnation.',
+      peers.connectionsRefused,
+    ),
+    counter('confman_peer_frames_invalid_total', 'Connections closed for bytes that do not decode.', peers.framesInvalid),
   ];
   for (const [peer, state] of transport.states()) {
-    samples.push({
-      name: 'confman_peer_connected',
-      type: 'gauge',
-      help: 'Whether both connections to a peer are up.',
-      labels: { peer },
-      value: state.connected ? 1 : 0,
-    });
-    if (state.rttMs !== null)
-      samples.push({
-        name: 'confman_peer_rtt_ms',
-        type: 'gauge',
-        help: 'Round trip of the last ping.',
-        labels: { peer },
-        value: state.rttMs,
-      });
+    const { gauge } = labelled({ peer });
+    samples.push(gauge('confman_peer_connected', 'Whether both connections to a peer are up.', state.connected ? 1 : 0));
+    if (state.rttMs !== null) samples.push(gauge('confman_peer_rtt_ms', 'Round trip of the last ping.', state.rttMs));
   }
   return samples;
 }

@@ -144,7 +144,7 @@ describe('documents', () => {
     ]
       .map(textOf)
       .join('\n');
-    const exported = [...sources.matchAll(/(?:name: |gauge\(\s*)'(confman_[a-z_]+)'/g)].map(([, name]) => name);
+    const exported = [...sources.matchAll(/(?:name: |(?:gauge|counter)\(\s*)'(confman_[a-z_]+)'/g)].map(([, name]) => name);
     const documented = [...textOf('docs/reference/metrics.md').matchAll(/`(confman_(?!shared_log)[a-z_]+)`/g)].map(([, name]) => name);
     expect(exported.length).toBeGreaterThan(20);
     expect(new Set(documented)).toEqual(new Set(exported));

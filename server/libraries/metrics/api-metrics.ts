@@ -10,18 +10,16 @@ const LOOP_MS = 10;
 
 export type ReadCacheUsage = Readonly<Record<'hits' | 'misses' | 'items' | 'bytes' | 'bytesMax', number>>;
 
+const gauge = (name: string, help: string, value: number): MetricFamily => ({ name, type: 'gauge', help, values: [{ value }] });
+const counter = (name: string, help: string, value: number): MetricFamily => ({ name, type: 'counter', help, values: [{ value }] });
+
 function readCacheFamilies({ hits, misses, items, bytes, bytesMax }: ReadCacheUsage): readonly MetricFamily[] {
   return [
-    { name: 'confman_read_cache_hits_total', type: 'counter', help: 'Reads that the read cache has served', values: [{ value: hits }] },
-    {
-      name: 'confman_read_cache_misses_total',
-      type: 'counter',
-      help: 'Cacheable reads that went to the database',
-      values: [{ value: misses }],
-    },
-    { name: 'confman_read_cache_items', type: 'gauge', help: 'Entries and lists in the read cache', values: [{ value: items }] },
-    { name: 'confman_read_cache_bytes', type: 'gauge', help: 'Memory that the items of the read cache take', values: [{ value: bytes }] },
-    { name: 'confman_read_cache_max_bytes', type: 'gauge', help: 'Size limit of the read cache', values: [{ value: bytesMax }] },
+    counter('confman_read_cache_hits_total', 'Reads that the read cache has served', hits),
+    counter('confman_read_cache_misses_total', 'Cacheable reads that went to the database', misses),
+    gauge('confman_read_cache_items', 'Entries and lists in the read cache', items),
+    gauge('confman_read_cache_bytes', 'Memory that the items of the read cache take', bytes),
+    gauge('confman_read_cache_max_bytes', 'Size limit of the read cache', bytesMax),
   ];
 }
 
@@ -94,37 +92,25 @@ export class ApiMetrics {
           value: rollouts.filter((one) => one === state).length,
         })),
       },
-      {
-        name: 'confman_restart_holds',
-        type: 'gauge',
-        help: 'Holds in the cluster: an instance has failed with new values, and the rest of its service is held back',
-        values: [{ value: holds }],
-      },
+      gauge(
+        'confman_restart_holds',
+        'Holds in the cluster: an instance has failed with new values, and the rest of its service is held back',
+        holds,
+      ),
       {
         name: 'confman_instances_behind',
         type: 'gauge',
         help: 'Instances on this node that run on last known good values, are held back, or wait for a restart permit',
         values: Object.entries(counts).map(([condition, value]) => ({ labels: { condition }, value })),
       },
-      {
-        name: 'confman_read_waiters',
-        type: 'gauge',
-        help: 'Reads that are waiting for a version or a quorum',
-        values: [{ value: sources.waiters() }],
-      },
+      gauge('confman_read_waiters', 'Reads that are waiting for a version or a quorum', sources.waiters()),
       ...readCacheFamilies(sources.readCache()),
-      {
-        name: 'confman_blocking_queries',
-        type: 'gauge',
-        help: 'Blocking queries of the Consul protocol that wait for a change',
-        values: [{ value: sources.blockingQueries() }],
-      },
-      {
-        name: 'confman_tokens_below_floor',
-        type: 'gauge',
-        help: 'Token elements accepted although the terms table no longer reaches back to them, since the start',
-        values: [{ value: sources.belowFloor() }],
-      },
+      gauge('confman_blocking_queries', 'Blocking queries of the Consul protocol that wait for a change', sources.blockingQueries()),
+      gauge(
+        'confman_tokens_below_floor',
+        'Token elements accepted although the terms table no longer reaches back to them, since the start',
+        sources.belowFloor(),
+      ),
     ];
   }
 

@@ -1,7 +1,7 @@
 import type { ReplicaHost } from '../loop/host.ts';
 import type { MetricSample } from '../../engine/types.ts';
 import type { PeerTransport } from '../../peers/types.ts';
-import { type LoopStats, loopSamples, peerSamples } from '../../node/metrics.ts';
+import { type LoopStats, loopSamples, peerSamples, labelled, UNLABELLED } from '../../node/metrics.ts';
 import { nameOfPeer } from '../../node/peer-name.ts';
 
 /** Metrics of the consensus thread. Names follow those of etcd if it has the same metric. Labels contain no keys or namespaces. */
@@ -16,98 +16,58 @@ export function raftMetrics(host: ReplicaHost, transport: PeerTransport, loop: L
 function groupSamples(host: ReplicaHost, group: string): readonly MetricSample[] {
   const view = host.view(group);
   const replica = host.replica(group);
-  const labels = { group };
+  const { gauge, counter } = labelled({ group });
   const samples: MetricSample[] = [
-    {
-      name: 'confman_raft_has_leader',
-      type: 'gauge',
-      help: 'Whether this replica knows a leader.',
-      labels,
-      value: view.leader === null ? 0 : 1,
-    },
-    { name: 'confman_raft_is_leader', type: 'gauge', help: 'Whether this replica leads.', labels, value: view.role === 'leader' ? 1 : 0 },
-    { name: 'confman_raft_term', type: 'gauge', help: 'Current term.', labels, value: view.term },
-    { name: 'confman_raft_commit_index', type: 'gauge', help: 'Last commit index heard of.', labels, value: view.commitIndex },
-    { name: 'confman_raft_applied_index', type: 'gauge', help: 'Last applied index.', labels, value: view.appliedIndex },
-    {
-      name: 'confman_replica_quarantined',
-      type: 'gauge',
-      help: 'Whether this replica is out of service because of damage.',
-      labels,
-      value: view.condition === 'quarantined' ? 1 : 0,
-    },
+    gauge('confman_raft_has_leader', 'Whether this replica knows a leader.', view.leader === null ? 0 : 1),
+    gauge('confman_raft_is_leader', 'Whether this replica leads.', view.role === 'leader' ? 1 : 0),
+    gauge('confman_raft_term', 'Current term.', view.term),
+    gauge('confman_raft_commit_index', 'Last commit index heard of.', view.commitIndex),
+    gauge('confman_raft_applied_index', 'Last applied index.', view.appliedIndex),
+    gauge(
+      'confman_replica_quarantined',
+      'Whether this replica is out of service because of damage.',
+      view.condition === 'quarantined' ? 1 : 0,
+    ),
   ];
   if (replica === null) return samples;
   const status = replica.status();
   samples.push(
-    { name: 'confman_raft_voters', type: 'gauge', help: 'Voters.', labels, value: status.confState.voters.length },
-    {
-      name: 'confman_raft_configurations_applied_total',
-      type: 'counter',
-      help: 'Changes of the members applied since start.',
-      labels,
-      value: replica.counters.configurationsApplied,
-    },
-    { name: 'confman_raft_last_index', type: 'gauge', help: 'Last index in the log.', labels, value: status.lastIndex },
-    {
-      name: 'confman_raft_leader_changes_seen_total',
-      type: 'counter',
-      help: 'Changes of leader or role seen.',
-      labels,
-      value: replica.counters.leaderChanges,
-    },
-    {
-      name: 'confman_raft_elections_total',
-      type: 'counter',
-      help: 'Elections this replica has started.',
-      labels,
-      value: replica.counters.elections,
-    },
-    {
-      name: 'confman_raft_applied_total',
-      type: 'counter',
-      help: 'Entries applied since start.',
-      labels,
-      value: replica.counters.appliedEntries,
-    },
-    {
-      name: 'confman_raft_snapshots_installed_total',
-      type: 'counter',
-      help: 'Copies of the state taken in from other nodes.',
-      labels,
-      value: replica.counters.snapshotsInstalled,
-    },
-    {
-      name: 'confman_raft_proposals_pending',
-      type: 'gauge',
-      help: 'Proposals queued or in the log without a fate.',
-      labels,
-      value: replica.proposals.queued + replica.proposals.pending,
-    },
-    {
-      name: 'confman_raft_reads_pending',
-      type: 'gauge',
-      help: 'Questions for a read index without an answer.',
-      labels,
-      value: replica.reads.size,
-    },
-    {
-      name: 'confman_raft_read_rounds_total',
-      type: 'counter',
-      help: 'Questions for the commit index that this replica has put to the leader; one serves all reads that wait then.',
-      labels,
-      value: replica.reads.rounds,
-    },
+    gauge('confman_raft_voters', 'Voters.', status.confState.voters.length),
+    counter(
+      'confman_raft_configurations_applied_total',
+      'Changes of the members applied since start.',
+      replica.counters.configurationsApplied,
+    ),
+    gauge('confman_raft_last_index', 'Last index in the log.', status.lastIndex),
+    counter('confman_raft_leader_changes_seen_total', 'Changes of leader or role seen.', replica.counters.leaderChanges),
+    counter('confman_raft_elections_total', 'Elections this replica has started.', replica.counters.elections),
+    counter('confman_raft_applied_total', 'Entries applied since start.', replica.counters.appliedEntries),
+    counter(
+      'confman_raft_snapshots_installed_total',
+      'Copies of the state taken in from other nodes.',
+      replica.counters.snapshotsInstalled,
+    ),
+    gauge(
+      'confman_raft_proposals_pending',
+      'Proposals queued or in the log without a fate.',
+      replica.proposals.queued + replica.proposals.pending,
+    ),
+    gauge('confman_raft_reads_pending', 'Questions for a read index without an answer.', replica.reads.size),
+    counter(
+      'confman_raft_read_rounds_total',
+      'Questions for the commit index that this replica has put to the leader; one serves all reads that wait then.',
+      replica.reads.rounds,
+    ),
   );
   for (const [peer, progress] of status.progress ?? []) {
     if (peer === host.self) continue;
-    samples.push({
-      name: 'confman_raft_follower_lag_entries',
-      type: 'gauge',
-      help: 'Entries that a follower has not acknowledged.',
-      labels: { group, follower: nameOfPeer(peer) },
-      value: Math.max(0, status.lastIndex - progress.match),
-    });
+    samples.push(
+      labelled({ group, follower: nameOfPeer(peer) }).gauge(
+        'confman_raft_follower_lag_entries',
+        'Entries that a follower has not acknowledged.',
+        Math.max(0, status.lastIndex - progress.match),
+      ),
+    );
   }
   return samples;
 }
@@ -115,7 +75,7 @@ function groupSamples(host: ReplicaHost, group: string): readonly MetricSample[]
 function learnerSamples(host: ReplicaHost, group: string): readonly MetricSample[] {
   const replica = host.replica(group);
   if (replica === null) return [];
-  const gauge = (name: string, help: string, value: number): MetricSample => ({ name, type: 'gauge', help, labels: { group }, value });
+  const { gauge } = labelled({ group });
   const readReplicas = replica.machine.members().filter(({ readReplica }) => readReplica).length;
   const staleness = gauge(
     'confman_read_replica_staleness_seconds',
@@ -130,22 +90,13 @@ function learnerSamples(host: ReplicaHost, group: string): readonly MetricSample
 }
 
 function hostSamples(host: ReplicaHost, transport: PeerTransport): readonly MetricSample[] {
+  const { counter } = UNLABELLED;
   const counters = host.counters();
   const samples: MetricSample[] = [
-    { name: 'confman_log_appends_total', type: 'counter', help: 'Appends to the log; each is one fdatasync.', value: counters.appends },
-    { name: 'confman_log_entries_total', type: 'counter', help: 'Entries written to the log.', value: counters.loggedEntries },
-    {
-      name: 'confman_state_checkpoints_total',
-      type: 'counter',
-      help: 'Completed checkpoints of state databases.',
-      value: counters.checkpoints,
-    },
-    {
-      name: 'confman_raft_snapshots_sent_total',
-      type: 'counter',
-      help: 'Copies of the state sent to other nodes.',
-      value: counters.snapshotsSent,
-    },
+    counter('confman_log_appends_total', 'Appends to the log; each is one fdatasync.', counters.appends),
+    counter('confman_log_entries_total', 'Entries written to the log.', counters.loggedEntries),
+    counter('confman_state_checkpoints_total', 'Completed checkpoints of state databases.', counters.checkpoints),
+    counter('confman_raft_snapshots_sent_total', 'Copies of the state sent to other nodes.', counters.snapshotsSent),
   ];
   return [...samples, ...peerSamples(transport)];
 }
