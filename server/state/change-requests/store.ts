@@ -8,6 +8,7 @@ import type { RequestChangeRow, RequestHead } from './types.ts';
 import { rolloutInstances, rollouts } from '../rollouts/schema.ts';
 import type { Stored } from '../../libraries/encryption/envelope.ts';
 import { isPurged, plaintextBytesIn, storedIn } from '../stored-value.ts';
+import { prepareBy } from '../lookups.ts';
 
 const p = sql.placeholder;
 
@@ -53,11 +54,7 @@ export function prepareRequestStore(db: BetterSQLite3Database) {
     .where(matchesRequest(requestChanges))
     .orderBy(key, requestChanges.iteration)
     .prepare();
-  const selectValue = db
-    .select({ hash, value: storedIn(requestChanges) })
-    .from(requestChanges)
-    .where(eq(id, p('id')))
-    .prepare();
+  const selectValue = prepareBy(db.select({ hash, value: storedIn(requestChanges) }).from(requestChanges), id, 'id');
 
   return {
     /** The request; null if there is none, or if it expired while a move was copying it, so that its last step is missing. */

@@ -3,6 +3,7 @@ import { type SQL, and, asc, eq, gt, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { deletions, entries, revisions } from './schema.ts';
 import { p, value } from '../apply/placeholders.ts';
+import { prepareBy } from '../lookups.ts';
 
 /** Live entries of a namespace. */
 const isLive = and(eq(entries.namespace, p('namespace')), sql`${entries.deleted} = 0`);
@@ -96,10 +97,6 @@ export function deletionStatements(db: BetterSQLite3Database) {
         .set({ swept: value('swept') })
         .where(eq(deletions.id, p('id')))
         .prepare(),
-    dropDeletion: () =>
-      db
-        .delete(deletions)
-        .where(eq(deletions.id, p('id')))
-        .prepare(),
+    dropDeletion: () => prepareBy(db.delete(deletions), deletions.id, 'id'),
   };
 }

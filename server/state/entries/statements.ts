@@ -4,6 +4,7 @@ import type { Connection } from '../database.ts';
 import { DirectChange, DirectSelect, columnsOf } from '../direct-statements.ts';
 import { entries, namespaces, revisions } from './schema.ts';
 import { onKey, p, revisionRow, value } from '../apply/placeholders.ts';
+import { prepareBy } from '../lookups.ts';
 
 export function entryStatements({ sqlite, db }: Connection) {
   return {
@@ -71,12 +72,7 @@ export function entryStatements({ sqlite, db }: Connection) {
 
 export function namespaceStatements({ sqlite, db }: Connection) {
   return {
-    namespace: () =>
-      db
-        .select()
-        .from(namespaces)
-        .where(eq(namespaces.namespace, p('namespace')))
-        .prepare(),
+    namespace: () => prepareBy(db.select().from(namespaces), namespaces.namespace, 'namespace'),
     insertNamespace: () =>
       db
         .insert(namespaces)
@@ -121,10 +117,6 @@ export function namespaceStatements({ sqlite, db }: Connection) {
           .set({ entries: sql`${namespaces.entries} + ${p('delta')}`, lastChange: value('change'), changedMs: value('changedMs') })
           .where(eq(namespaces.namespace, p('namespace'))),
       ),
-    deleteNamespace: () =>
-      db
-        .delete(namespaces)
-        .where(eq(namespaces.id, p('id')))
-        .prepare(),
+    deleteNamespace: () => prepareBy(db.delete(namespaces), namespaces.id, 'id'),
   };
 }

@@ -1,9 +1,10 @@
 /** The table of holds, and its statements for the writer and for readers. */
-import { eq, gt, sql } from 'drizzle-orm';
+import { gt, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { index, integer, sqliteTable, text } from 'drizzle-orm/sqlite-core';
 import type { TableDeclaration } from '../tables/declaration.ts';
 import type { HoldRow } from './types.ts';
+import { prepareBy } from '../lookups.ts';
 
 const p = sql.placeholder;
 
@@ -27,18 +28,11 @@ export const holdOf = ({ content }: { readonly content: string }): HoldRow => JS
 export function prepareHoldStore(db: BetterSQLite3Database) {
   return {
     all: db.select().from(holds).where(gt(holds.id, 0)).orderBy(holds.id).prepare(),
-    of: db
-      .select()
-      .from(holds)
-      .where(eq(holds.namespace, p('namespace')))
-      .prepare(),
+    of: prepareBy(db.select().from(holds), holds.namespace, 'namespace'),
     add: db
       .insert(holds)
       .values({ id: p('id'), namespace: p('namespace'), content: p('content') })
       .prepare(),
-    remove: db
-      .delete(holds)
-      .where(eq(holds.id, p('id')))
-      .prepare(),
+    remove: prepareBy(db.delete(holds), holds.id, 'id'),
   };
 }

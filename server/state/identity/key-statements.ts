@@ -3,15 +3,11 @@ import { eq, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { apiKeys } from './schema.ts';
 import { p, value } from '../apply/placeholders.ts';
+import { prepareBy } from '../lookups.ts';
 
 export function keyStatements(db: BetterSQLite3Database) {
   return {
-    key: () =>
-      db
-        .select()
-        .from(apiKeys)
-        .where(eq(apiKeys.keyId, p('keyId')))
-        .prepare(),
+    key: () => prepareBy(db.select().from(apiKeys), apiKeys.keyId, 'keyId'),
     keyClash: () =>
       db
         .select({ rowId: apiKeys.rowId })

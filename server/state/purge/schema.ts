@@ -4,6 +4,7 @@ import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { integer, sqliteTable, text } from 'drizzle-orm/sqlite-core';
 import { changeRequests, requestChanges } from '../change-requests/schema.ts';
 import type { TableDeclaration } from '../tables/declaration.ts';
+import { prepareBy } from '../lookups.ts';
 
 const p = sql.placeholder;
 
@@ -30,10 +31,7 @@ export function preparePurgeStore(db: BetterSQLite3Database) {
       .insert(purges)
       .values({ id: p('id'), target: p('target'), groups: p('groups') })
       .prepare(),
-    finish: db
-      .delete(purges)
-      .where(eq(purges.id, p('id')))
-      .prepare(),
+    finish: prepareBy(db.delete(purges), purges.id, 'id'),
     /** Puts of a key in all iterations of all change requests. Purged ones have no hash. */
     proposed: db
       .select({ id, number, hash, isOpen: sql<number | null>`${changeRequests.state} IN ('draft', 'open')` })

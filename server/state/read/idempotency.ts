@@ -1,15 +1,11 @@
 /** Reads the stored results of idempotent requests, so that a repeated request needs no proposal. */
-import { eq, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { idempotency } from '../schema.ts';
 import type { QueryResult, CommandResult, Query } from '../types.ts';
+import { prepareBy } from '../lookups.ts';
 
 export function prepareIdempotency(db: BetterSQLite3Database): (query: Query<'idempotency'>) => QueryResult<'idempotency'> {
-  const select = db
-    .select()
-    .from(idempotency)
-    .where(eq(idempotency.scope, sql.placeholder('scope')))
-    .prepare();
+  const select = prepareBy(db.select().from(idempotency), idempotency.scope, 'scope');
   return ({ scope }) => {
     const row = select.get({ scope });
     if (row === undefined) return null;

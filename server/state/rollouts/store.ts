@@ -2,6 +2,7 @@
 import { and, eq, gt, inArray, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { rolloutInstances, rollouts } from './schema.ts';
+import { prepareBy } from '../lookups.ts';
 
 const p = sql.placeholder;
 
@@ -12,11 +13,7 @@ export function prepareRolloutStore(db: BetterSQLite3Database) {
   const instances = () =>
     db.select({ instance, name, caller, stage, sequence, status, reason, service, checked, failure, healthy }).from(rolloutInstances);
   return {
-    latest: db
-      .select()
-      .from(rollouts)
-      .where(eq(rollouts.namespace, p('namespace')))
-      .prepare(),
+    latest: prepareBy(db.select().from(rollouts), rollouts.namespace, 'namespace'),
     active: db
       .select({ namespace: rollouts.namespace, state: rollouts.state })
       .from(rollouts)

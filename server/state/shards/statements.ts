@@ -1,13 +1,14 @@
 /**
  * Statements for the registry and for moves. They run seldom, and therefore through drizzle. Their names say what they do to which table.
  */
-import { and, asc, eq, gt, isNotNull, lt, lte, sql } from 'drizzle-orm';
+import { and, asc, eq, isNotNull, lt, lte, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import type { EntryType } from '../../../lib/contract/model.ts';
 import { archivedEvents, archives, ledger, moves, registry } from './schema.ts';
 import { entries, namespaces, revisions } from '../entries/schema.ts';
 import { idempotency } from '../schema.ts';
 import { p, revisionRow, value } from '../apply/placeholders.ts';
+import { prepareAfter, prepareBy } from '../lookups.ts';
 
 function registryStatements(db: BetterSQLite3Database) {
   const content = { epoch: value<number>('epoch'), content: value<string>('content') };
@@ -19,12 +20,7 @@ function registryStatements(db: BetterSQLite3Database) {
         .values({ id: 1, ...content })
         .onConflictDoUpdate({ target: registry.id, set: content })
         .prepare(),
-    ledgerRow: () =>
-      db
-        .select({ epoch: ledger.epoch })
-        .from(ledger)
-        .where(eq(ledger.move, p('move')))
-        .prepare(),
+    ledgerRow: () => prepareBy(db.select({ epoch: ledger.epoch }).from(ledger), ledger.move, 'move'),
     insertLedger: () =>
       db
         .insert(ledger)
@@ -36,12 +32,7 @@ function registryStatements(db: BetterSQLite3Database) {
 function moveStatements(db: BetterSQLite3Database) {
   return {
     moveRows: () => db.select().from(moves).orderBy(asc(moves.id)).prepare(),
-    moveRow: () =>
-      db
-        .select()
-        .from(moves)
-        .where(eq(moves.move, p('move')))
-        .prepare(),
+    moveRow: () => prepareBy(db.select().from(moves), moves.move, 'move'),
     insertMove: () =>
       db
         .insert(moves)
@@ -176,40 +167,15 @@ function importStatements(db: BetterSQLite3Database) {
 
 function sweepStatements(db: BetterSQLite3Database) {
   return {
-    nextNameOfEntries: () =>
-      db
-        .select({ namespace: entries.namespace })
-        .from(entries)
-        .where(gt(entries.namespace, p('after')))
-        .orderBy(asc(entries.namespace))
-        .limit(1)
-        .prepare(),
-    nextNameOfNamespaces: () =>
-      db
-        .select({ namespace: namespaces.namespace })
-        .from(namespaces)
-        .where(gt(namespaces.namespace, p('after')))
-        .orderBy(asc(namespaces.namespace))
-        .limit(1)
-        .prepare(),
-    nextNameOfRevisions: () =>
-      db
-        .select({ namespace: revisions.namespace })
-        .from(revisions)
-        .where(gt(revisions.namespace, p('after')))
-        .orderBy(asc(revisions.namespace))
-        .limit(1)
-        .prepare(),
+    nextNameOfEntries: () => prepareAfter(db.select({ namespace: entries.namespace }).from(entries), entries.namespace, 1),
+    nextNameOfNamespaces: () => prepareAfter(db.select({ namespace: namespaces.namespace }).from(namespaces), namespaces.namespace, 1),
+    nextNameOfRevisions: () => prepareAfter(db.select({ namespace: revisions.namespace }).from(revisions), revisions.namespace, 1),
     dropHeads: () =>
       db
         .delete(entries)
         .where(sql`${entries.id} IN (SELECT e.id FROM entries e WHERE e.namespace = ${p('namespace')} LIMIT ${p('rows')})`)
         .prepare(),
-    dropNamespaceNamed: () =>
-      db
-        .delete(namespaces)
-        .where(eq(namespaces.namespace, p('namespace')))
-        .prepare(),
+    dropNamespaceNamed: () => prepareBy(db.delete(namespaces), namespaces.namespace, 'namespace'),
     revisionsOf: () =>
       db
         .select({ id: revisions.id, positionIndex: revisions.positionIndex, origin: revisions.origin })
@@ -217,11 +183,7 @@ function sweepStatements(db: BetterSQLite3Database) {
         .where(eq(revisions.namespace, p('namespace')))
         .limit(p('rows'))
         .prepare(),
-    dropRevisionById: () =>
-      db
-        .delete(revisions)
-        .where(eq(revisions.id, p('id')))
-        .prepare(),
+    dropRevisionById: () => prepareBy(db.delete(revisions), revisions.id, 'id'),
     lastRevisionId: () =>
       db
         .select({ id: sql<number>`coalesce(max(${revisions.id}), 0)` })
@@ -254,12 +216,7 @@ function sweepStatements(db: BetterSQLite3Database) {
 function archiveStatements(db: BetterSQLite3Database) {
   const matchesGroup = eq(archivedEvents.groupId, p('group'));
   return {
-    archiveRow: () =>
-      db
-        .select()
-        .from(archives)
-        .where(eq(archives.groupId, p('group')))
-        .prepare(),
+    archiveRow: () => prepareBy(db.select().from(archives), archives.groupId, 'group'),
     archiveRows: () => db.select().from(archives).orderBy(asc(archives.groupId)).prepare(),
     insertArchive: () =>
       db

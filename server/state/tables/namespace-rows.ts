@@ -3,7 +3,7 @@
  * begins with `namespace`. Every insert or update (`ApplyContext.store`) gives the row the group's next id, so a move finds what has
  * changed by reading past the last id that it copied. A move does not copy deletions: only retention may delete rows.
  */
-import { asc, eq, getTableColumns, getTableName, gt, inArray, sql } from 'drizzle-orm';
+import { eq, getTableColumns, getTableName, inArray, sql } from 'drizzle-orm';
 import { must } from '../../../lib/kernel/assert.ts';
 import type { Cell } from '../../shards/import.ts';
 import type { Connection } from '../database.ts';
@@ -11,6 +11,7 @@ import { lazily } from '../lazily.ts';
 import type { TableDeclaration } from './declaration.ts';
 import { TABLES } from './table.ts';
 import type { SqlValue } from '../direct-statements.ts';
+import { prepareAfter } from '../lookups.ts';
 
 const p = sql.placeholder;
 
@@ -42,28 +43,14 @@ function prepareTable({ sqlite, db }: Connection, { table, key }: TableDeclarati
   const names = [id, namespace, ...Object.values(otherColumns)].map(({ name }) => name);
   const statements = lazily({
     put: () => sqlite.prepare(`REPLACE INTO ${getTableName(table)} ("${names.join('", "')}") VALUES (${names.map(() => '?').join(', ')})`),
-    idsAfter: () =>
-      db
-        .select({ id: sql<number>`${id}`, namespace: sql<string>`${namespace}` })
-        .from(table)
-        .where(gt(id, p('after')))
-        .orderBy(asc(id))
-        .limit(p('rows'))
-        .prepare(),
+    idsAfter: () => prepareAfter(db.select({ id: sql<number>`${id}`, namespace: sql<string>`${namespace}` }).from(table), id),
     cells: () =>
       db
         .select(Object.fromEntries(Object.values(otherColumns).map((column) => [column.name, sql<Cell | Buffer>`${column}`])))
         .from(table)
         .where(eq(id, p('id')))
         .prepare(),
-    nextName: () =>
-      db
-        .select({ namespace: sql<string>`${namespace}` })
-        .from(table)
-        .where(gt(namespace, p('after')))
-        .orderBy(asc(namespace))
-        .limit(1)
-        .prepare(),
+    nextName: () => prepareAfter(db.select({ namespace: sql<string>`${namespace}` }).from(table), namespace, 1),
     drop: () => {
       const first = db
         .select({ id })

@@ -11,6 +11,7 @@ import { archivedEvents, archives } from '../shards/schema.ts';
 import { AUDIT_ORDINALS, lineages } from '../schema.ts';
 import type { QueryResult, Query } from '../types.ts';
 import { webhookProgress } from './schema.ts';
+import { prepareBy } from '../lookups.ts';
 
 const p = sql.placeholder;
 const PAGE_ROWS = 200;
@@ -19,11 +20,7 @@ const ENCRYPTED_ROWS = 100;
 const lastIdAt = (index: number): number => (index + 1) * AUDIT_ORDINALS - 1;
 
 export function prepareWebhookProgress(db: BetterSQLite3Database): (query: Query<'webhookProgress'>) => string | null {
-  const select = db
-    .select()
-    .from(webhookProgress)
-    .where(eq(webhookProgress.name, p('name')))
-    .prepare();
+  const select = prepareBy(db.select().from(webhookProgress), webhookProgress.name, 'name');
   return ({ name }) => select.get({ name })?.progress ?? null;
 }
 
@@ -56,11 +53,7 @@ export function prepareEventPages(
 ): (query: Query<'eventsAfter'>, point: ReadPoint) => QueryResult<'eventsAfter'> {
   const ownEventsAfter = prepareEventsAfter(db);
   const ancestry = db.select().from(lineages).orderBy(asc(lineages.seq)).prepare();
-  const archive = db
-    .select()
-    .from(archives)
-    .where(eq(archives.groupId, p('of')))
-    .prepare();
+  const archive = prepareBy(db.select().from(archives), archives.groupId, 'of');
   const selectArchived = db
     .select(EVENT_FIELDS)
     .from(archivedEvents)

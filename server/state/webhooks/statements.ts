@@ -3,6 +3,7 @@ import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { p, value } from '../apply/placeholders.ts';
 import { documents } from '../identity/schema.ts';
 import { webhookProgress } from './schema.ts';
+import { prepareBy } from '../lookups.ts';
 
 export function webhookStatements(db: BetterSQLite3Database) {
   const set = { progress: value<string>('progress') };
@@ -19,10 +20,6 @@ export function webhookStatements(db: BetterSQLite3Database) {
         .set({ content: value<string>('content') })
         .where(and(eq(documents.kind, 'webhook'), eq(documents.name, p('name')), eq(documents.revision, p('revision'))))
         .prepare(),
-    dropWebhookProgress: () =>
-      db
-        .delete(webhookProgress)
-        .where(eq(webhookProgress.name, p('name')))
-        .prepare(),
+    dropWebhookProgress: () => prepareBy(db.delete(webhookProgress), webhookProgress.name, 'name'),
   };
 }

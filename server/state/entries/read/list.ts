@@ -17,6 +17,7 @@ import type { ReadPoint } from '../../read/read-point.ts';
 import { pageAmong, prepareWrittenSince } from './written-since.ts';
 import { type RevisionHeader, type ValueReader, resultBytes, entryRow, revisionFields } from './revision-rows.ts';
 import { isPurged } from '../../stored-value.ts';
+import { prepareBy } from '../../lookups.ts';
 
 const p = sql.placeholder;
 
@@ -100,11 +101,7 @@ function prepareStatements({ sqlite, db }: Connection) {
       .where(and(inRange(), sql`${entryIndex} > ${p('asOf')}`, sql`${entries.oldestRevision} > 1`, sql`${revisionIdAsOf} IS NULL`))
       .limit(1)
       .prepare(),
-    exists: db
-      .select({ id: namespaces.id })
-      .from(namespaces)
-      .where(eq(namespaces.namespace, p('namespace')))
-      .prepare(),
+    exists: prepareBy(db.select({ id: namespaces.id }).from(namespaces), namespaces.namespace, 'namespace'),
   };
 }
 

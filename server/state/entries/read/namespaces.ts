@@ -1,5 +1,5 @@
 /** Reads namespaces in the order of their names. `prefix` is a prefix of the text; the scope covers whole segments. */
-import { and, asc, eq, sql } from 'drizzle-orm';
+import { and, asc, sql } from 'drizzle-orm';
 import { inScope, namespaceRanges } from '../../access.ts';
 import type { Connection } from '../../database.ts';
 import { DirectSelect, columnsOf } from '../../direct-statements.ts';
@@ -8,6 +8,7 @@ import type { QueryResult, NamespaceRow, Query } from '../../types.ts';
 import { ABOVE_ALL_TEXT } from '../../read/bounds.ts';
 import type { ReadPoint } from '../../read/read-point.ts';
 import { enclosingScope } from '../../../../lib/contract/scope.ts';
+import { prepareBy } from '../../lookups.ts';
 
 const p = sql.placeholder;
 
@@ -31,11 +32,7 @@ export interface NamespaceReader {
 }
 
 export function prepareNamespaces({ sqlite, db }: Connection): NamespaceReader {
-  const selectOne = db
-    .select()
-    .from(namespaces)
-    .where(eq(namespaces.namespace, p('namespace')))
-    .prepare();
+  const selectOne = prepareBy(db.select().from(namespaces), namespaces.namespace, 'namespace');
   const selectPage = new DirectSelect(
     sqlite,
     db

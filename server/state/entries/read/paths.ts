@@ -17,6 +17,7 @@ import { inRange, keyRange, liveFields } from './list.ts';
 import type { ReadPoint } from '../../read/read-point.ts';
 import { type ValueReader, resultBytes, entryRow } from './revision-rows.ts';
 import type { NextNamespace } from './search.ts';
+import { prepareBy } from '../../lookups.ts';
 
 const p = sql.placeholder;
 const PAGE_ROWS = 500;
@@ -37,11 +38,7 @@ function prepareStatements({ sqlite, db }: Connection) {
       .from(entries)
       .where(inRange())
       .prepare(),
-    ofNamespace: db
-      .select({ last: namespaces.lastChange })
-      .from(namespaces)
-      .where(eq(namespaces.namespace, p('namespace')))
-      .prepare(),
+    ofNamespace: prepareBy(db.select({ last: namespaces.lastChange }).from(namespaces), namespaces.namespace, 'namespace'),
   };
 }
 

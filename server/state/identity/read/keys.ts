@@ -1,5 +1,5 @@
 /** Reads API keys. The two queries that authenticate a request are one statement each, which also returns the applied position. */
-import { type SQL, asc, eq, gt, sql } from 'drizzle-orm';
+import { type SQL, eq, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { must } from '../../../../lib/kernel/assert.ts';
 import { type ApiKeyRecord, apiKeyOf } from '../apply/keys.ts';
@@ -7,6 +7,7 @@ import { apiKeys } from '../schema.ts';
 import { meta } from '../../schema.ts';
 import type { QueryResult, ApiKeyRow, Query } from '../../types.ts';
 import type { SingleResult } from '../../entries/read/entry.ts';
+import { prepareAfter } from '../../lookups.ts';
 
 const p = sql.placeholder;
 
@@ -37,13 +38,7 @@ export interface KeyReader {
 export function prepareKeys(db: BetterSQLite3Database): KeyReader {
   const bySecret = prepareKeyLookup(db, eq(apiKeys.secretHash, p('wanted')));
   const byId = prepareKeyLookup(db, eq(apiKeys.keyId, p('wanted')));
-  const page = db
-    .select()
-    .from(apiKeys)
-    .where(gt(apiKeys.keyId, p('after')))
-    .orderBy(asc(apiKeys.keyId))
-    .limit(p('rows'))
-    .prepare();
+  const page = prepareAfter(db.select().from(apiKeys), apiKeys.keyId);
   return {
     bySecretHash: ({ secretHash }) => bySecret(secretHash),
     byId: ({ id }) => byId(id),

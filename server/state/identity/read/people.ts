@@ -5,6 +5,7 @@ import { must } from '../../../../lib/kernel/assert.ts';
 import { documents, people } from '../schema.ts';
 import { meta } from '../../schema.ts';
 import type { QueryResult, DocumentRow, PeopleQueries, PersonRow, Query } from '../../types.ts';
+import { prepareAfter, prepareBy } from '../../lookups.ts';
 
 const p = sql.placeholder;
 
@@ -48,11 +49,7 @@ export function preparePeople(db: BetterSQLite3Database): QueryHandlers {
     .orderBy(desc(documents.revision))
     .limit(p('rows'))
     .prepare();
-  const person = db
-    .select()
-    .from(people)
-    .where(eq(people.personId, p('id')))
-    .prepare();
+  const person = prepareBy(db.select().from(people), people.personId, 'id');
   const namesakes = db
     .select({ id: people.personId, name: people.name, email: people.email })
     .from(people)
@@ -60,13 +57,7 @@ export function preparePeople(db: BetterSQLite3Database): QueryHandlers {
       sql`${people.name} IN (SELECT value FROM json_each(${p('names')})) OR ${people.personId} IN (SELECT value FROM json_each(${p('ids')}))`,
     )
     .prepare();
-  const page = db
-    .select()
-    .from(people)
-    .where(gt(people.personId, p('after')))
-    .orderBy(asc(people.personId))
-    .limit(p('rows'))
-    .prepare();
+  const page = prepareAfter(db.select().from(people), people.personId);
   const epoch = (): number => must(selectEpoch.get(), 'a state has its meta row').guard;
 
   return {

@@ -15,6 +15,7 @@ import type { ReadPoint } from '../../read/read-point.ts';
 import { type StoredReader, verifiedRowValue } from '../../entries/read/revision-rows.ts';
 import type { Keyring } from '../../../libraries/encryption/keyring.ts';
 import { isPurged, plaintextBytesIn, storedIn, valueFields } from '../../stored-value.ts';
+import { prepareBy } from '../../lookups.ts';
 
 const p = sql.placeholder;
 
@@ -58,11 +59,7 @@ const REVISION_FIELDS = {
 function prepareStatements(db: BetterSQLite3Database) {
   const matchesGroup = eq(archivedEvents.groupId, p('of'));
   return {
-    one: db
-      .select()
-      .from(archives)
-      .where(eq(archives.groupId, p('group')))
-      .prepare(),
+    one: prepareBy(db.select().from(archives), archives.groupId, 'group'),
     after: db
       .select({ ...EVENT_FIELDS, ...REVISION_FIELDS })
       .from(archivedEvents)
@@ -70,11 +67,7 @@ function prepareStatements(db: BetterSQLite3Database) {
       .orderBy(asc(archivedEvents.id))
       .limit(p('rows'))
       .prepare(),
-    value: db
-      .select({ value: storedIn(archivedEvents) })
-      .from(archivedEvents)
-      .where(eq(archivedEvents.rowId, p('rowId')))
-      .prepare(),
+    value: prepareBy(db.select({ value: storedIn(archivedEvents) }).from(archivedEvents), archivedEvents.rowId, 'rowId'),
     lastTo: db
       .select({ term: archivedEvents.term })
       .from(archivedEvents)

@@ -5,7 +5,7 @@
  *
  * Each call does a bounded amount of work. A page may be empty without being the last.
  */
-import { asc, eq, gt, sql } from 'drizzle-orm';
+import { sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import {
   type ImportRow,
@@ -26,6 +26,7 @@ import { changeNumbersOf } from '../../entries/read/change-numbers.ts';
 import type { ReadPoint } from '../../read/read-point.ts';
 import { type StoredReader, revisionFields } from '../../entries/read/revision-rows.ts';
 import { isPurged, valueFields } from '../../stored-value.ts';
+import { prepareAfter, prepareBy } from '../../lookups.ts';
 
 const p = sql.placeholder;
 
@@ -38,39 +39,11 @@ const ROW_BYTES = 250;
 
 function prepareStatements(db: BetterSQLite3Database) {
   return {
-    namesAfter: db
-      .select()
-      .from(namespaces)
-      .where(gt(namespaces.namespace, p('after')))
-      .orderBy(asc(namespaces.namespace))
-      .limit(p('rows'))
-      .prepare(),
-    namespace: db
-      .select()
-      .from(namespaces)
-      .where(eq(namespaces.namespace, p('namespace')))
-      .prepare(),
-    eventsAfter: db
-      .select({ id: audit.id, namespace: audit.namespace })
-      .from(audit)
-      .where(gt(audit.id, p('after')))
-      .orderBy(asc(audit.id))
-      .limit(p('rows'))
-      .prepare(),
-    revisionsAfter: db
-      .select(revisionFields)
-      .from(revisions)
-      .where(gt(revisions.id, p('after')))
-      .orderBy(asc(revisions.id))
-      .limit(p('rows'))
-      .prepare(),
-    recordsAfter: db
-      .select()
-      .from(idempotency)
-      .where(gt(idempotency.id, p('after')))
-      .orderBy(asc(idempotency.id))
-      .limit(p('rows'))
-      .prepare(),
+    namesAfter: prepareAfter(db.select().from(namespaces), namespaces.namespace),
+    namespace: prepareBy(db.select().from(namespaces), namespaces.namespace, 'namespace'),
+    eventsAfter: prepareAfter(db.select({ id: audit.id, namespace: audit.namespace }).from(audit), audit.id),
+    revisionsAfter: prepareAfter(db.select(revisionFields).from(revisions), revisions.id),
+    recordsAfter: prepareAfter(db.select().from(idempotency), idempotency.id),
     head: db
       .select({ revision: entries.revision, createdChange: entries.createdChange, lastChange: entries.lastChange })
       .from(entries)

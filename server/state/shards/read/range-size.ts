@@ -1,5 +1,5 @@
 /** Counts the rows of a range, for plans. */
-import { asc, eq, gt, sql } from 'drizzle-orm';
+import { eq, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { covers } from '../../../shards/range.ts';
 import { partitionOf } from '../partition.ts';
@@ -7,24 +7,17 @@ import { entries, namespaces, revisions } from '../../entries/schema.ts';
 import type { QueryResult, Query } from '../../types.ts';
 import type { ReadPoint } from '../../read/read-point.ts';
 import { plaintextBytesIn } from '../../stored-value.ts';
+import { prepareAfter } from '../../lookups.ts';
 
 const p = sql.placeholder;
 
 export function prepareRangeSize(db: BetterSQLite3Database): (query: Query<'rangeSize'>, point: ReadPoint) => QueryResult<'rangeSize'> {
-  const nextName = db
-    .select({ namespace: entries.namespace })
-    .from(entries)
-    .where(gt(entries.namespace, p('after')))
-    .orderBy(asc(entries.namespace))
-    .limit(1)
-    .prepare();
-  const names = db
-    .select({ namespace: namespaces.namespace, entries: namespaces.entries })
-    .from(namespaces)
-    .where(gt(namespaces.namespace, p('after')))
-    .orderBy(asc(namespaces.namespace))
-    .limit(1)
-    .prepare();
+  const nextName = prepareAfter(db.select({ namespace: entries.namespace }).from(entries), entries.namespace, 1);
+  const names = prepareAfter(
+    db.select({ namespace: namespaces.namespace, entries: namespaces.entries }).from(namespaces),
+    namespaces.namespace,
+    1,
+  );
   const historySize = db
     .select({ revisions: sql<number>`count(*)`, bytes: sql<number>`coalesce(sum(${plaintextBytesIn(revisions)}), 0)` })
     .from(revisions)
