@@ -29,3 +29,20 @@ export const revisionRow = {
   value: p('value'),
   envelope: p('envelope'),
 };
+
+/** An audit event, of the group itself or of a retired one. */
+export const eventRow = {
+  id: p('id'),
+  term: p('term'),
+  hlc: p('hlc'),
+  action: p('action'),
+  actor: p('actor'),
+  namespace: p('namespace'),
+  key: p('key'),
+  oldRevision: p('oldRevision'),
+  newRevision: p('newRevision'),
+  count: p('count'),
+  message: p('message'),
+  requestId: p('requestId'),
+  actorId: p('actorId'),
+};

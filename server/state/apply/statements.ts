@@ -14,7 +14,7 @@ import { deletionStatements } from '../entries/deletion-statements.ts';
 import { peopleStatements } from '../identity/people-statements.ts';
 import { retentionStatements } from './retention-statements.ts';
 import { shardStatements } from '../shards/statements.ts';
-import { p, value } from './placeholders.ts';
+import { p, value, eventRow } from './placeholders.ts';
 import { webhookStatements } from '../webhooks/statements.ts';
 import { userStatements } from '../identity/users/statements.ts';
 import { prepareRolloutStore } from '../rollouts/store.ts';
@@ -29,25 +29,7 @@ import { keyStatements } from '../identity/key-statements.ts';
 
 function recordStatements({ sqlite, db }: Connection) {
   return {
-    insertAudit: () =>
-      new DirectChange(
-        sqlite,
-        db.insert(audit).values({
-          id: p('id'),
-          term: p('term'),
-          hlc: p('hlc'),
-          action: p('action'),
-          actor: p('actor'),
-          namespace: p('namespace'),
-          key: p('key'),
-          oldRevision: p('oldRevision'),
-          newRevision: p('newRevision'),
-          count: p('count'),
-          message: p('message'),
-          requestId: p('requestId'),
-          actorId: p('actorId'),
-        }),
-      ),
+    insertAudit: () => new DirectChange(sqlite, db.insert(audit).values(eventRow)),
     recorded: () =>
       new DirectSelect(
         sqlite,

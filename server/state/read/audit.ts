@@ -5,7 +5,7 @@
  * and retention, are only visible in an unlimited scope. Times are `[fromMs, toMs)`. Each call reads a bounded number of events, returns
  * those that match, and says in `next` where to continue.
  */
-import { type SQL, and, asc, desc, sql } from 'drizzle-orm';
+import { type SQL, and, asc, desc, sql, getTableColumns } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import type { SQLiteTable } from 'drizzle-orm/sqlite-core';
 import type { AuditEvent } from '../../../lib/contract/model.ts';
@@ -70,21 +70,7 @@ function eventOf(row: AuditRecord, group: string): AuditResultRow {
 }
 
 /** Columns of `audit`, and of any other table with events. */
-const FIELDS = {
-  id: audit.id,
-  term: audit.term,
-  hlc: audit.hlc,
-  action: audit.action,
-  actor: audit.actor,
-  namespace: audit.namespace,
-  key: audit.key,
-  oldRevision: audit.oldRevision,
-  newRevision: audit.newRevision,
-  count: audit.count,
-  message: audit.message,
-  requestId: audit.requestId,
-  actorId: audit.actorId,
-} as const;
+const FIELDS = getTableColumns(audit);
 
 export type AuditFields = typeof FIELDS;
 

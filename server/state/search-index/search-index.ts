@@ -7,6 +7,7 @@ import { crc32c } from '@node-rs/crc32';
 import type { Database, Statement } from 'better-sqlite3';
 import type { Connection } from '../database.ts';
 import type { EventFilter } from './event-filter.ts';
+import type { audit } from '../schema.ts';
 
 /** Length of the pieces in which a long text is indexed. They overlap by the longest text that can be searched for. */
 const PIECE_LENGTH = 32 * 1024;
@@ -36,14 +37,7 @@ interface UnseenRevision {
   readonly value: string | null;
 }
 
-interface UnseenEvent {
-  readonly id: number;
-  readonly action: string;
-  readonly actor: string;
-  readonly actorId: string | null;
-  readonly namespace: string | null;
-  readonly key: string | null;
-}
+type UnseenEvent = Pick<typeof audit.$inferSelect, 'id' | 'action' | 'actor' | 'actorId' | 'namespace' | 'key'>;
 
 export interface IndexProgress {
   /** Whether there may be more to index at once. */

@@ -7,7 +7,7 @@ import type { EntryType } from '../../../lib/contract/model.ts';
 import { archivedEvents, archives, ledger, moves, registry } from './schema.ts';
 import { entries, namespaces, revisions } from '../entries/schema.ts';
 import { idempotency } from '../schema.ts';
-import { p, revisionRow, value } from '../apply/placeholders.ts';
+import { p, revisionRow, value, eventRow } from '../apply/placeholders.ts';
 import { prepareAfter, prepareBy } from '../lookups.ts';
 
 function registryStatements(db: BetterSQLite3Database) {
@@ -247,24 +247,12 @@ function archiveStatements(db: BetterSQLite3Database) {
         .insert(archivedEvents)
         .values({
           groupId: p('group'),
-          id: p('id'),
-          term: p('term'),
-          hlc: p('hlc'),
-          action: p('action'),
-          actor: p('actor'),
-          namespace: p('namespace'),
-          key: p('key'),
-          oldRevision: p('oldRevision'),
-          newRevision: p('newRevision'),
-          count: p('count'),
-          message: p('message'),
-          requestId: p('requestId'),
+          ...eventRow,
           type: p('type'),
           deleted: p('deleted'),
           hash: p('hash'),
           value: p('value'),
           envelope: p('envelope'),
-          actorId: p('actorId'),
         })
         .prepare(),
     archivedBefore: () =>

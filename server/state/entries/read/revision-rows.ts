@@ -1,6 +1,5 @@
 /** Reads revisions: their columns, their conversion to entries and history, and their verified values. */
 import { eq, sql } from 'drizzle-orm';
-import type { EntryType } from '../../../../lib/contract/model.ts';
 import type { Connection } from '../../database.ts';
 import { descriptionOf } from '../../descriptions/schema.ts';
 import { DirectSelect } from '../../direct-statements.ts';
@@ -31,22 +30,7 @@ export const revisionFields = {
   bytes: plaintextBytesIn(revisions),
 } as const;
 
-export interface RevisionHeader {
-  readonly id: number;
-  readonly namespace: string;
-  readonly key: string;
-  readonly revision: number;
-  readonly type: EntryType;
-  readonly deleted: number;
-  readonly positionTerm: number;
-  readonly positionIndex: number;
-  readonly createdAtMs: number;
-  readonly timeMs: number;
-  readonly author: string;
-  readonly message: string;
-  readonly hash: number | null;
-  /** Group in whose log the position is; null for this one. */
-  readonly origin: string | null;
+export interface RevisionHeader extends Readonly<Omit<typeof revisions.$inferSelect, 'value' | 'envelope'>> {
   /** Current description of the key. */
   readonly description?: string | null | undefined;
   readonly bytes: number | null;
