@@ -1,7 +1,7 @@
 /** The only group of a cluster with a shared log, as this node sees it. */
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import type { NodeGroups } from '../node/node-groups.ts';
-import type { ReplicaView } from '../node/node-services.ts';
+import { type ReplicaView, emptyView } from '../node/node-services.ts';
 import type { Proposal } from '../node/proposal-queue.ts';
 import type { Logger } from '../node/runtime.ts';
 import type { MemberInfo } from '../state/member-info.ts';
@@ -111,19 +111,7 @@ export class LogGroup implements NodeGroups {
 
   view(group: string): ReplicaView {
     const replica = this.replicaOf(group);
-    if (replica === null)
-      return {
-        group,
-        condition: 'forming',
-        role: 'follower',
-        term: 0,
-        commitIndex: 0,
-        appliedIndex: 0,
-        commonIndex: 0,
-        level: 1,
-        contactMs: null,
-        leader: null,
-      };
+    if (replica === null) return emptyView(group, 'forming');
     const { serving, writes, writer, position, lastKnownIndex, machine } = replica;
     const isComplete = this.#caughtUpIndex !== null || this.#options.completeness.reached;
     const isWriterConnected = writer !== '' && (writes || this.#options.neighbours.awayMs(writer) === null);

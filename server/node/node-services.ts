@@ -23,6 +23,22 @@ export interface ChangeAuthor {
 /** View of a group on this node, with the leader's name. */
 export type ReplicaView = Omit<GroupView, 'leader' | 'cutOff' | 'behindMs' | 'stale'> & { readonly leader: string | null };
 
+/** View of a group of which this node has no replica. */
+export function emptyView(group: string, condition: ReplicaView['condition']): ReplicaView {
+  return {
+    group,
+    condition,
+    role: 'follower',
+    term: 0,
+    commitIndex: 0,
+    appliedIndex: 0,
+    commonIndex: 0,
+    level: 1,
+    contactMs: null,
+    leader: null,
+  };
+}
+
 /** Services of the consensus thread for the other threads. */
 export interface NodeServices {
   view(group: string): ReplicaView;

@@ -2,6 +2,7 @@
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import type { ReplicaCondition } from '../engine/types.ts';
 import type { ReplicaHost } from './loop/host.ts';
+import { emptyView } from '../node/node-services.ts';
 
 export type NodePhase = 'forming' | 'joining' | 'wiped-node' | 'foreign' | 'serving' | 'removed' | 'stopped';
 
@@ -16,19 +17,7 @@ const CONDITIONS: Readonly<Record<NodePhase, ReplicaCondition>> = {
 };
 
 export function unformedView(group: string, phase: NodePhase): ReturnType<ReplicaHost['view']> {
-  const condition = CONDITIONS[phase];
-  return {
-    group,
-    condition,
-    role: 'follower',
-    term: 0,
-    commitIndex: 0,
-    appliedIndex: 0,
-    commonIndex: 0,
-    level: 1,
-    contactMs: null,
-    leader: null,
-  };
+  return emptyView(group, CONDITIONS[phase]);
 }
 
 export function unformedStatus(node: string, clusterName: string, phase: NodePhase, detail: string): ClusterStatus {

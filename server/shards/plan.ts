@@ -1,6 +1,7 @@
 import { assert, must } from '../../lib/kernel/assert.ts';
-import { isAtOrBelow, selfAndAncestors } from './paths.ts';
+import { selfAndAncestors } from './paths.ts';
 import { PARTITIONS, type PlannedMove, type RangePart, type Routing } from './types.ts';
+import { isWithin } from '../../lib/contract/hierarchy.ts';
 
 /**
  * Plans the moves between two routings: one for each pair of groups, with disjoint ranges that cover exactly the namespaces whose group
@@ -62,8 +63,8 @@ function actualGroups(groups: readonly string[], pendingMoves: readonly PlannedM
 /** Whether a part of a range contains a cell, whatever its partitions. All prefixes in the part are prefixes of cells. */
 function hasCell({ prefix, except }: RangePart, cell: string | null): boolean {
   if (cell === null) return prefix === null;
-  if (prefix !== null && !isAtOrBelow(cell, prefix)) return false;
-  return !except.some((below) => isAtOrBelow(cell, below));
+  if (prefix !== null && !isWithin(cell, prefix)) return false;
+  return !except.some((below) => isWithin(cell, below));
 }
 
 interface Difference {
@@ -86,8 +87,8 @@ function differences(from: readonly string[], to: readonly string[]): readonly D
 
 /** The direct children of a prefix among `prefixes`; for null, the topmost ones. */
 function childrenOf(prefixes: readonly string[], parent: string | null): readonly string[] {
-  const below = prefixes.filter((prefix) => prefix !== parent && (parent === null || isAtOrBelow(prefix, parent)));
-  return below.filter((prefix) => !below.some((other) => other !== prefix && isAtOrBelow(prefix, other)));
+  const below = prefixes.filter((prefix) => prefix !== parent && (parent === null || isWithin(prefix, parent)));
+  return below.filter((prefix) => !below.some((other) => other !== prefix && isWithin(prefix, other)));
 }
 
 /**

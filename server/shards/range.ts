@@ -1,5 +1,5 @@
-import { isAtOrBelow } from './paths.ts';
 import type { RangePart, ShardRange } from './types.ts';
+import { isWithin } from '../../lib/contract/hierarchy.ts';
 
 /** Whether two ranges may share a namespace. `false` is certain, `true` is not. */
 export function mayOverlap(a: ShardRange, b: ShardRange): boolean {
@@ -7,14 +7,14 @@ export function mayOverlap(a: ShardRange, b: ShardRange): boolean {
 }
 
 function partsMayOverlap(a: RangePart, b: RangePart): boolean {
-  if (a.prefix !== null && (b.prefix === null || isAtOrBelow(a.prefix, b.prefix))) return deeperMayOverlap(a.prefix, a, b);
-  if (b.prefix === null || a.prefix === null || isAtOrBelow(b.prefix, a.prefix)) return deeperMayOverlap(b.prefix, a, b);
+  if (a.prefix !== null && (b.prefix === null || isWithin(a.prefix, b.prefix))) return deeperMayOverlap(a.prefix, a, b);
+  if (b.prefix === null || a.prefix === null || isWithin(b.prefix, a.prefix)) return deeperMayOverlap(b.prefix, a, b);
   return false;
 }
 
 /** @param prefix prefix above everything that both parts contain; null for none */
 function deeperMayOverlap(prefix: string | null, a: RangePart, b: RangePart): boolean {
-  const isExcepted = prefix !== null && [...a.except, ...b.except].some((below) => isAtOrBelow(prefix, below));
+  const isExcepted = prefix !== null && [...a.except, ...b.except].some((below) => isWithin(prefix, below));
   if (isExcepted) return false;
   return a.partitions === null || b.partitions === null || a.partitions.some((partition) => b.partitions?.includes(partition) === true);
 }
@@ -29,7 +29,7 @@ export function covers(range: ShardRange, namespace: string, partition: () => nu
 }
 
 function partCovers({ prefix, except, partitions }: RangePart, namespace: string, partition: () => number): boolean {
-  if (prefix !== null && !isAtOrBelow(namespace, prefix)) return false;
-  if (except.some((below) => isAtOrBelow(namespace, below))) return false;
+  if (prefix !== null && !isWithin(namespace, prefix)) return false;
+  if (except.some((below) => isWithin(namespace, below))) return false;
   return partitions === null || partitions.includes(partition());
 }

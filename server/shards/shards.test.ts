@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type Token, parseToken } from '../../lib/contract/token.ts';
-import { isAtOrBelow } from './paths.ts';
 import { balance, planMoves } from './plan.ts';
 import { project } from './projection.ts';
 import { covers } from './range.ts';
 import { Router } from './routing.ts';
 import { type LedgerRow, PARTITIONS, type Routing } from './types.ts';
+import { isWithin } from '../../lib/contract/hierarchy.ts';
 
 const GROUPS = ['default', 'a', 'b', 'c'];
 const group = fc.constantFrom(...GROUPS);
@@ -42,7 +42,7 @@ describe('routing', () => {
   test('agrees with a linear search through all routes', () => {
     fc.assert(
       fc.property(routing, namespace, partition, (all, name, number) => {
-        const covering = all.routes.filter(({ prefix }) => isAtOrBelow(name, prefix)).toSorted((a, b) => b.prefix.length - a.prefix.length);
+        const covering = all.routes.filter(({ prefix }) => isWithin(name, prefix)).toSorted((a, b) => b.prefix.length - a.prefix.length);
         expect(new Router(all).place(name, () => number).group).toBe(covering[0]?.group ?? all.partitions[number]);
       }),
     );

@@ -25,6 +25,7 @@ import {
 import { encodeCommand } from '../../state/codec.ts';
 import { StateCorruptionError } from '../../state/errors.ts';
 import type { Query, QueryName, StateReadResult, StateIdentity, StateReader } from '../../state/types.ts';
+import { emptyView } from '../node-services.ts';
 import { startBackup } from './backup-stream.ts';
 import { SharedStatus, processNowMs } from './shared-status.ts';
 import type { ClientMessage, EngineClientInit, HostMessage, NodeAddress, Operation, Operations } from './protocol.ts';
@@ -143,22 +144,7 @@ export class EngineClient implements Engine {
 
   view(group: string): GroupView {
     const openGroup = this.#groups.get(group);
-    if (openGroup === undefined)
-      return {
-        group,
-        condition: 'joining',
-        role: 'follower',
-        term: 0,
-        commitIndex: 0,
-        appliedIndex: 0,
-        commonIndex: 0,
-        level: 1,
-        leader: null,
-        contactMs: null,
-        cutOff: true,
-        behindMs: 0,
-        stale: true,
-      };
+    if (openGroup === undefined) return { ...emptyView(group, 'joining'), leader: null, cutOff: true, behindMs: 0, stale: true };
     const row = this.#sharedStatus.read(openGroup.opened.slot);
     const leader = row.leader === null ? undefined : this.#nodes[row.leader];
     const nowMs = processNowMs();

@@ -3,7 +3,7 @@ import type { MonotonicMs } from '../../clock/clock.ts';
 import type { ReplicaCondition } from '../../engine/types.ts';
 import type { PeerTransport } from '../../peers/types.ts';
 import type { PeerId } from '../../raft/types.ts';
-import type { ReplicaView } from '../../node/node-services.ts';
+import { type ReplicaView, emptyView } from '../../node/node-services.ts';
 import { nameOfPeer } from '../../node/peer-name.ts';
 import type { GroupReplica } from './group-replica.ts';
 
@@ -16,19 +16,7 @@ interface ViewContext {
 
 /** @param replica null if this node has none in service */
 export function viewOf(group: string, replica: GroupReplica | null, condition: ReplicaCondition, context: ViewContext): ReplicaView {
-  if (replica === null)
-    return {
-      group,
-      condition,
-      role: 'follower',
-      term: 0,
-      commitIndex: 0,
-      appliedIndex: 0,
-      commonIndex: 0,
-      level: 1,
-      contactMs: null,
-      leader: null,
-    };
+  if (replica === null) return emptyView(group, condition);
   const { role: raftRole, leader, term, confState, removed } = replica.raft;
   const passiveRole = replica.isReadReplica ? 'read-replica' : confState.learners.includes(context.self) ? 'learner' : 'follower';
   // A replica out of service leads nobody, whatever role its core had last.

@@ -9,15 +9,10 @@ import { ServiceError } from '../errors.ts';
 import type { Dispatcher, Round } from './dispatcher.ts';
 import { PrefixIndex } from './prefix-index.ts';
 import { Alarm } from './stream-event.ts';
+import type { PathSubject } from './subscribers.ts';
 
 /** Ends a whole path in the index, so that it is the prefix of no other. */
 const END = '\0';
-
-/** Subject of a wait: one path, or all paths that begin with it. */
-export interface PathSubject {
-  readonly path: string;
-  readonly isPrefix: boolean;
-}
 
 export interface PathWait {
   /** Resolves at the next change of the subject, after `ms`, or when `signal` aborts. */
