@@ -28,8 +28,6 @@ function state(change: Partial<PeerState>): PeerState {
     bulkConnected: true,
     lastHeardMs: 0,
     rttMs: 1,
-    bytesIn: 0,
-    bytesOut: 0,
     refused: null,
     hello: null,
     ...change,

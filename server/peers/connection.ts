@@ -84,14 +84,6 @@ export class Connection {
     return this.#rttMs;
   }
 
-  get bytesIn(): number {
-    return this.#socket.bytesRead;
-  }
-
-  get bytesOut(): number {
-    return this.#socket.bytesWritten;
-  }
-
   /** Bytes that were written and are still waiting in this process. */
   get queuedBytes(): number {
     return this.#socket.writableLength;

@@ -8,8 +8,6 @@ import { hello, ManualTimers } from './testing/fixtures.ts';
 
 /** A socket that accepts everything and never sends anything. */
 class MuteSocket extends Duplex {
-  readonly bytesRead = 0;
-  readonly bytesWritten = 0;
   override _read(): void {}
   override _write(_chunk: unknown, _encoding: unknown, done: () => void): void {
     done();

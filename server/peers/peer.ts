@@ -44,9 +44,6 @@ export class Peer {
   #lastRefusal: PeerState['refused'] = null;
   #hello: Hello | null = null;
   #lastHeardMs: number | null = null;
-  /** Bytes received on closed connections. */
-  #bytesIn = 0;
-  #bytesOut = 0;
 
   constructor(options: PeerOptions) {
     const { name, self, random, context } = options;
@@ -154,8 +151,6 @@ export class Peer {
       bulkConnected: bulk !== null,
       lastHeardMs: this.lastHeardMs,
       rttMs: raft?.rttMs ?? null,
-      bytesIn: this.#bytesIn + (raft?.bytesIn ?? 0) + (bulk?.bytesIn ?? 0),
-      bytesOut: this.#bytesOut + (raft?.bytesOut ?? 0) + (bulk?.bytesOut ?? 0),
       refused: this.#lastRefusal,
       hello: this.#hello,
     };
@@ -174,8 +169,6 @@ export class Peer {
   #onClosed(connection: Connection, reason: string): void {
     const { channel } = connection;
     const { log, timers } = this.#options.context;
-    this.#bytesIn += connection.bytesIn;
-    this.#bytesOut += connection.bytesOut;
     this.#lastHeardMs = Math.max(this.#lastHeardMs ?? 0, connection.lastHeardMs);
     this.#connections[channel] = null;
     if (channel === 'bulk') {

@@ -104,8 +104,6 @@ describe('a pair of nodes', () => {
       refused: null,
       hello: { name: 'n2', incarnation: 'n2-i1' },
     });
-    expect(state?.bytesIn).toBeGreaterThan(0);
-    expect(state?.bytesOut).toBeGreaterThan(0);
     expect(state?.lastHeardMs).not.toBeNull();
     expect([...a.transport.states().keys()]).toEqual(['n2']);
     expect(a.changes.at(-1)).toMatchObject({ name: 'n2', state: { connected: true } });

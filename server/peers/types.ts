@@ -87,8 +87,6 @@ export interface PeerState {
   readonly lastHeardMs: number | null;
   /** Round trip of the last ping on the Raft connection; null before the first. */
   readonly rttMs: number | null;
-  readonly bytesIn: number;
-  readonly bytesOut: number;
   /** Last refusal, by either side, since the peer was last connected. */
   readonly refused: {
     readonly reason: PeerRefusal;

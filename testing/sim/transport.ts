@@ -235,8 +235,6 @@ export class SimTransport implements PeerTransport {
       bulkConnected: connected,
       lastHeardMs: peer?.lastHeardMs ?? null,
       rttMs: null,
-      bytesIn: 0,
-      bytesOut: 0,
       refused: peer?.refused ?? null,
       hello: peer?.hello ?? null,
     };
