@@ -1,6 +1,7 @@
 import type { Page } from '@playwright/test';
 import { paths } from '../../components/shell/paths.ts';
 import { problem } from '../../lib/client/testing/scripted-server.ts';
+import { dependencyLine } from '../../lib/contract/change-requests.ts';
 import { EntryPage } from '../pages/entry-page.ts';
 import { RequestPage } from '../pages/request-page.ts';
 import { ServicePage } from '../pages/service-page.ts';
@@ -16,6 +17,25 @@ async function hold(page: Page, url: RegExp): Promise<() => void> {
   const released = new Promise<void>((resolve) => (release = resolve));
   await page.route(url, async (route) => released.then(async () => route.continue()).catch(() => undefined));
   return release;
+}
+
+/** Clicks a button in the instant in which it gets a label. The returned function tells whether the button was disabled then. */
+async function clickOnArrival(page: Page, label: string): Promise<() => Promise<boolean>> {
+  const watch = await page.evaluateHandle(
+    (text) => ({
+      wasDisabled: new Promise<boolean>((resolve) => {
+        new MutationObserver((_, observer) => {
+          const button = [...document.querySelectorAll('button')].find(({ firstChild }) => firstChild?.textContent === text);
+          if (button === undefined) return;
+          observer.disconnect();
+          resolve(button.ariaDisabled === 'true');
+          button.dispatchEvent(new MouseEvent('click', { bubbles: true, cancelable: true, detail: 1 }));
+        }).observe(document.body, { subtree: true, childList: true, characterData: true });
+      }),
+    }),
+    label,
+  );
+  return async () => watch.evaluate(async ({ wasDisabled }) => wasDisabled);
 }
 
 test('a review describes only the chosen way, and Enter follows it', async ({ as, api, namespace }) => {
@@ -39,7 +59,9 @@ test('a review describes only the chosen way, and Enter follows it', async ({ as
     const release = await hold(page, PREVIEW);
     await review('pool in prod', '6');
     await page.keyboard.press('Enter');
+    const wasDisabled = await clickOnArrival(page, 'Roll out gradually');
     release();
+    expect(await wasDisabled()).toBe(true);
     await expect(service.way('Gradually')).toBeChecked();
     await expect(service.dialog).toContainText('Reaches 1 instance');
     await expectAccessible(page, 'dialog');
@@ -91,6 +113,32 @@ test('an early Enter saves once production is known to have no instances', async
   await expect.poll(async () => api.values(`${namespace}/prod`)).toEqual({ pool: '6' });
 });
 
+test('a save across environments first says that production gets no rollout', async ({ as, api, namespace }) => {
+  const prod = `${namespace}/prod`;
+  const instances = new AbortController();
+  try {
+    for (const one of [`${namespace}/dev`, prod]) await api.fill(one, { pool: 5 });
+    await api.client.subscribe(prod, { apply: () => undefined, service: 'web', signal: instances.signal });
+    await expect.poll(async () => (await api.client.changeRequests.previewRollout(prod)).data.instances).toBe(1);
+    const service = new ServicePage(await as('editor', { at: paths.service(namespace) }));
+    const release = await hold(service.page, PREVIEW);
+    await service.edit('pool in dev', '6');
+    await service.edit('pool in prod', '6');
+    await service.review.click();
+    await expect(service.dialog).toContainText('5 → 6');
+    await expect(service.save).toBeDisabled();
+    await service.dialog.getByRole('textbox').press('Enter');
+    release();
+    await expect(service.dialog).toContainText('no stages and no automatic rollback');
+    await service.dialog.getByRole('textbox').fill('Read the warning');
+    await service.save.click();
+    await expect(service.dialog).toBeHidden();
+    expect(await api.entry(prod, 'pool')).toMatchObject({ value: '6', message: 'Read the warning' });
+  } finally {
+    instances.abort();
+  }
+});
+
 test.describe('a request', () => {
   let page: Page;
   let request: RequestPage;
@@ -121,9 +169,24 @@ test.describe('a request', () => {
     expect((await api.client.changeRequests.get({ namespace, number: 1 })).data.reviews).toEqual([]);
   });
 
-  test('is not published by a double click on Approve', async ({ api, namespace }) => {
+  test('keeps its diff while a related request is loaded', async ({ api, namespace }) => {
     await page.goto(paths.request({ namespace, number: 1 }));
+    await expect(request.main).toContainText('5 → 6');
+    const release = await hold(page, /\/change-requests\/2(?:\?|$)/);
+    const description = dependencyLine({ namespace, number: 1, iteration: 1 });
+    await api.client.changeRequests.create(namespace, { title: 'Next', description, operations: [{ op: 'put', key: 'idle', value: '1' }] });
+    await expect(request.main).toContainText('1 request waits for it');
+    expect(await request.main.textContent()).toContain('5 → 6');
+    release();
+    for (const number of [2, 1]) await api.client.changeRequests.close({ namespace, number }, { iteration: 1 });
+  });
+
+  test('is not published by a second click on Approve', async ({ api, namespace }) => {
+    await page.goto(paths.request({ namespace, number: 1 }));
+    await expect(request.button('Approve')).toBeEnabled();
+    const wasDisabled = await clickOnArrival(page, 'Publish');
     await request.button('Approve').click();
+    expect(await wasDisabled()).toBe(true);
     await expect(request.button('Publish')).toBeEnabled();
     await request.button('Publish').hover();
     await page.mouse.down({ clickCount: 2 });

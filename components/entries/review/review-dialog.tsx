@@ -22,6 +22,7 @@ import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import { SkeletonLines } from '../../ui/skeleton.tsx';
 import { type SaveOrder, useSaveOrder } from './save-order.ts';
 import { useMinWidth } from '../../ui/use-min-width.ts';
+import { useSettled } from '../../ui/use-settled.ts';
 import { isActive } from '../../../lib/contract/rollouts.ts';
 import { paths } from '../../shell/paths.ts';
 import { useOpenRequests } from '../../shell/queries/use-open-requests.ts';
@@ -111,7 +112,7 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
   const mayDraft = waiting.size === 0;
   const isDraft = draft && mayDraft && proposed.length > 0;
   const fits = batches === 1 && props.deletes === undefined && !isDraft;
-  const { plan, isLoading, control, effect } = useRolloutChoice(props.rollouts, {
+  const { plan, isLoading, skipsRollout, control, effect } = useRolloutChoice(props.rollouts, {
     namespace: edits[0]?.namespace,
     fits,
     isSame: edits.length > 0 && resolution.edits.every(changesNothing),
@@ -121,14 +122,16 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
   const label = submitLabel(plan === undefined ? props.submit : 'Roll out gradually', proposed.length, groups.length);
   const isValid = [props.ready, !resolution.isLoading, obstacle === null, unconfirmed === -1, !saving, plan !== null].every(Boolean);
   const ready = isValid && isLoading !== true;
+  // The label's count follows the user's typing, and changes no meaning.
+  const isSettled = useSettled(submitLabel(plan === undefined ? 'Save' : 'Roll out', proposed.length, groups.length));
   const steps = useSteps(props, form);
-  // An early Enter takes effect once the instances are known, unless they change what it does.
+  // An early Enter takes effect once the instances are known, unless the review then says something new.
   const isQueued = useRef(false);
   useEffect(() => {
     if (isLoading === true || !isQueued.current) return;
     isQueued.current = false;
-    if (plan === undefined) form.current?.requestSubmit();
-  }, [isLoading, plan]);
+    if (plan === undefined && skipsRollout !== true) form.current?.requestSubmit();
+  }, [isLoading, plan, skipsRollout]);
   const submit = (event: SyntheticEvent): void => {
     event.preventDefault();
     if (steps.needsReview) return edits.length === 0 ? undefined : steps.show('diff');
@@ -190,7 +193,7 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
               ? atomicityText(edits.length, batches, groups.length, label === props.submit || batches > groups.length)
               : `To confirm, type ${guarded[unconfirmed]} below the changes.`}
           </p>
-          <ReviewButtons {...props} steps={steps} submit={label} ready={ready} batches={batches} />
+          <ReviewButtons {...props} steps={steps} submit={label} ready={ready} isSettled={isSettled} batches={batches} />
         </DialogFooter>
       </form>
     </Dialog>
@@ -200,9 +203,10 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
 interface ReviewButtonsProps extends ReviewDialogProps {
   readonly steps: ReturnType<typeof useSteps>;
   readonly batches: number;
+  readonly isSettled: boolean;
 }
 
-function ReviewButtons({ steps, edits, saving, ready, ...props }: ReviewButtonsProps): ReactElement {
+function ReviewButtons({ steps, edits, saving, ready, isSettled, ...props }: ReviewButtonsProps): ReactElement {
   return (
     <>
       {saving && props.batches > 1 ? (
@@ -219,7 +223,9 @@ function ReviewButtons({ steps, edits, saving, ready, ...props }: ReviewButtonsP
       <Button
         type="submit"
         variant={edits.length > 0 && props.resolution.edits.every((edit) => edit.after === null) ? 'danger' : 'primary'}
-        aria-disabled={steps.needsReview ? edits.length === 0 : !ready}
+        aria-disabled={steps.needsReview ? edits.length === 0 : !ready || !isSettled}
+        // Enter causes a click without a count, and is not aimed at a label.
+        onClick={(event) => (isSettled || steps.needsReview || event.detail === 0 ? undefined : event.preventDefault())}
         aria-keyshortcuts="Control+Enter"
       >
         {saving ? 'Saving' : steps.needsReview ? 'Review' : props.submit}

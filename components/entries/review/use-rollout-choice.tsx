@@ -4,7 +4,7 @@ import { type ReactElement, type ReactNode, useState } from 'react';
 import { isProduction } from '../../../lib/changes/stages.ts';
 import { isActive } from '../../../lib/contract/rollouts.ts';
 import type { RolloutPlan, RolloutPreview } from '../../../lib/contract/schemas/rollouts.ts';
-import { useEnvironment, useNeedsRollout } from '../../policies/environment.tsx';
+import { useNeedsRollout, usePolicyOf } from '../../policies/environment.tsx';
 import { PlanChoice, type PlanInput, planOf } from '../../rollouts/plan-fields.tsx';
 import type { RolloutPreviews } from '../../rollouts/rollout-notice.tsx';
 
@@ -12,13 +12,15 @@ const AT_ONCE = 'Reaches all instances, with no stages and no automatic rollback
 const UNKNOWN = 'The instances could not be listed. Those that are connected get the change in stages.';
 
 interface RolloutChoice {
-  /** Whether a rollout may yet be preselected. */
+  /** Whether the instances of a production environment are not known yet. */
   readonly isLoading?: boolean;
   /** undefined for all at once; null while the rollout cannot start. */
   readonly plan?: RolloutPlan | null | undefined;
+  /** Whether production's instances get the change at once, because it fits into no rollout. */
+  readonly skipsRollout?: boolean;
   readonly control?: ReactElement | null;
   /** What the chosen way does. */
-  readonly effect?: ReactElement;
+  readonly effect?: ReactNode;
 }
 
 interface ReviewState {
@@ -39,10 +41,11 @@ export function useRolloutChoice(rollouts: RolloutPreviews, { namespace = '', fi
   const [chosen, setChosen] = useState<boolean | null>(null);
   // Instances drop out while their nodes are unreachable, which must not turn the rollout into a direct write.
   const [offeredIn, setOfferedIn] = useState<string | null>(null);
-  const { label } = useEnvironment(namespace);
+  const policyOf = usePolicyOf();
+  const changesProduction = (one: string): boolean => !isSame && [one, policyOf(one).label?.value].some((name = '') => isProduction(name));
   const needsRollout = useNeedsRollout()(namespace);
-  const isPreselected = needsRollout || (!isSame && [namespace, label?.value].some((name = '') => isProduction(name)));
-  if (!fits) return { ...sent, effect: <NoRollout rollouts={rollouts} proposed={proposed} /> };
+  const isPreselected = needsRollout || changesProduction(namespace);
+  if (!fits) return withoutRollout(rollouts, { proposed, sent }, changesProduction);
   if (offeredIn !== namespace) {
     if (preview === null ? isPreselected : isOffered(preview)) setOfferedIn(namespace);
     return { isLoading: isPreselected && preview === undefined && rollouts.has(namespace), ...sent };
@@ -64,9 +67,21 @@ export function useRolloutChoice(rollouts: RolloutPreviews, { namespace = '', fi
 
 const isOffered = (preview?: RolloutPreview | null): boolean => Boolean(preview && (preview.instances > 0 || preview.required));
 
-function NoRollout({ rollouts, proposed }: Pick<ReviewState, 'proposed'> & { readonly rollouts: RolloutPreviews }): ReactNode {
-  const isDirect = [...rollouts].some(([name, preview]) => !proposed.includes(name) && isOffered(preview));
-  return isDirect && <p className="text-sm text-ink-soft">{AT_ONCE} A rollout takes one batch in one environment.</p>;
+function withoutRollout(
+  rollouts: RolloutPreviews,
+  { proposed, sent }: Pick<ReviewState, 'proposed' | 'sent'>,
+  changesProduction: (namespace: string) => boolean,
+): RolloutChoice {
+  const direct = [...rollouts].filter(([name]) => !proposed.includes(name));
+  const production = direct.filter(([name]) => changesProduction(name)).map(([, preview]) => preview);
+  const skipsRollout = production.some((preview) => preview === null || isOffered(preview));
+  const reachesInstances = skipsRollout || direct.some(([, preview]) => isOffered(preview));
+  return {
+    ...sent,
+    isLoading: sent === null && production.includes(undefined),
+    skipsRollout,
+    effect: reachesInstances && <p className="text-sm text-ink-soft">{AT_ONCE} A rollout takes one batch in one environment.</p>,
+  };
 }
 
 function Effect({ isProposed, stages }: Readonly<{ isProposed: boolean; stages: ReactNode }>): ReactElement {
