@@ -18,7 +18,7 @@ export async function updatePolicy(
 }
 
 /** Adds a pattern to a list of a path's policy, and removes the opposite one. */
-export async function addPattern(api: ConsoleApi, path: string, list: 'own' | 'secret', pattern: string): Promise<void> {
+export async function addPattern(api: ConsoleApi, path: string, list: 'own' | 'secret' | 'restricted', pattern: string): Promise<void> {
   const opposite = pattern.startsWith('!') ? pattern.slice(1) : `!${pattern}`;
   await updatePolicy(api, path, (policy) => ({
     ...policy,

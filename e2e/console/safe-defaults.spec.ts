@@ -31,6 +31,33 @@ test('New key offers hidden environments too, and saves a secret only where it w
   expect(stored.filter((value) => value !== undefined)).toEqual(['postgres://app:one@db', 'postgres://app:two@db']);
 });
 
+test('New key masks or restricts a key that looks plain, but none that exists', async ({ as, api, namespace }) => {
+  for (const name of ['dev', 'prod']) await api.fill(`${namespace}/${name}`, { pool: 5 });
+  const page = await as('admin', { at: paths.service(namespace) });
+  const { dialog, save } = new ServicePage(page);
+  const add = async (key: string, visibility: string): Promise<void> => {
+    await page.getByRole('button', { name: 'New key' }).click();
+    await dialog.getByLabel('Key', { exact: true }).fill(key);
+    await dialog.getByLabel('Value in dev').fill('abc');
+    await expect(dialog.getByLabel('Visibility')).toHaveValue('Plain');
+    await dialog.getByLabel('Visibility').selectOption(visibility);
+    await save.click();
+  };
+  await add('licence', 'Masked');
+  await expect(dialog).toHaveCount(0);
+  await add('pin', 'Restricted');
+  await expect(dialog).toHaveCount(0);
+  await add('pool', 'Restricted');
+  await expect(dialog).toContainText('pool already exists');
+  await expectAccessible(page, 'dialog');
+  for (const name of ['dev', 'prod'])
+    await expect
+      .poll(async () => (await api.client.policies.get(`${namespace}/${name}`)).data.own?.policy)
+      .toEqual({ secret: ['licence'], restricted: ['pin'] });
+  expect(await api.values(`${namespace}/dev`)).toEqual({ licence: 'abc', pin: 'abc', pool: '5' });
+  expect(await api.values(`${namespace}/prod`)).toEqual({ pool: '5' });
+});
+
 test('New service keeps secrets in one environment, and restricts their keys in production', async ({ as, api, namespace }) => {
   const page = await as('admin', { at: paths.home });
   const { dialog } = new ServicePage(page);

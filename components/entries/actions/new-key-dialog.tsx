@@ -5,8 +5,7 @@ import { Review } from '../review/review.tsx';
 import { type Edit, editId } from '../../../lib/changes/edit.ts';
 import { useInheritedIn } from '../../inheritance/inherited.tsx';
 import { EnvironmentBadge, usePolicyOf } from '../../policies/environment.tsx';
-import { VISIBILITY_HINTS } from '../../policies/visibility.ts';
-import { isRestrictedKey } from '../../../lib/contract/policy.ts';
+import { useNewVisibility } from './use-new-visibility.tsx';
 import { isSecretKey } from '../../../lib/contract/secrets.ts';
 import { leafOf } from '../../../lib/changes/stages.ts';
 import { Field, NativeSelect, TextArea, TextInput } from '../../ui/field.tsx';
@@ -37,7 +36,9 @@ export function NewKey({
   const { entries } = useInheritedIn(environments);
   const inherited = targets.flatMap((namespace) => entries.get(editId({ namespace, key })) ?? []);
   const typedValues = targets.map((namespace) => values.get(namespace));
-  const isSecret = inherited.some(({ secret }) => secret) || targets.some((one) => isSecretKey(policyOf(one), key, ...typedValues));
+  const { isRaised, control: visibilityField, prepare } = useNewVisibility(targets, key, typedValues);
+  const isSecret =
+    isRaised || inherited.some(({ secret }) => secret) || targets.some((one) => isSecretKey(policyOf(one), key, ...typedValues));
   const valueIn = (namespace: string): string => values.get(namespace) || (isSecret ? '' : (values.get(firstTarget) ?? ''));
   const filled = isSecret && targets.length > 1 ? targets.filter((namespace) => valueIn(namespace) !== '') : targets;
   const [suggestion = 'text', ...others] = new Set(filled.map((namespace) => suggestType(valueIn(namespace))));
@@ -50,11 +51,12 @@ export function NewKey({
         key,
         before: null,
         after: { value: valueIn(namespace), type },
+        secret: isRaised || undefined,
         description: description.trim() || undefined,
       }))
     : [];
   return (
-    <Review split title="New key" edits={edits} onClose={onClose}>
+    <Review split title="New key" edits={edits} prepare={prepare} onClose={onClose}>
       <NameField first label="Key" placeholder="db/pool-size" value={key} error={key === '' ? null : keyError(key)} onChange={setKey} />
       <div className={cx('grid gap-3', environments.length > 1 && 'sm:grid-cols-3')}>
         {environments.map((namespace) => (
@@ -80,12 +82,8 @@ export function NewKey({
           </div>
         ))}
       </div>
-      {isSecret ? (
-        <p className="text-xs text-ink-soft">
-          A secret is saved only where you enter it.{' '}
-          {VISIBILITY_HINTS[targets.every((one) => isRestrictedKey(policyOf(one), key)) ? 'Restricted' : 'Masked']}
-        </p>
-      ) : null}
+      {isSecret ? <p className="text-xs text-ink-soft">A secret is saved only where you enter it.</p> : null}
+      {visibilityField}
       <div className="grid gap-3 sm:grid-cols-3">
         <Field label="Type">
           {(control) => (
@@ -105,7 +103,7 @@ export function NewKey({
           )}
         </Field>
       </div>
-      {targets.length === 1 && valueIn(firstTarget) + description === '' ? (
+      {targets.length === 1 && !isRaised && valueIn(firstTarget) + description === '' ? (
         <Link
           href={paths.newEntry(firstTarget, key || undefined)}
           onNavigate={onClose}
