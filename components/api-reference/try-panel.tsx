@@ -3,7 +3,7 @@
 import { Copy, Play, Square } from 'lucide-react';
 import { type ReactElement, type SubmitEvent, useState } from 'react';
 import { Button } from '../ui/button.tsx';
-import { Field, NativeSelect, TextArea, TextInput } from '../ui/field.tsx';
+import { NativeSelect, TextInput } from '../ui/field.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { Panel } from '../ui/page.tsx';
 import { writeClipboard } from '../ui/copy-text.ts';
@@ -12,6 +12,7 @@ import { useHydrated } from '../ui/use-hydrated.ts';
 import type { Operation, Parameter, Schema } from './openapi.ts';
 import { type RequestDraft, type TriedRequest, curlOf, draftKey, prepareRequest, requestOf } from './request.ts';
 import { exampleOf } from './schema-rows.ts';
+import { Field, TextAreaField, IDENTIFIER_INPUT } from '../ui/form-fields.tsx';
 
 /** Operations that cannot be tried, because they would end the session of the page. */
 const SESSION_OPERATIONS: ReadonlySet<string> = new Set(['signIn', 'signOut']);
@@ -69,18 +70,14 @@ export function TryPanel({ operation, schemas, origin, running, onSend, onStop }
       <form onSubmit={submit} noValidate className="flex flex-col gap-4">
         <div className="grid gap-3 empty:hidden sm:grid-cols-2">{renderInputs([...parametersIn('path'), ...parametersIn('query')])}</div>
         {operation.body === null ? null : (
-          <Field label="Body">
-            {(control) => (
-              <TextArea
-                {...control}
-                rows={Math.min(12, draft.body.split('\n').length + 1)}
-                spellCheck={false}
-                value={draft.body}
-                onChange={(event) => change({ ...draft, body: event.target.value })}
-                className="font-mono"
-              />
-            )}
-          </Field>
+          <TextAreaField
+            label="Body"
+            rows={Math.min(12, draft.body.split('\n').length + 1)}
+            spellCheck={false}
+            value={draft.body}
+            onChange={(event) => change({ ...draft, body: event.target.value })}
+            className="font-mono"
+          />
         )}
         {parametersIn('header').length === 0 ? null : (
           <details>
@@ -187,14 +184,7 @@ function ParameterInput({ parameter, value, onChange }: ParameterInputProps): Re
     <Field label={required ? name : `${name} (optional)`} hint={description === '' ? undefined : description}>
       {(control) =>
         choices === undefined ? (
-          <TextInput
-            {...control}
-            value={value}
-            onChange={(event) => onChange(event.target.value)}
-            className="font-mono"
-            spellCheck={false}
-            autoCapitalize="none"
-          />
+          <TextInput {...control} value={value} onChange={(event) => onChange(event.target.value)} {...IDENTIFIER_INPUT} />
         ) : (
           <NativeSelect {...control} value={value} onChange={(event) => onChange(event.target.value)}>
             <option value="">–</option>

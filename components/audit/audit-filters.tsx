@@ -7,8 +7,9 @@ import { namespaceError } from '../../lib/contract/names.ts';
 import type { AuditFilter } from './filter.ts';
 import { Button } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
-import { Field, NativeSelect, TextInput } from '../ui/field.tsx';
+import { TextInput } from '../ui/field.tsx';
 import { actionText, fromFieldTime, toFieldTime } from './describe.ts';
+import { Field, TextField, SelectField } from '../ui/form-fields.tsx';
 
 export interface AuditFiltersProps {
   readonly filter: AuditFilter;
@@ -56,22 +57,18 @@ export function AuditFilters({ filter, utc, search, onChange, onClear }: AuditFi
       </div>
       {isOpen ? (
         <div className="grid grid-cols-2 gap-3 lg:grid-cols-6">
-          <Field label="Action">
-            {(control) => (
-              <NativeSelect
-                {...control}
-                value={filter.action ?? ''}
-                onChange={(event) => onChange({ action: AUDIT_ACTIONS.find((action) => action === event.target.value) })}
-              >
-                <option value="">Any action</option>
-                {AUDIT_ACTIONS.map((action) => (
-                  <option key={action} value={action}>
-                    {actionText(action)}
-                  </option>
-                ))}
-              </NativeSelect>
-            )}
-          </Field>
+          <SelectField
+            label="Action"
+            value={filter.action ?? ''}
+            onChange={(event) => onChange({ action: AUDIT_ACTIONS.find((action) => action === event.target.value) })}
+          >
+            <option value="">Any action</option>
+            {AUDIT_ACTIONS.map((action) => (
+              <option key={action} value={action}>
+                {actionText(action)}
+              </option>
+            ))}
+          </SelectField>
           <Field
             label="Namespace"
             error={filter.namespace !== undefined && namespaceError(filter.namespace) !== null ? 'This is not a valid namespace' : null}
@@ -99,17 +96,15 @@ export function AuditFilters({ filter, utc, search, onChange, onClear }: AuditFi
           </Field>
           {(['from', 'to'] as const).map((edge) => (
             // On a phone, each field takes the full width. Otherwise its end would be cut off.
-            <Field key={edge} label={edge === 'from' ? 'From' : 'To'} className="max-sm:col-span-2">
-              {(control) => (
-                <TextInput
-                  {...control}
-                  type="datetime-local"
-                  step={1}
-                  value={toFieldTime(filter[edge], utc)}
-                  onChange={(event) => onChange({ [edge]: fromFieldTime(event.target.value, utc) })}
-                />
-              )}
-            </Field>
+            <TextField
+              key={edge}
+              label={edge === 'from' ? 'From' : 'To'}
+              layout="max-sm:col-span-2"
+              type="datetime-local"
+              step={1}
+              value={toFieldTime(filter[edge], utc)}
+              onChange={(event) => onChange({ [edge]: fromFieldTime(event.target.value, utc) })}
+            />
           ))}
         </div>
       ) : null}

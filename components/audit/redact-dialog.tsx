@@ -7,12 +7,12 @@ import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
 import { formatNumber, pluralize } from '../ui/format.ts';
 import { MessageField } from '../ui/message-field.tsx';
 import { ConfirmDialog } from '../shell/writes/confirm-dialog.tsx';
-import { Field, TextInput } from '../ui/field.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { toast } from '../ui/toast.ts';
 import { REDACTED_LENGTH } from '../../lib/contract/redaction.ts';
 import { writeFailure } from '../shell/writes/write-failure.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
+import { TextField, IDENTIFIER_INPUT } from '../ui/form-fields.tsx';
 
 const KIND_LABELS = {
   history: 'History',
@@ -64,20 +64,15 @@ export function RedactDialog({ onClose }: { readonly onClose: () => void }): Rea
         This cannot be undone.
       </p>
       <div className="flex flex-col gap-3 text-sm text-ink">
-        <Field label="Text to erase" hint={`At least ${REDACTED_LENGTH.min} characters. The match is exact, including case.`}>
-          {(control) => (
-            <TextInput
-              {...control}
-              value={text}
-              readOnly={redact.isPending}
-              onChange={({ target }) => edit(target.value)}
-              autoComplete="off"
-              autoCapitalize="none"
-              spellCheck={false}
-              className="font-mono"
-            />
-          )}
-        </Field>
+        <TextField
+          label="Text to erase"
+          hint={`At least ${REDACTED_LENGTH.min} characters. The match is exact, including case.`}
+          value={text}
+          readOnly={redact.isPending}
+          onChange={({ target }) => edit(target.value)}
+          autoComplete="off"
+          {...IDENTIFIER_INPUT}
+        />
         {plan === undefined ? null : (
           <>
             <Notice variant={plan.total === 0 ? 'info' : 'warn'} live="polite" title={foundText(plan.total)}>

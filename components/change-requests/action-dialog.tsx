@@ -7,14 +7,14 @@ import type { RolloutPreview } from '../../lib/contract/schemas/rollouts.ts';
 import { PlanChoice, type PlanInput, planInputOf, planOf } from '../rollouts/plan-fields.tsx';
 import { afterSteps } from '../shell/writes/after-steps.ts';
 import { useIdempotent } from '../shell/writes/use-idempotent.ts';
-import { fieldText, TextArea } from '../ui/field.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { operationFor } from './change-edits.ts';
 import { useKeepsRolledBackValue } from './earlier-iterations.tsx';
 import { ACTION_LABELS, type RequestAction, type Situation } from './next-actions.ts';
-import { ConfirmName, RequiredField, StepDialog, type StepDialogProps } from './step-dialog.tsx';
+import { ConfirmName, StepDialog, type StepDialogProps } from './step-dialog.tsx';
 import { useCommentDraft } from './use-comment-draft.ts';
 import type { RequestProps } from './use-request-step.ts';
+import { TextArea, fieldText, TextField } from '../ui/form-fields.tsx';
 
 const ROLLBACK_WARNING = 'This rolls back the rollout in progress: its instances return to the published values.';
 
@@ -52,7 +52,7 @@ export function ActionDialog(props: ActionDialogProps): ReactElement | undefined
             requests.controlRollout(request, { id: request.rollout?.id ?? '', action, emergency: fieldText(form, 'reason') })
           }
         >
-          <RequiredField label="Reason" name="reason" />
+          <TextField required label="Reason" name="reason" />
         </StepDialog>
       );
     case 'requestChanges':
@@ -164,7 +164,7 @@ function PublishDialog({ action: how, guarded, ...props }: ActionDialogProps): R
           title="A value in this request was rolled back. Publishing sends it to every client at once, with no automatic rollback."
         />
       ) : null}
-      {isEmergency ? <RequiredField label="Reason" name="reason" /> : null}
+      {isEmergency ? <TextField required label="Reason" name="reason" /> : null}
       {guarded ? <ConfirmName request={request} /> : null}
     </StepDialog>
   );

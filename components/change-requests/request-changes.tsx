@@ -14,7 +14,6 @@ import { Secret } from '../policies/secret.tsx';
 import { CodeEditor } from '../ui/editor/code-editor.tsx';
 import { ConflictDialog } from '../entries/editor/conflict-dialog.tsx';
 import { Button } from '../ui/button.tsx';
-import { fieldText, TextArea } from '../ui/field.tsx';
 import { type MenuPart, Menu } from '../ui/menu.tsx';
 import { COMMENT_CHARS_MAX } from '../../lib/contract/change-requests.ts';
 import type { EntryType } from '../../lib/contract/model.ts';
@@ -31,6 +30,7 @@ import { SkeletonLines } from '../ui/skeleton.tsx';
 import { isActive } from '../../lib/contract/rollouts.ts';
 import { lacksApprovers } from './next-actions.ts';
 import { InfoDialog } from '../ui/info-dialog.tsx';
+import { TextArea, fieldText } from '../ui/form-fields.tsx';
 
 const ENTER_AGAIN_HINT = 'The proposed value is restricted. Enter the value to propose.';
 

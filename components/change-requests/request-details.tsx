@@ -5,15 +5,15 @@ import { ReadersCount } from '../watch/readers-count.tsx';
 import { paths } from '../shell/paths.ts';
 import { Badge } from '../ui/badge.tsx';
 import { Button } from '../ui/button.tsx';
-import { fieldText } from '../ui/field.tsx';
 import { pluralize } from '../ui/format.ts';
 import { Link } from '../ui/link.tsx';
 import { Panel } from '../ui/page.tsx';
 import type { ChangeRequest } from '../../lib/contract/schemas/change-requests.ts';
 import { useClients } from '../watch/clients-link.tsx';
-import { RequiredField, StepDialog } from './step-dialog.tsx';
+import { StepDialog } from './step-dialog.tsx';
 import type { RequestProps } from './use-request-step.ts';
 import { STEP_LABELS } from './request-badge.tsx';
+import { fieldText, TextField } from '../ui/form-fields.tsx';
 
 /** The reviews of a change request, and its clients once it is published or if some are behind. */
 export function RequestDetails(props: RequestProps): ReactElement {
@@ -62,7 +62,7 @@ export function RequestDetails(props: RequestProps): ReactElement {
             requests.dismiss(request, { iteration, reviewer: reviewerToDismiss.id, reason: fieldText(form, 'reason') })
           }
         >
-          <RequiredField label="Reason" name="reason" />
+          <TextField required label="Reason" name="reason" />
         </StepDialog>
       )}
     </div>

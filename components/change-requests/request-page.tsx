@@ -10,7 +10,6 @@ import { hasCurrentRollout, RequestBadge } from './request-badge.tsx';
 import { RequestTimeline } from './request-timeline.tsx';
 import { Ago } from '../ui/time.tsx';
 import { Button } from '../ui/button.tsx';
-import { Field, fieldText, TextArea } from '../ui/field.tsx';
 import { Link } from '../ui/link.tsx';
 import { Page, Panel } from '../ui/page.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
@@ -23,7 +22,7 @@ import { RequestActions } from './request-actions.tsx';
 import { RequestChanges, editWarning } from './request-changes.tsx';
 import { RequestDetails } from './request-details.tsx';
 import { RequestRollout } from './request-rollout.tsx';
-import { EditedMeanwhile, RequiredField, StepDialog, StepError } from './step-dialog.tsx';
+import { EditedMeanwhile, StepDialog, StepError } from './step-dialog.tsx';
 import { ChangesSinceReview, EarlierRollouts } from './earlier-iterations.tsx';
 import { useCommentDraft } from './use-comment-draft.ts';
 import { LinkedText } from '../ui/linked-text.tsx';
@@ -33,6 +32,7 @@ import { useIdempotent } from '../shell/writes/use-idempotent.ts';
 import { Effects } from '../entries/review/edit-list.tsx';
 import { useRelated } from './use-related.tsx';
 import { ReachNotice } from '../inheritance/reach.tsx';
+import { TextArea, fieldText, TextField, TextAreaField } from '../ui/form-fields.tsx';
 
 /** Page of one change request. */
 export function RequestPage(name: RequestName): ReactElement {
@@ -134,10 +134,8 @@ function LoadedRequest({ request, notices }: { readonly request: ChangeRequest; 
             requests.edit(request, { iteration, title: fieldText(form, 'title'), description: fieldText(form, 'description') })
           }
         >
-          <RequiredField label="Title" name="title" maxLength={TITLE_CHARS_MAX} defaultValue={title} />
-          <Field label="Description">
-            {(control) => <TextArea {...control} name="description" rows={5} maxLength={COMMENT_CHARS_MAX} defaultValue={description} />}
-          </Field>
+          <TextField required label="Title" name="title" maxLength={TITLE_CHARS_MAX} defaultValue={title} />
+          <TextAreaField label="Description" name="description" rows={5} maxLength={COMMENT_CHARS_MAX} defaultValue={description} />
         </StepDialog>
       ) : null}
     </Page>

@@ -1,12 +1,11 @@
 'use client';
 
-import { type ComponentProps, type ReactElement, type ReactNode, useState } from 'react';
+import { type ReactElement, type ReactNode, useState } from 'react';
 import { isConfmanError } from '../../lib/client/errors.ts';
 import { EditList, Effects, confirmDeletionLabel } from '../entries/review/edit-list.tsx';
 import { Button } from '../ui/button.tsx';
 import { useRelated } from './use-related.tsx';
 import { ChangesIn } from '../policies/environment.tsx';
-import { Field, type FieldProps, TextInput } from '../ui/field.tsx';
 import { FormDialog } from '../shell/writes/form-dialog.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { type RequestProps, type StepCall, type StepState, useRequestStep } from './use-request-step.ts';
@@ -14,6 +13,7 @@ import { SkeletonLines } from '../ui/skeleton.tsx';
 import { useLive } from '../shell/live/live-provider.tsx';
 import { lacksLeader } from '../shell/writes/write-failure.ts';
 import type { Resolution } from '../inheritance/use-resolution.ts';
+import { TextField } from '../ui/form-fields.tsx';
 
 export interface StepDialogProps extends RequestProps {
   readonly title: string;
@@ -108,14 +108,6 @@ export function StepError({ error }: Pick<StepState, 'error'>): ReactElement | n
   return <Notice variant="bad" live="assertive" title={messageOf(error)} />;
 }
 
-export function RequiredField({ label, error, ...input }: ComponentProps<'input'> & Pick<FieldProps, 'label' | 'error'>): ReactElement {
-  return (
-    <Field label={label} error={error}>
-      {(control) => <TextInput {...control} required {...input} />}
-    </Field>
-  );
-}
-
 export function ConfirmName({ request: { namespace } }: Pick<RequestProps, 'request'>): ReactElement {
-  return <RequiredField label={confirmDeletionLabel(namespace)} name="name" pattern={namespace.replaceAll('.', '\\.')} />;
+  return <TextField required label={confirmDeletionLabel(namespace)} name="name" pattern={namespace.replaceAll('.', '\\.')} />;
 }

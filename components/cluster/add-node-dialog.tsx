@@ -5,8 +5,7 @@ import { type ReactElement, useState } from 'react';
 import { nodeFailuresText } from '../../lib/contract/cluster-health.ts';
 import { JoinProgress } from './join-progress.tsx';
 import { joiningOf, removalEffect, STANDBY_HINT, joiningTitle } from './joining.ts';
-import { Field, fieldText, TextInput } from '../ui/field.tsx';
-import { CheckField } from '../ui/form-fields.tsx';
+import { CheckField, fieldText, TextField, IDENTIFIER_INPUT } from '../ui/form-fields.tsx';
 import { FormDialog } from '../shell/writes/form-dialog.tsx';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import { baseUrlError, hostPortError, nodeIdError } from '../../lib/contract/names.ts';
@@ -123,26 +122,26 @@ function addedVoterText(status: ClusterStatus): string {
 }
 
 function Fields({ errors }: { readonly errors: Readonly<Record<string, string | null>> }): ReactElement {
-  const inputProps = { spellCheck: false, autoCapitalize: 'none', className: 'font-mono' } as const;
   return (
     <>
-      <Field label="Name" hint="The value of its id setting." error={errors['id']}>
-        {(control) => <TextInput {...control} {...inputProps} name="id" maxLength={63} />}
-      </Field>
-      <Field
+      <TextField label="Name" hint="The value of its id setting." error={errors['id']} {...IDENTIFIER_INPUT} name="id" maxLength={63} />
+      <TextField
         label="Peer address"
         hint="Host and port where the other nodes can reach it, such as node4.example.com:8444."
         error={errors['peer']}
-      >
-        {(control) => <TextInput {...control} {...inputProps} name="peer" maxLength={300} />}
-      </Field>
-      <Field
+        {...IDENTIFIER_INPUT}
+        name="peer"
+        maxLength={300}
+      />
+      <TextField
         label="Public address"
         hint="Base URL where clients can reach it, such as https://node4.example.com:8443."
         error={errors['url']}
-      >
-        {(control) => <TextInput {...control} {...inputProps} name="url" maxLength={500} inputMode="url" />}
-      </Field>
+        {...IDENTIFIER_INPUT}
+        name="url"
+        maxLength={500}
+        inputMode="url"
+      />
     </>
   );
 }

@@ -5,10 +5,10 @@ import { type ReactElement, useState } from 'react';
 import { usernameError } from '../../lib/contract/users.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { useIdempotent } from '../shell/writes/use-idempotent.ts';
-import { Field, fieldText, TextInput } from '../ui/field.tsx';
 import { FormDialog } from '../shell/writes/form-dialog.tsx';
 import { writeFailure } from '../shell/writes/write-failure.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
+import { fieldText, TextField } from '../ui/form-fields.tsx';
 
 /** Invites an administrator, and opens the invitation in this tab. */
 export function FirstAccountDialog({ onClose }: { readonly onClose: () => void }): ReactElement {
@@ -42,9 +42,7 @@ export function FirstAccountDialog({ onClose }: { readonly onClose: () => void }
       onSubmit={submit}
       onClose={onClose}
     >
-      <Field label="Username" error={fieldError}>
-        {(control) => <TextInput {...control} name="username" autoCapitalize="none" spellCheck={false} />}
-      </Field>
+      <TextField label="Username" error={fieldError} name="username" autoCapitalize="none" spellCheck={false} />
     </FormDialog>
   );
 }

@@ -7,11 +7,11 @@ import { scopeError } from '../../lib/contract/names.ts';
 import { usernameError } from '../../lib/contract/users.ts';
 import { RevealField } from '../restricted/reveal-field.tsx';
 import { RoleChoice } from './role-choice.tsx';
-import { Field, fieldText, TextInput } from '../ui/field.tsx';
 import { type FormError, FormDialog } from '../shell/writes/form-dialog.tsx';
 import { parseNames } from './key-state.ts';
 import { GROUPS_HINT } from './groups-hint.ts';
 import { ScopeField } from './scope-field.tsx';
+import { fieldText, TextField } from '../ui/form-fields.tsx';
 
 export interface InviteDialogProps {
   readonly pending: boolean;
@@ -49,18 +49,19 @@ export function InviteDialog({ pending, error, onSubmit, onClose }: InviteDialog
       onSubmit={submit}
       onClose={onClose}
     >
-      <Field label="Username" error={fieldErrors.username}>
-        {(control) => <TextInput {...control} name="username" autoComplete="off" autoCapitalize="none" spellCheck={false} />}
-      </Field>
-      <Field label="Display name (optional)">
-        {(control) => <TextInput {...control} name="name" autoComplete="off" maxLength={100} />}
-      </Field>
+      <TextField
+        label="Username"
+        error={fieldErrors.username}
+        name="username"
+        autoComplete="off"
+        autoCapitalize="none"
+        spellCheck={false}
+      />
+      <TextField label="Display name (optional)" name="name" autoComplete="off" maxLength={100} />
       <RoleChoice value={role} roles={[...ROLES, '']} onChange={setRole} />
       <ScopeField error={fieldErrors.scope} disabled={role === ''} />
       {role === '' ? null : <RevealField />}
-      <Field label="Groups (optional)" hint={GROUPS_HINT}>
-        {(control) => <TextInput {...control} name="groups" spellCheck={false} />}
-      </Field>
+      <TextField label="Groups (optional)" hint={GROUPS_HINT} name="groups" spellCheck={false} />
     </FormDialog>
   );
 }

@@ -4,12 +4,12 @@ import { type ReactElement, useState } from 'react';
 import { type Role, ROLES } from '../../lib/contract/model.ts';
 import { scopeError } from '../../lib/contract/names.ts';
 import type { CreateKeyRequest } from '../../lib/contract/schemas/access.ts';
-import { Field, fieldText, NativeSelect, TextInput } from '../ui/field.tsx';
 import { type FormError, FormDialog } from '../shell/writes/form-dialog.tsx';
 import { type Lifetime, expiryOf, parseNames } from './key-state.ts';
 import { RevealField } from '../restricted/reveal-field.tsx';
 import { ScopeField } from './scope-field.tsx';
 import { RoleChoice } from './role-choice.tsx';
+import { fieldText, TextField, SelectField } from '../ui/form-fields.tsx';
 
 const LIFETIME_LABELS = {
   never: 'never',
@@ -71,13 +71,15 @@ export function NewKeyDialog({ ownerRole, pending, error, onSubmit, onClose }: N
       onSubmit={submit}
       onClose={onClose}
     >
-      <Field
+      <TextField
         label="Name"
         hint={ownerRole === undefined ? 'Who or what uses it, for example billing-service' : 'What it is for, for example laptop'}
         error={fieldErrors.name}
-      >
-        {(control) => <TextInput {...control} name="name" maxLength={100} spellCheck={false} autoCapitalize="none" />}
-      </Field>
+        name="name"
+        maxLength={100}
+        spellCheck={false}
+        autoCapitalize="none"
+      />
       <RoleChoice roles={choices} value={role} onChange={setRole} />
       <ScopeField
         limitedHint={role === 'admin' ? 'An admin key that is limited to namespaces cannot manage keys or cluster members.' : undefined}
@@ -86,21 +88,20 @@ export function NewKeyDialog({ ownerRole, pending, error, onSubmit, onClose }: N
       />
       {role === 'backup' ? null : <RevealField />}
       <div className="flex flex-wrap gap-4">
-        <Field label="Expires" className="min-w-36 flex-1">
-          {(control) => (
-            <NativeSelect {...control} value={lifetime} onChange={(event) => setLifetime(event.target.value as Lifetime)}>
-              {(Object.keys(LIFETIME_LABELS) as Lifetime[]).map((each) => (
-                <option key={each} value={each}>
-                  {LIFETIME_LABELS[each]}
-                </option>
-              ))}
-            </NativeSelect>
-          )}
-        </Field>
+        <SelectField
+          label="Expires"
+          layout="min-w-36 flex-1"
+          value={lifetime}
+          onChange={(event) => setLifetime(event.target.value as Lifetime)}
+        >
+          {(Object.keys(LIFETIME_LABELS) as Lifetime[]).map((each) => (
+            <option key={each} value={each}>
+              {LIFETIME_LABELS[each]}
+            </option>
+          ))}
+        </SelectField>
         {lifetime === 'date' ? (
-          <Field label="Last day" error={fieldErrors.day} className="min-w-36 flex-1">
-            {(control) => <TextInput {...control} name="day" type="date" />}
-          </Field>
+          <TextField label="Last day" error={fieldErrors.day} layout="min-w-36 flex-1" name="day" type="date" />
         ) : null}
       </div>
     </FormDialog>

@@ -6,7 +6,6 @@ import { widenings } from '../../lib/contract/rule-changes.ts';
 import { scopeError } from '../../lib/contract/names.ts';
 import type { AccessRuleDocument, PutAccessRuleRequest } from '../../lib/contract/schemas/people.ts';
 import { Button } from '../ui/button.tsx';
-import { Field, fieldText, TextArea, TextInput } from '../ui/field.tsx';
 import { type FormError, FormDialog } from '../shell/writes/form-dialog.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { conditionText, readConditions } from '../../lib/contract/conditions.ts';
@@ -15,6 +14,7 @@ import { LOCAL_ISSUER, ruleNameError } from '../../lib/contract/users.ts';
 import { RevealField } from '../restricted/reveal-field.tsx';
 import { ScopeField } from './scope-field.tsx';
 import { RoleChoice } from './role-choice.tsx';
+import { fieldText, TextField, TextAreaField } from '../ui/form-fields.tsx';
 
 export interface RuleDialogProps {
   /** Saved version of the rule; null for a new rule. */
@@ -126,51 +126,37 @@ function RuleFields({ stored, issuers, fieldErrors }: RuleFieldsProps): ReactEle
   return (
     <>
       {stored === null ? (
-        <Field label="Name" error={fieldErrors.name}>
-          {(control) => <TextInput {...control} name="name" maxLength={63} spellCheck={false} autoCapitalize="none" />}
-        </Field>
+        <TextField label="Name" error={fieldErrors.name} name="name" maxLength={63} spellCheck={false} autoCapitalize="none" />
       ) : null}
       <datalist id={listId}>
         {issuers.map((one) => (
           <option key={one}>{one}</option>
         ))}
       </datalist>
-      <Field
+      <TextField
         label="Issuer"
         hint={
           issuer === '' || issuers.includes(issuer.trim())
             ? 'Pick a configured issuer, or enter the iss claim of its tokens'
             : 'This node is not configured for this issuer. The rule matches nobody until it is.'
         }
-      >
-        {(control) => (
-          <TextInput
-            {...control}
-            name="issuer"
-            list={listId}
-            value={issuer}
-            onChange={(event) => setIssuer(event.target.value)}
-            spellCheck={false}
-            className="font-mono"
-          />
-        )}
-      </Field>
-      <Field
+        name="issuer"
+        list={listId}
+        value={issuer}
+        onChange={(event) => setIssuer(event.target.value)}
+        spellCheck={false}
+        className="font-mono"
+      />
+      <TextAreaField
         label="Conditions"
         hint="One per line, and all must match: groups = platform-team, repository_owner_id = 65, or sub starts with system:serviceaccount:shop:"
         error={fieldErrors.when}
-      >
-        {(control) => (
-          <TextArea
-            {...control}
-            name="when"
-            rows={3}
-            className="font-mono"
-            spellCheck={false}
-            defaultValue={rule?.when.map(conditionText).join('\n')}
-          />
-        )}
-      </Field>
+        name="when"
+        rows={3}
+        className="font-mono"
+        spellCheck={false}
+        defaultValue={rule?.when.map(conditionText).join('\n')}
+      />
       <RoleChoice roles={ROLES} value={role} onChange={setRole} />
       <ScopeField initial={rule?.namespaces} error={fieldErrors.scope} />
       <RevealField granted={rule?.reveal} />

@@ -7,8 +7,8 @@ import { scopeError } from '../../lib/contract/names.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { namespacesQuery } from '../shell/queries/namespaces.ts';
 import { useNamespaceNames } from '../shell/queries/use-namespace-names.ts';
-import { Field, TextArea } from '../ui/field.tsx';
 import { parseNames } from './key-state.ts';
+import { Field, TextArea } from '../ui/form-fields.tsx';
 
 const HINT = 'One per line, including all namespaces below. */prod covers prod in every service. Leave empty for all.';
 

@@ -6,8 +6,8 @@ import { Button } from '../ui/button.tsx';
 import { writeClipboard } from '../ui/copy-text.ts';
 import { toast } from '../ui/toast.ts';
 import { Dialog, DialogBody, DialogFooter } from '../ui/dialog.tsx';
-import { Field, TextInput } from '../ui/field.tsx';
 import { Notice } from '../ui/notice.tsx';
+import { TextField } from '../ui/form-fields.tsx';
 
 export interface SecretDialogProps {
   readonly name: string;
@@ -67,18 +67,15 @@ export function SecretDialog({ name, secret, isInvitation = false, title, onDone
         ) : (
           <>
             <div className="flex items-end gap-2">
-              <Field label={isInvitation ? 'Invitation link' : 'Secret'} className="min-w-0 flex-1">
-                {(control) => (
-                  <TextInput
-                    {...control}
-                    ref={field}
-                    readOnly
-                    value={secret}
-                    className="font-mono"
-                    onFocus={(event) => event.currentTarget.select()}
-                  />
-                )}
-              </Field>
+              <TextField
+                label={isInvitation ? 'Invitation link' : 'Secret'}
+                layout="min-w-0 flex-1"
+                ref={field}
+                readOnly
+                value={secret}
+                className="font-mono"
+                onFocus={(event) => event.currentTarget.select()}
+              />
               <Button onClick={() => void copy()} variant="primary">
                 {copyState === 'copied' ? <Check aria-hidden /> : <Copy aria-hidden />}
                 {isInvitation ? 'Copy link and close' : 'Copy secret'}

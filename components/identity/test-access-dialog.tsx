@@ -3,9 +3,9 @@
 import { type ReactElement, useState } from 'react';
 import type { TryAccessAnswer, TryAccessRequest } from '../../lib/contract/schemas/people.ts';
 import { grantLines } from '../shell/grant-lines.ts';
-import { Field, fieldText, TextArea } from '../ui/field.tsx';
 import { FormDialog } from '../shell/writes/form-dialog.tsx';
 import { Notice } from '../ui/notice.tsx';
+import { fieldText, TextAreaField } from '../ui/form-fields.tsx';
 
 export interface TestAccessDialogProps {
   readonly pending: boolean;
@@ -35,9 +35,14 @@ export function TestAccessDialog({ pending, error, result, onSubmit, onClose }: 
       onSubmit={submit}
       onClose={onClose}
     >
-      <Field label="Issuer and claims (JSON)" error={fieldError}>
-        {(control) => <TextArea {...control} name="shown" rows={9} className="font-mono text-xs" spellCheck={false} />}
-      </Field>
+      <TextAreaField
+        label="Issuer and claims (JSON)"
+        error={fieldError}
+        name="shown"
+        rows={9}
+        className="font-mono text-xs"
+        spellCheck={false}
+      />
       {result === null ? null : (
         <Notice
           variant={result.rules.length === 0 ? 'warn' : 'ok'}

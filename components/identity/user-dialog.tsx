@@ -2,9 +2,9 @@
 
 import type { ReactElement } from 'react';
 import type { LocalUser, ResetUserRequest } from '../../lib/contract/schemas/users.ts';
-import { Field, fieldText, TextInput } from '../ui/field.tsx';
 import { type FormError, FormDialog } from '../shell/writes/form-dialog.tsx';
 import { GROUPS_HINT } from './groups-hint.ts';
+import { fieldText, TextField } from '../ui/form-fields.tsx';
 
 export interface UserDialogProps {
   readonly user: LocalUser;
@@ -33,12 +33,8 @@ export function UserDialog({ user, pending, error, onSubmit, onClose }: UserDial
       onSubmit={submit}
       onClose={onClose}
     >
-      <Field label="Groups (optional)" hint={GROUPS_HINT}>
-        {(control) => <TextInput {...control} name="groups" defaultValue={shownGroups} spellCheck={false} />}
-      </Field>
-      <Field label="Display name (optional)">
-        {(control) => <TextInput {...control} name="name" defaultValue={user.name} autoComplete="off" maxLength={100} />}
-      </Field>
+      <TextField label="Groups (optional)" hint={GROUPS_HINT} name="groups" defaultValue={shownGroups} spellCheck={false} />
+      <TextField label="Display name (optional)" name="name" defaultValue={user.name} autoComplete="off" maxLength={100} />
     </FormDialog>
   );
 }

@@ -5,8 +5,8 @@ import { type DragEvent, type ReactElement, useRef, useState } from 'react';
 import { dialectOfName } from '../../lib/values/shape.ts';
 import { Button } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
-import { Field, NativeSelect, TextArea } from '../ui/field.tsx';
-import { CheckField } from '../ui/form-fields.tsx';
+import { NativeSelect } from '../ui/field.tsx';
+import { CheckField, TextAreaField } from '../ui/form-fields.tsx';
 import { pluralize } from '../ui/format.ts';
 import { type TextFile, readTextFile } from './file-entries.ts';
 import { IMPORT_FORMAT_LABELS } from './format-labels.ts';
@@ -144,19 +144,16 @@ function DocumentFields({ source, onSource }: Pick<ImportSourceFieldsProps, 'sou
     isFormatChosen || source.files.length > 0 ? source.format : (formatOfText(document) ?? emptySource.format);
   return (
     <>
-      <Field label="Document (.env, YAML, JSON, TOML, INI or properties)" hint="A map of keys to values, or a file exported from Confman.">
-        {(control) => (
-          <TextArea
-            {...control}
-            data-autofocus
-            rows={5}
-            value={source.document}
-            spellCheck={false}
-            onChange={({ target }) => onSource({ ...source, document: target.value, format: formatOf(target.value) })}
-            className="scroll-thin font-mono"
-          />
-        )}
-      </Field>
+      <TextAreaField
+        label="Document (.env, YAML, JSON, TOML, INI or properties)"
+        hint="A map of keys to values, or a file exported from Confman."
+        data-autofocus
+        rows={5}
+        value={source.document}
+        spellCheck={false}
+        onChange={({ target }) => onSource({ ...source, document: target.value, format: formatOf(target.value) })}
+        className="scroll-thin font-mono"
+      />
       <div className="flex flex-wrap items-center gap-x-5 gap-y-2">
         <label className="flex items-center gap-2 text-sm">
           <span className="text-ink-soft">Format</span>

@@ -4,10 +4,10 @@ import { Button } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
 import { formatNumber } from '../ui/format.ts';
 import { Kbd } from '../ui/kbd.tsx';
-import { Field, NativeSelect } from '../ui/field.tsx';
 import { useHydrated } from '../ui/use-hydrated.ts';
 import { LAB_MODES, type LabMode, type Plan } from './run.ts';
 import { covers } from '../../lib/contract/scope.ts';
+import { SelectField } from '../ui/form-fields.tsx';
 
 const MODE_LABELS = { eventual: 'eventual', 'read-your-writes': 'read-your-writes', linearizable: 'linearizable' } as const;
 
@@ -59,20 +59,12 @@ export function PlanForm({ plan, nodes, running, disabled, via, warning, onChang
       }}
     >
       <div className="grid gap-4 sm:grid-cols-2">
-        <Field label="Write on">
-          {(control) => (
-            <NativeSelect {...control} value={plan.writeNode} onChange={({ target }) => onChange({ ...plan, writeNode: target.value })}>
-              {options}
-            </NativeSelect>
-          )}
-        </Field>
-        <Field label="Then read on">
-          {(control) => (
-            <NativeSelect {...control} value={plan.readNode} onChange={({ target }) => onChange({ ...plan, readNode: target.value })}>
-              {options}
-            </NativeSelect>
-          )}
-        </Field>
+        <SelectField label="Write on" value={plan.writeNode} onChange={({ target }) => onChange({ ...plan, writeNode: target.value })}>
+          {options}
+        </SelectField>
+        <SelectField label="Then read on" value={plan.readNode} onChange={({ target }) => onChange({ ...plan, readNode: target.value })}>
+          {options}
+        </SelectField>
       </div>
       <fieldset>
         <legend className="mb-1.5 text-sm font-medium">Read mode</legend>
@@ -83,28 +75,22 @@ export function PlanForm({ plan, nodes, running, disabled, via, warning, onChang
         </div>
       </fieldset>
       {plan.mode === 'eventual' ? null : (
-        <Field
+        <SelectField
           label={`If the node has not caught up after ${formatNumber(plan.waitMs / 1000)} s`}
           hint={
             plan.readNode === via
               ? undefined
               : `A request is forwarded only once. To let the leader answer, open this page on ${plan.readNode}.`
           }
-          className="max-w-md"
+          layout="max-w-md"
+          value={plan.onTimeout}
+          onChange={({ target }) => onChange({ ...plan, onTimeout: target.value === 'forward' ? 'forward' : 'fail' })}
         >
-          {(control) => (
-            <NativeSelect
-              {...control}
-              value={plan.onTimeout}
-              onChange={({ target }) => onChange({ ...plan, onTimeout: target.value === 'forward' ? 'forward' : 'fail' })}
-            >
-              <option value="fail">return an error</option>
-              <option value="forward" disabled={plan.readNode !== via}>
-                let the leader answer
-              </option>
-            </NativeSelect>
-          )}
-        </Field>
+          <option value="fail">return an error</option>
+          <option value="forward" disabled={plan.readNode !== via}>
+            let the leader answer
+          </option>
+        </SelectField>
       )}
       <div className="flex flex-wrap items-center gap-3">
         <Button type="submit" variant="primary" size="lg" disabled={!hydrated} aria-disabled={running || disabled}>

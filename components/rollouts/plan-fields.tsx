@@ -7,8 +7,8 @@ import { planMs } from '../../lib/contract/rollouts.ts';
 import type { RolloutPlan, RolloutPreview } from '../../lib/contract/schemas/rollouts.ts';
 import { parseLimit, parseStages, planText } from '../policies/plan-input.ts';
 import { Button } from '../ui/button.tsx';
-import { Field, TextInput } from '../ui/field.tsx';
 import { countOf } from '../../lib/kernel/count-of.ts';
+import { TextField } from '../ui/form-fields.tsx';
 
 const LABELS = {
   stages: 'Stages',
@@ -72,17 +72,15 @@ export function PlanChoice({ preview, input, readOnly = false, onChange }: PlanC
       {input === null ? null : (
         <div ref={focusFirst} className="grid grid-cols-2 gap-3 md:grid-cols-4">
           {names.map((name) => (
-            <Field key={name} label={LABELS[name]} error={validatePlan(input)[name] ?? null}>
-              {(control) => (
-                <TextInput
-                  {...control}
-                  required
-                  value={input[name]}
-                  readOnly={readOnly}
-                  onChange={({ target }) => onChange({ ...input, [name]: target.value })}
-                />
-              )}
-            </Field>
+            <TextField
+              key={name}
+              label={LABELS[name]}
+              error={validatePlan(input)[name] ?? null}
+              required
+              value={input[name]}
+              readOnly={readOnly}
+              onChange={({ target }) => onChange({ ...input, [name]: target.value })}
+            />
           ))}
         </div>
       )}

@@ -3,8 +3,8 @@
 import { Plus, X } from 'lucide-react';
 import { type ReactElement, useId, useState } from 'react';
 import { Button } from '../ui/button.tsx';
-import { NativeSelect, TextArea, TextInput } from '../ui/field.tsx';
-import { CheckField } from '../ui/form-fields.tsx';
+import { NativeSelect, TextInput } from '../ui/field.tsx';
+import { CheckField, TextArea } from '../ui/form-fields.tsx';
 import { EMPTY_RULE, RULE_KINDS, type RuleForm, schemaOf } from './rule-form.ts';
 
 const KIND_LABELS = {

@@ -8,7 +8,7 @@ import { formatNumber, pluralize } from '../ui/format.ts';
 import { SearchResults } from './search-results.tsx';
 import { paths } from '../shell/paths.ts';
 import { Button } from '../ui/button.tsx';
-import { fieldText, NativeSelect, TextInput } from '../ui/field.tsx';
+import { NativeSelect, TextInput } from '../ui/field.tsx';
 import { useFocusAtStart } from '../ui/focus.ts';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import type { SearchScope } from '../entries/queries/search.ts';
@@ -17,6 +17,7 @@ import { type FirstFailure, readState } from '../shell/reads/read-state.ts';
 import { SearchProgress } from './search-progress.tsx';
 import { useSearch } from './use-search.ts';
 import { VersionLine } from '../entries/version-line.tsx';
+import { fieldText } from '../ui/form-fields.tsx';
 
 const SCOPE_LABELS = { both: 'Keys and values', key: 'Keys', value: 'Values' } as const;
 

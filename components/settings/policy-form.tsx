@@ -11,8 +11,8 @@ import { joinTruncated } from '../../lib/kernel/truncate.ts';
 import { deriveSchema, formOf, type RuleForm } from '../schemas/rule-form.ts';
 import { SchemaFields } from '../schemas/schema-fields.tsx';
 import { errorAt } from '../shell/field-errors.ts';
-import { Field, NativeSelect, TextArea, TextInput } from '../ui/field.tsx';
-import { CheckField, NameField } from '../ui/form-fields.tsx';
+import { TextInput } from '../ui/field.tsx';
+import { CheckField, NameField, Field, TextArea, SelectField } from '../ui/form-fields.tsx';
 import { Panel } from '../ui/page.tsx';
 import { toast } from '../ui/toast.ts';
 import { ColourOptions, LabelRows } from './label-rows.tsx';
@@ -261,17 +261,13 @@ export function PolicyForm({ environments, ...props }: PolicyFormProps & { reado
       </Section>
       <Section title="Labels and protection" {...sectionPropsOf('label', 'colour', 'labels', 'protected', 'except')}>
         {texts(['label'])}
-        <Field label={FIELDS.colour.label}>
-          {(control) => (
-            <NativeSelect
-              {...control}
-              value={drafts.textOf(path, 'colour')}
-              onChange={({ target }) => drafts.set(path, 'colour', target.value)}
-            >
-              <ColourOptions />
-            </NativeSelect>
-          )}
-        </Field>
+        <SelectField
+          label={FIELDS.colour.label}
+          value={drafts.textOf(path, 'colour')}
+          onChange={({ target }) => drafts.set(path, 'colour', target.value)}
+        >
+          <ColourOptions />
+        </SelectField>
         <Rows {...props} name="labels">
           <LabelRows
             rules={JSON.parse(drafts.textOf(path, 'labels')) as readonly LabelRule[]}

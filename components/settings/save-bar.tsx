@@ -9,8 +9,8 @@ import type { EditedPolicy, PolicyDrafts } from './use-policy-drafts.ts';
 import type { PolicySave } from './use-policy-save.ts';
 import { TypedName } from '../ui/typed-name.tsx';
 import { Refusal } from './refusal.tsx';
-import { Field, TextInput } from '../ui/field.tsx';
 import { lacksLeader } from '../shell/writes/write-failure.ts';
+import { TextField } from '../ui/form-fields.tsx';
 
 const TEXT_CHARS_MAX = 200;
 
@@ -76,11 +76,13 @@ export function SaveBar({ drafts, saving }: { readonly drafts: PolicyDrafts; rea
         )}
       </div>
       {emergency === null ? null : (
-        <Field label="Reason for the emergency change" hint="It is audited. Without an emergency, first propose these values as overrides.">
-          {(control) => (
-            <TextInput {...control} maxLength={200} value={emergency.reason} onChange={({ target }) => emergency.set(target.value)} />
-          )}
-        </Field>
+        <TextField
+          label="Reason for the emergency change"
+          hint="It is audited. Without an emergency, first propose these values as overrides."
+          maxLength={200}
+          value={emergency.reason}
+          onChange={({ target }) => emergency.set(target.value)}
+        />
       )}
       {confirmations.map(({ path, why, typed, set }) => (
         <TypedName key={path} label={`${why}. Type its name to confirm`} value={typed} onChange={set} />

@@ -9,7 +9,6 @@ import { paths } from '../shell/paths.ts';
 import { GroupName } from './group-mark.tsx';
 import type { Mark } from './marks.ts';
 import { Button, buttonStyle } from '../ui/button.tsx';
-import { Field, fieldText, TextInput } from '../ui/field.tsx';
 import { Panel } from '../ui/page.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { namespaceError } from '../../lib/contract/names.ts';
@@ -19,6 +18,7 @@ import { useConsole } from '../shell/console-provider.tsx';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import { readState } from '../shell/reads/read-state.ts';
 import { formatHex } from './ranges.ts';
+import { fieldText, TextField, IDENTIFIER_INPUT } from '../ui/form-fields.tsx';
 
 export interface PlacementPanelProps {
   /** Namespace in the URL; null if there is none. */
@@ -44,25 +44,17 @@ export function PlacementPanel({ namespace, marks }: PlacementPanelProps): React
   return (
     <Panel title="Find a namespace">
       <form onSubmit={submit} noValidate className="flex flex-wrap items-start gap-2">
-        <Field
+        <TextField
           label="Namespace"
           hint="This also works for namespaces that do not exist yet."
           error={error}
-          className="max-w-xl min-w-56 flex-1"
-        >
-          {(control) => (
-            <TextInput
-              {...control}
-              key={namespace ?? ''}
-              name="namespace"
-              defaultValue={namespace ?? ''}
-              placeholder="teams/payments/prod"
-              className="font-mono"
-              spellCheck={false}
-              autoCapitalize="none"
-            />
-          )}
-        </Field>
+          layout="max-w-xl min-w-56 flex-1"
+          key={namespace ?? ''}
+          name="namespace"
+          defaultValue={namespace ?? ''}
+          placeholder="teams/payments/prod"
+          {...IDENTIFIER_INPUT}
+        />
         <Button type="submit" className="sm:mt-6">
           <Search aria-hidden />
           Look up

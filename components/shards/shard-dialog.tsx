@@ -5,11 +5,11 @@ import { pluralize } from '../ui/format.ts';
 import type { Mark } from './marks.ts';
 import { parsePartitions, partitionsText } from './ranges.ts';
 import { activeGroups, FIRST_GROUP, stayRequest } from './preconditions.ts';
-import { Field, NativeSelect, TextInput } from '../ui/field.tsx';
 import { namespaceError } from '../../lib/contract/names.ts';
 import type { Registry, ShardMove, ShardRoute } from '../../lib/contract/schemas/shards.ts';
 import { isGroupId } from '../../lib/contract/token.ts';
 import { ChangeDialog, type ChangeDialogProps, type ShardRequest } from './change-dialog.tsx';
+import { TextField, SelectField, IDENTIFIER_INPUT } from '../ui/form-fields.tsx';
 
 /** A change whose dialog is open. */
 export type ShardAction =
@@ -30,8 +30,6 @@ export interface ShardDialogProps {
   readonly marks: ReadonlyMap<string, Mark>;
   readonly onClose: () => void;
 }
-
-const IDENTIFIER_INPUT = { spellCheck: false, autoCapitalize: 'none', className: 'font-mono' } as const;
 
 /** Dialog for any change. */
 export function ShardDialog(props: ShardDialogProps): ReactElement {
@@ -203,22 +201,16 @@ function CreateDialog({ registry, nodes, marks, onClose }: ShardDialogProps): Re
       onClose={onClose}
     >
       <Lead>The new group starts empty. Route prefixes or partitions to it afterwards.</Lead>
-      <Field
+      <TextField
         label="Name"
         hint="Starts with a lower-case letter, followed by lower-case letters, digits and hyphens. It cannot be changed later."
         error={showErrors || isNameTaken ? errors.id : null}
-      >
-        {(control) => (
-          <TextInput
-            {...control}
-            {...IDENTIFIER_INPUT}
-            ref={field}
-            value={id}
-            maxLength={32}
-            onChange={(event) => setId(event.target.value)}
-          />
-        )}
-      </Field>
+        {...IDENTIFIER_INPUT}
+        ref={field}
+        value={id}
+        maxLength={32}
+        onChange={(event) => setId(event.target.value)}
+      />
       <fieldset>
         <legend className="text-sm font-medium">Nodes</legend>
         <div className="mt-1 flex flex-wrap gap-x-4 gap-y-1.5">
@@ -264,18 +256,14 @@ function GroupSelect({
   readonly onChange: (group: string) => void;
 }): ReactElement {
   return (
-    <Field label="To group" error={error}>
-      {(control) => (
-        <NativeSelect {...control} value={value} className="font-mono" onChange={(event) => onChange(event.target.value)}>
-          <option value="">Choose a group</option>
-          {activeGroups(registry).map(({ id }) => (
-            <option key={id} value={id}>
-              {id}
-            </option>
-          ))}
-        </NativeSelect>
-      )}
-    </Field>
+    <SelectField label="To group" error={error} value={value} className="font-mono" onChange={(event) => onChange(event.target.value)}>
+      <option value="">Choose a group</option>
+      {activeGroups(registry).map(({ id }) => (
+        <option key={id} value={id}>
+          {id}
+        </option>
+      ))}
+    </SelectField>
   );
 }
 
@@ -308,22 +296,16 @@ function RouteDialog({ registry, marks, onClose, route }: ShardDialogProps & { r
       onClose={onClose}
     >
       {route === null ? (
-        <Field
+        <TextField
           label="Prefix"
           hint="Applies to this namespace and everything below it, for example teams/payments."
           error={showErrors ? errors.prefix : null}
-        >
-          {(control) => (
-            <TextInput
-              {...control}
-              {...IDENTIFIER_INPUT}
-              ref={field}
-              value={typed}
-              maxLength={700}
-              onChange={(event) => setTyped(event.target.value)}
-            />
-          )}
-        </Field>
+          {...IDENTIFIER_INPUT}
+          ref={field}
+          value={typed}
+          maxLength={700}
+          onChange={(event) => setTyped(event.target.value)}
+        />
       ) : null}
       <GroupSelect
         registry={registry}
@@ -371,15 +353,15 @@ function PartitionsDialog({ registry, marks, onClose, picked }: ShardDialogProps
       initialFocus={field}
       onClose={onClose}
     >
-      <Field
+      <TextField
         label="Partitions"
         hint="Numbers and ranges from 0 to 255, for example 0-15, 32."
         error={showErrors || invalidPart !== null ? errors.which : null}
-      >
-        {(control) => (
-          <TextInput {...control} {...IDENTIFIER_INPUT} ref={field} value={typed} onChange={(event) => setTyped(event.target.value)} />
-        )}
-      </Field>
+        {...IDENTIFIER_INPUT}
+        ref={field}
+        value={typed}
+        onChange={(event) => setTyped(event.target.value)}
+      />
       <GroupSelect registry={registry} value={group} error={showErrors || isUnchanged ? errors.group : null} onChange={setGroup} />
     </ChangeDialog>
   );

@@ -1,5 +1,81 @@
-import { type ReactElement, type ReactNode, useId } from 'react';
-import { Field, type FieldProps, TextInput } from './field.tsx';
+import { type ComponentProps, type ReactElement, type ReactNode, useId } from 'react';
+import { cx } from './cx.ts';
+import { NativeSelect, TextInput } from './field.tsx';
+
+/** Attributes of a field for a key, a path or an address. */
+export const IDENTIFIER_INPUT = { spellCheck: false, autoCapitalize: 'none', className: 'font-mono' } as const;
+
+export function TextArea({ className, ...rest }: ComponentProps<'textarea'>): ReactElement {
+  return <textarea className={cx('field-box py-1.5', className)} {...rest} />;
+}
+
+export interface FieldProps {
+  readonly label: string;
+  readonly hint?: string | undefined;
+  readonly error?: string | null | undefined;
+  readonly className?: string | undefined;
+  /** Renders the control. It gets the ids that connect it with the label, hint and error. */
+  readonly children: (control: {
+    readonly id: string;
+    readonly 'aria-describedby': string | undefined;
+    readonly 'aria-invalid': true | undefined;
+  }) => ReactNode;
+}
+
+/** A control with its label, a hint, and an error if its value is wrong. */
+export function Field({ label, hint, error, className, children }: FieldProps): ReactElement {
+  const id = useId();
+  const isInvalid = error !== null && error !== undefined;
+  const note = isInvalid ? error : hint;
+  return (
+    <div className={cx('flex flex-col gap-1', className)}>
+      <label htmlFor={id} className="text-sm font-medium">
+        {label}
+      </label>
+      {children({ id, 'aria-describedby': note === undefined ? undefined : `${id}-note`, 'aria-invalid': isInvalid ? true : undefined })}
+      {note === undefined ? null : (
+        <p id={`${id}-note`} className={cx('text-xs', isInvalid ? 'text-bad' : 'text-ink-faint')} role={isInvalid ? 'alert' : undefined}>
+          {note}
+        </p>
+      )}
+    </div>
+  );
+}
+
+/** Returns the value of a text field in a form, without spaces at its ends. */
+export function fieldText(form: FormData, name: string): string {
+  const value = form.get(name);
+  return typeof value === 'string' ? value.trim() : '';
+}
+
+interface Labelled extends Pick<FieldProps, 'label' | 'hint' | 'error'> {
+  /** Classes of the element around the label and the control. */
+  readonly layout?: string | undefined;
+}
+
+export function TextField({ label, hint, error, layout, ...rest }: Labelled & ComponentProps<'input'>): ReactElement {
+  return (
+    <Field label={label} hint={hint} error={error} className={layout}>
+      {(control) => <TextInput {...control} {...rest} />}
+    </Field>
+  );
+}
+
+export function TextAreaField({ label, hint, error, layout, ...rest }: Labelled & ComponentProps<'textarea'>): ReactElement {
+  return (
+    <Field label={label} hint={hint} error={error} className={layout}>
+      {(control) => <TextArea {...control} {...rest} />}
+    </Field>
+  );
+}
+
+export function SelectField({ label, hint, error, layout, ...rest }: Labelled & ComponentProps<'select'>): ReactElement {
+  return (
+    <Field label={label} hint={hint} error={error} className={layout}>
+      {(control) => <NativeSelect {...control} {...rest} />}
+    </Field>
+  );
+}
 
 export interface NameFieldProps extends Pick<FieldProps, 'label' | 'hint' | 'error' | 'className'> {
   readonly value: string;
@@ -24,9 +100,7 @@ export function NameField({ value, placeholder, suggestions, first, onChange, ..
             value={value}
             placeholder={placeholder}
             onChange={(event) => onChange(event.target.value)}
-            className="font-mono"
-            spellCheck={false}
-            autoCapitalize="none"
+            {...IDENTIFIER_INPUT}
           />
           {suggestions && (
             <datalist id={list}>

@@ -1,5 +1,5 @@
 import type { ReactElement, RefObject } from 'react';
-import { Field, TextInput } from './field.tsx';
+import { TextField } from './form-fields.tsx';
 
 export interface MessageFieldProps {
   readonly value: string;
@@ -10,17 +10,13 @@ export interface MessageFieldProps {
 /** Field for the reason of a change. */
 export function MessageField({ value, onChange, field }: MessageFieldProps): ReactElement {
   return (
-    <Field label="Why are you making this change? (optional)">
-      {(control) => (
-        <TextInput
-          {...(field === undefined ? {} : { ref: field })}
-          {...control}
-          value={value}
-          onChange={(event) => onChange(event.target.value)}
-          maxLength={1000}
-          placeholder="Shown in the history"
-        />
-      )}
-    </Field>
+    <TextField
+      label="Why are you making this change? (optional)"
+      {...(field === undefined ? {} : { ref: field })}
+      value={value}
+      onChange={(event) => onChange(event.target.value)}
+      maxLength={1000}
+      placeholder="Shown in the history"
+    />
   );
 }

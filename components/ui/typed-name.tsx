@@ -1,5 +1,5 @@
 import type { ReactElement } from 'react';
-import { Field, TextInput } from './field.tsx';
+import { TextField, IDENTIFIER_INPUT } from './form-fields.tsx';
 
 export interface TypedNameProps {
   readonly label: string;
@@ -9,19 +9,5 @@ export interface TypedNameProps {
 
 /** Field for the name of something that will be deleted permanently. Typing the name confirms the deletion. */
 export function TypedName({ label, value, onChange }: TypedNameProps): ReactElement {
-  return (
-    <Field label={label}>
-      {(control) => (
-        <TextInput
-          {...control}
-          data-confirms
-          value={value}
-          onChange={(event) => onChange(event.target.value)}
-          className="font-mono"
-          spellCheck={false}
-          autoCapitalize="none"
-        />
-      )}
-    </Field>
-  );
+  return <TextField label={label} data-confirms value={value} onChange={(event) => onChange(event.target.value)} {...IDENTIFIER_INPUT} />;
 }

@@ -3,9 +3,8 @@
 import { type ReactElement, useState } from 'react';
 import type { PutWebhookRequest, Webhook } from '../../lib/contract/schemas/webhooks.ts';
 import { DEFAULT_TOPICS, WEBHOOK_FORMATS, WEBHOOK_TOPICS } from '../../lib/contract/webhooks.ts';
-import { Field, fieldText, NativeSelect, TextInput } from '../ui/field.tsx';
 import { type FormError, FormDialog } from '../shell/writes/form-dialog.tsx';
-import { CheckField } from '../ui/form-fields.tsx';
+import { CheckField, fieldText, TextField, SelectField } from '../ui/form-fields.tsx';
 import { parseNames } from '../identity/key-state.ts';
 import { ScopeField } from '../identity/scope-field.tsx';
 import { TOPIC_LABELS, FORMAT_LABELS } from './webhook-card.tsx';
@@ -40,28 +39,23 @@ export function WebhookDialog({ hook, pending, error, onSubmit, onClose }: Webho
       onSubmit={submit}
       onClose={onClose}
     >
-      {hook === null ? (
-        <Field label="Name">
-          {(control) => <TextInput {...control} name="name" required maxLength={63} spellCheck={false} autoCapitalize="none" />}
-        </Field>
-      ) : null}
-      <Field
+      {hook === null ? <TextField label="Name" name="name" required maxLength={63} spellCheck={false} autoCapitalize="none" /> : null}
+      <TextField
         label="URL"
         hint={hook === null ? 'Treated as a secret: after saving, only its host is shown.' : `Leave empty to keep the URL at ${hook.host}.`}
-      >
-        {(control) => <TextInput {...control} name="url" type="url" required={hook === null} autoComplete="off" className="font-mono" />}
-      </Field>
-      <Field label="Format">
-        {(control) => (
-          <NativeSelect {...control} name="format" defaultValue={hook?.format}>
-            {WEBHOOK_FORMATS.map((format) => (
-              <option key={format} value={format}>
-                {FORMAT_LABELS[format]}
-              </option>
-            ))}
-          </NativeSelect>
-        )}
-      </Field>
+        name="url"
+        type="url"
+        required={hook === null}
+        autoComplete="off"
+        className="font-mono"
+      />
+      <SelectField label="Format" name="format" defaultValue={hook?.format}>
+        {WEBHOOK_FORMATS.map((format) => (
+          <option key={format} value={format}>
+            {FORMAT_LABELS[format]}
+          </option>
+        ))}
+      </SelectField>
       <fieldset className="grid grid-cols-2 gap-1">
         <legend className="mb-1 text-sm font-medium">Events</legend>
         {[...new Set([...WEBHOOK_TOPICS, ...(hook?.events ?? [])])].map((topic) => (

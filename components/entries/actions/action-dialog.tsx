@@ -15,7 +15,7 @@ import { ImportPreview } from '../../import-export/import-preview.tsx';
 import { usePolicies, ChangesIn } from '../../policies/environment.tsx';
 import { ImportSourceFields } from '../../import-export/import-source.tsx';
 import { paths } from '../../shell/paths.ts';
-import { CheckField } from '../../ui/form-fields.tsx';
+import { CheckField, fieldText, TextField, TextAreaField } from '../../ui/form-fields.tsx';
 import { toast } from '../../ui/toast.ts';
 import type { Entry, Namespace } from '../../../lib/contract/model.ts';
 import { importEdits } from '../../../lib/changes/import-edits.ts';
@@ -27,7 +27,6 @@ import { CopyNamespace } from './copy-namespace-dialog.tsx';
 import { NewKey } from './new-key-dialog.tsx';
 import { NewService } from './new-service-dialog.tsx';
 import { CreateNamespace } from './create-namespace.tsx';
-import { Field, fieldText, TextArea, TextInput } from '../../ui/field.tsx';
 import { FormDialog } from '../../shell/writes/form-dialog.tsx';
 
 /** An action that opens a dialog, with the entries that it concerns. */
@@ -190,12 +189,8 @@ function EditNamespaceDialog({ about, pending, error, onSubmit, onClose }: EditN
       onSubmit={(form) => onSubmit({ description: fieldText(form, 'description'), owner: fieldText(form, 'owner') })}
       onClose={onClose}
     >
-      <Field label="What is it for? (optional)">
-        {(control) => <TextArea {...control} name="description" rows={3} maxLength={2000} defaultValue={about.description} />}
-      </Field>
-      <Field label="Who is responsible for it? (optional)">
-        {(control) => <TextInput {...control} name="owner" maxLength={200} defaultValue={about.owner} />}
-      </Field>
+      <TextAreaField label="What is it for? (optional)" name="description" rows={3} maxLength={2000} defaultValue={about.description} />
+      <TextField label="Who is responsible for it? (optional)" name="owner" maxLength={200} defaultValue={about.owner} />
     </FormDialog>
   );
 }

@@ -8,8 +8,7 @@ import { EnvironmentBadge, usePolicyOf } from '../../policies/environment.tsx';
 import { useNewVisibility } from './use-new-visibility.tsx';
 import { isSecretKey } from '../../../lib/contract/secrets.ts';
 import { leafOf } from '../../../lib/changes/stages.ts';
-import { Field, NativeSelect, TextArea, TextInput } from '../../ui/field.tsx';
-import { CheckField, NameField } from '../../ui/form-fields.tsx';
+import { CheckField, NameField, TextArea, TextField, SelectField } from '../../ui/form-fields.tsx';
 import { ENTRY_TYPES, type EntryType } from '../../../lib/contract/model.ts';
 import { isKey, keyError } from '../../../lib/contract/names.ts';
 import { suggestType } from '../../../lib/values/suggest-type.ts';
@@ -85,23 +84,21 @@ export function NewKey({
       {isSecret ? <p className="text-xs text-ink-soft">A secret is saved only where you enter it.</p> : null}
       {visibilityField}
       <div className="grid gap-3 sm:grid-cols-3">
-        <Field label="Type">
-          {(control) => (
-            <NativeSelect {...control} value={chosenType} onChange={(event) => setType(event.target.value as EntryType | '')}>
-              <option value="">{TYPE_LABELS[suggestedType]} (suggested)</option>
-              {ENTRY_TYPES.map((each) => (
-                <option key={each} value={each}>
-                  {TYPE_LABELS[each]}
-                </option>
-              ))}
-            </NativeSelect>
-          )}
-        </Field>
-        <Field label="Description (optional)" className="sm:col-span-2">
-          {(control) => (
-            <TextInput {...control} value={description} maxLength={2000} onChange={(event) => setDescription(event.target.value)} />
-          )}
-        </Field>
+        <SelectField label="Type" value={chosenType} onChange={(event) => setType(event.target.value as EntryType | '')}>
+          <option value="">{TYPE_LABELS[suggestedType]} (suggested)</option>
+          {ENTRY_TYPES.map((each) => (
+            <option key={each} value={each}>
+              {TYPE_LABELS[each]}
+            </option>
+          ))}
+        </SelectField>
+        <TextField
+          label="Description (optional)"
+          layout="sm:col-span-2"
+          value={description}
+          maxLength={2000}
+          onChange={(event) => setDescription(event.target.value)}
+        />
       </div>
       {targets.length === 1 && !isRaised && valueIn(firstTarget) + description === '' ? (
         <Link

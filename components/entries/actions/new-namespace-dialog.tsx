@@ -2,8 +2,8 @@
 
 import { type ReactElement, useState } from 'react';
 import { namespaceError } from '../../../lib/contract/names.ts';
-import { Field, fieldText, TextArea, TextInput } from '../../ui/field.tsx';
 import { FormDialog } from '../../shell/writes/form-dialog.tsx';
+import { fieldText, TextField, TextAreaField, IDENTIFIER_INPUT } from '../../ui/form-fields.tsx';
 
 export interface NewNamespace {
   readonly namespace: string;
@@ -30,23 +30,17 @@ export function NewNamespaceDialog({ noun, parent, pending, error, onSubmit, onC
   };
   return (
     <FormDialog title={`New ${noun}`} submit={`Create ${noun}`} pending={pending} error={error} onSubmit={submit} onClose={onClose}>
-      <Field label="Path" hint="Up to 8 segments, for example teams/payments/prod" error={nameError}>
-        {(control) => (
-          <TextInput
-            {...control}
-            name="namespace"
-            defaultValue={parent === undefined ? '' : `${parent}/`}
-            className="font-mono"
-            spellCheck={false}
-            autoCapitalize="none"
-            onChange={() => setNameError(null)}
-          />
-        )}
-      </Field>
-      <Field label="What is it for? (optional)">
-        {(control) => <TextArea {...control} name="description" rows={2} maxLength={2000} />}
-      </Field>
-      <Field label="Who is responsible for it? (optional)">{(control) => <TextInput {...control} name="owner" maxLength={200} />}</Field>
+      <TextField
+        label="Path"
+        hint="Up to 8 segments, for example teams/payments/prod"
+        error={nameError}
+        name="namespace"
+        defaultValue={parent === undefined ? '' : `${parent}/`}
+        {...IDENTIFIER_INPUT}
+        onChange={() => setNameError(null)}
+      />
+      <TextAreaField label="What is it for? (optional)" name="description" rows={2} maxLength={2000} />
+      <TextField label="Who is responsible for it? (optional)" name="owner" maxLength={200} />
     </FormDialog>
   );
 }

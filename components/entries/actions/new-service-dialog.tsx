@@ -14,12 +14,11 @@ import { usePolicies, usePolicyOf } from '../../policies/environment.tsx';
 import { type Visibility, VISIBILITY_HINTS } from '../../policies/visibility.ts';
 import { isSecretKey } from '../../../lib/contract/secrets.ts';
 import { truncateList } from '../../../lib/kernel/truncate.ts';
-import { Field, NativeSelect } from '../../ui/field.tsx';
 import { RadioCards } from '../../ui/radio-cards.tsx';
 import { ImportSourceFields } from '../../import-export/import-source.tsx';
 import { byStage, isProduction, leafOf } from '../../../lib/changes/stages.ts';
 import { paths } from '../../shell/paths.ts';
-import { CheckField, NameField } from '../../ui/form-fields.tsx';
+import { CheckField, NameField, SelectField } from '../../ui/form-fields.tsx';
 import { namespaceError } from '../../../lib/contract/names.ts';
 import type { Edit } from '../../../lib/changes/edit.ts';
 import type { ImportRow } from '../../../lib/changes/plan-import.ts';
@@ -150,19 +149,17 @@ function useStartingValues(
   const secretFields = (
     <>
       {secretKeys.length === 0 || environments.length === 1 ? null : (
-        <Field
+        <SelectField
           label="The file’s secrets belong to"
           hint={`Left unset elsewhere: ${truncateList(secretKeys, 3).join(', ')}`}
-          className="wrap-anywhere"
+          layout="wrap-anywhere"
+          value={leafOf(secretsOwner)}
+          onChange={({ target }) => setOwner(target.value)}
         >
-          {(control) => (
-            <NativeSelect {...control} value={leafOf(secretsOwner)} onChange={({ target }) => setOwner(target.value)}>
-              {environments.map((name) => (
-                <option key={name}>{leafOf(name)}</option>
-              ))}
-            </NativeSelect>
-          )}
-        </Field>
+          {environments.map((name) => (
+            <option key={name}>{leafOf(name)}</option>
+          ))}
+        </SelectField>
       )}
       {secretKeys.length === 0 || !environments.some(isProduction) ? null : (
         <RadioCards

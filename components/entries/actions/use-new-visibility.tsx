@@ -11,9 +11,9 @@ import { useConsole } from '../../shell/console-provider.tsx';
 import { useRoleCheck } from '../../shell/permissions.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import { showAcknowledged } from '../../shell/writes/show-acknowledged.ts';
-import { Field, NativeSelect } from '../../ui/field.tsx';
 import { Notice } from '../../ui/notice.tsx';
 import { currentEntries } from '../queries/change.ts';
+import { SelectField } from '../../ui/form-fields.tsx';
 
 const LEVELS: readonly Visibility[] = ['Plain', 'Masked', 'Restricted'];
 
@@ -56,20 +56,17 @@ export function useNewVisibility(namespaces: readonly string[], key: string, val
   };
   const control = (
     <>
-      <Field label="Visibility" hint={`${VISIBILITY_HINTS[visibility]}${isAdmin ? '' : ' An administrator can change it.'}`}>
-        {(control) => (
-          <NativeSelect
-            {...control}
-            value={visibility}
-            disabled={!isAdmin}
-            onChange={({ target }) => setChosen(target.value as Visibility)}
-          >
-            {offered.map((each) => (
-              <option key={each}>{each}</option>
-            ))}
-          </NativeSelect>
-        )}
-      </Field>
+      <SelectField
+        label="Visibility"
+        hint={`${VISIBILITY_HINTS[visibility]}${isAdmin ? '' : ' An administrator can change it.'}`}
+        value={visibility}
+        disabled={!isAdmin}
+        onChange={({ target }) => setChosen(target.value as Visibility)}
+      >
+        {offered.map((each) => (
+          <option key={each}>{each}</option>
+        ))}
+      </SelectField>
       {chosen === 'Restricted' ? (
         <Notice variant="warn" live="polite" title="Grant the reveal permission to your services first">
           Without it, they get no more updates from these environments, and cannot start.

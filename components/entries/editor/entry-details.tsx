@@ -18,7 +18,6 @@ import { Ago } from '../../ui/time.tsx';
 import { Badge } from '../../ui/badge.tsx';
 import { Button, buttonStyle } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';
-import { TextArea } from '../../ui/field.tsx';
 import { Link } from '../../ui/link.tsx';
 import { Panel } from '../../ui/page.tsx';
 import { isConfmanError } from '../../../lib/client/errors.ts';
@@ -28,6 +27,7 @@ import { keys } from '../../shell/queries/keys.ts';
 import { useInheritedIn } from '../../inheritance/inherited.tsx';
 import { Origin } from '../../inheritance/origin.tsx';
 import { useClients } from '../../watch/clients-link.tsx';
+import { TextArea } from '../../ui/form-fields.tsx';
 
 const ROWS_MAX = 5;
 const ROW = 'flex min-h-9 items-center gap-3 px-4 py-1.5 text-sm -outline-offset-2 hover:bg-ink/4';

@@ -6,7 +6,6 @@ import { useAddress } from '../../shell/navigation/use-address.ts';
 import { useDebouncedAddress } from '../../shell/navigation/use-debounced-address.ts';
 import { useFocusAtStart } from '../../ui/focus.ts';
 import { paths } from '../../shell/paths.ts';
-import { Field, TextInput } from '../../ui/field.tsx';
 import { keyError } from '../../../lib/contract/names.ts';
 import { Breadcrumbs } from '../breadcrumbs.tsx';
 import { EntryEditor } from './entry-editor.tsx';
@@ -15,6 +14,7 @@ import { useNamespaceNames } from '../../shell/queries/use-namespace-names.ts';
 import { nearNames } from '../near-names.ts';
 import { buttonStyle } from '../../ui/button.tsx';
 import { Notice } from '../../ui/notice.tsx';
+import { TextField, IDENTIFIER_INPUT } from '../../ui/form-fields.tsx';
 
 /**
  * Page that creates an entry. It asks for the key, and is otherwise like the page of an existing entry. The address keeps the key, as this
@@ -42,19 +42,16 @@ export function NewEntryPage({ namespace }: { readonly namespace: string }): Rea
         notices={<NewNamespaceNote namespace={namespace} entryKey={key} />}
         onSaved={() => router.replace(paths.entry(namespace, key))}
         about={
-          <Field label="Key" hint="For example db/url" error={error} className="order-first w-full max-w-xl">
-            {(control) => (
-              <TextInput
-                {...control}
-                value={key}
-                onChange={(event) => setKey(event.target.value)}
-                className="font-mono"
-                spellCheck={false}
-                autoCapitalize="none"
-                ref={field}
-              />
-            )}
-          </Field>
+          <TextField
+            label="Key"
+            hint="For example db/url"
+            error={error}
+            layout="order-first w-full max-w-xl"
+            value={key}
+            onChange={(event) => setKey(event.target.value)}
+            {...IDENTIFIER_INPUT}
+            ref={field}
+          />
         }
       />
     </>

@@ -1,10 +1,10 @@
 'use client';
 
 import type { ReactElement } from 'react';
-import { Field, NativeSelect } from '../../ui/field.tsx';
 import { useConsole } from '../console-provider.tsx';
 import { useLive } from '../live/live-provider.tsx';
 import { ANY_NODE, READ_MODE_LABELS } from '../navigation/preference-labels.ts';
+import { SelectField } from '../../ui/form-fields.tsx';
 
 const READ_MODE_HINTS = {
   session: 'read-your-writes: never misses your latest changes',
@@ -21,27 +21,25 @@ export function ReadSettings(): ReactElement {
   return (
     <details>
       <summary className="cursor-pointer py-1 text-ink-soft">Read settings</summary>
-      <Field label="Read mode" hint={READ_MODE_HINTS[mode]} className="my-2">
-        {(control) => (
-          <NativeSelect {...control} value={mode} onChange={({ target }) => setChoice({ node, mode: target.value as typeof mode })}>
-            {Object.entries(READ_MODE_LABELS).map(([value, label]) => (
-              <option key={value} value={value}>
-                {label}
-              </option>
-            ))}
-          </NativeSelect>
-        )}
-      </Field>
-      <Field label="Read from">
-        {(control) => (
-          <NativeSelect {...control} value={node ?? ''} onChange={({ target }) => setChoice({ mode, node: target.value || null })}>
-            <option value="">{ANY_NODE}</option>
-            {[...nodes].map((id) => (
-              <option key={id}>{id}</option>
-            ))}
-          </NativeSelect>
-        )}
-      </Field>
+      <SelectField
+        label="Read mode"
+        hint={READ_MODE_HINTS[mode]}
+        layout="my-2"
+        value={mode}
+        onChange={({ target }) => setChoice({ node, mode: target.value as typeof mode })}
+      >
+        {Object.entries(READ_MODE_LABELS).map(([value, label]) => (
+          <option key={value} value={value}>
+            {label}
+          </option>
+        ))}
+      </SelectField>
+      <SelectField label="Read from" value={node ?? ''} onChange={({ target }) => setChoice({ mode, node: target.value || null })}>
+        <option value="">{ANY_NODE}</option>
+        {[...nodes].map((id) => (
+          <option key={id}>{id}</option>
+        ))}
+      </SelectField>
     </details>
   );
 }

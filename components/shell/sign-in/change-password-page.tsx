@@ -3,13 +3,13 @@
 import { type ReactElement, type SubmitEvent, useRef, useState } from 'react';
 import { paths } from '../paths.ts';
 import { Button, buttonStyle } from '../../ui/button.tsx';
-import { Field, TextInput } from '../../ui/field.tsx';
 import { useFocusAtStart } from '../../ui/focus.ts';
 import { Notice } from '../../ui/notice.tsx';
 import { useHydrated } from '../../ui/use-hydrated.ts';
 import { createClient } from '../../../lib/client/create-client.ts';
 import { isConfmanError } from '../../../lib/client/errors.ts';
 import { PASSWORD_CHARS_MAX, PASSWORD_CHARS_MIN } from '../../../lib/contract/users.ts';
+import { TextField } from '../../ui/form-fields.tsx';
 
 const PASSWORD_INPUT = { type: 'password', maxLength: PASSWORD_CHARS_MAX, className: 'h-9' };
 
@@ -59,15 +59,15 @@ export function ChangePassword(): ReactElement {
         <Notice variant="ok" live="polite" title="Your password has been changed." />
       ) : (
         <>
-          <Field label="Current password">
-            {(control) => <TextInput {...control} {...PASSWORD_INPUT} ref={firstField} name="password" autoComplete="current-password" />}
-          </Field>
-          <Field label="New password" hint={`At least ${PASSWORD_CHARS_MIN} characters`}>
-            {(control) => <TextInput {...control} {...PASSWORD_INPUT} name="new" autoComplete="new-password" />}
-          </Field>
-          <Field label="Repeat password">
-            {(control) => <TextInput {...control} {...PASSWORD_INPUT} name="repeated" autoComplete="new-password" />}
-          </Field>
+          <TextField label="Current password" {...PASSWORD_INPUT} ref={firstField} name="password" autoComplete="current-password" />
+          <TextField
+            label="New password"
+            hint={`At least ${PASSWORD_CHARS_MIN} characters`}
+            {...PASSWORD_INPUT}
+            name="new"
+            autoComplete="new-password"
+          />
+          <TextField label="Repeat password" {...PASSWORD_INPUT} name="repeated" autoComplete="new-password" />
           <Button type="submit" variant="primary" size="lg" disabled={!hydrated || state === 'saving'}>
             Change password
           </Button>

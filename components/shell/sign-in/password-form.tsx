@@ -3,8 +3,8 @@
 import { type ReactElement, type RefObject, type SubmitEvent, useState } from 'react';
 import { PASSWORD_CHARS_MAX, PASSWORD_CHARS_MIN } from '../../../lib/contract/users.ts';
 import { Button } from '../../ui/button.tsx';
-import { Field, fieldText, TextInput } from '../../ui/field.tsx';
 import { useHydrated } from '../../ui/use-hydrated.ts';
+import { fieldText, TextField } from '../../ui/form-fields.tsx';
 
 export interface PasswordFormProps {
   /** Reference to the first field to fill in. */
@@ -39,23 +39,24 @@ export function PasswordForm({ field, invited, pending, error, onSubmit }: Passw
   };
   return (
     <form method="post" onSubmit={submit} className="flex flex-col gap-4" noValidate>
-      <Field label="Username">
-        {(control) => (
-          <TextInput
-            {...control}
-            {...(isNew ? { value: invited, readOnly: true } : { ref: field })}
-            name="username"
-            autoComplete="username"
-            autoCapitalize="none"
-            spellCheck={false}
-            className="h-9"
-          />
-        )}
-      </Field>
-      <Field label="Password" hint={isNew ? hint : undefined} error={fieldError ?? error}>
-        {(control) => <TextInput {...control} {...passwordProps} ref={isNew ? field : undefined} name="password" />}
-      </Field>
-      {isNew ? <Field label="Repeat password">{(control) => <TextInput {...control} {...passwordProps} name="repeated" />}</Field> : null}
+      <TextField
+        label="Username"
+        {...(isNew ? { value: invited, readOnly: true } : { ref: field })}
+        name="username"
+        autoComplete="username"
+        autoCapitalize="none"
+        spellCheck={false}
+        className="h-9"
+      />
+      <TextField
+        label="Password"
+        hint={isNew ? hint : undefined}
+        error={fieldError ?? error}
+        {...passwordProps}
+        ref={isNew ? field : undefined}
+        name="password"
+      />
+      {isNew ? <TextField label="Repeat password" {...passwordProps} name="repeated" /> : null}
       <Button type="submit" variant="primary" size="lg" disabled={!hydrated || pending}>
         {pending ? 'Signing in' : isNew ? 'Set password and sign in' : 'Sign in with password'}
       </Button>

@@ -2,8 +2,8 @@
 
 import { type ReactElement, type RefObject, type SubmitEvent, useState } from 'react';
 import { Button } from '../../ui/button.tsx';
-import { Field, fieldText, TextInput } from '../../ui/field.tsx';
 import { useHydrated } from '../../ui/use-hydrated.ts';
+import { fieldText, TextField } from '../../ui/form-fields.tsx';
 
 export interface SignInFormProps {
   /** Reference to the field, so that the parent can set the focus. */
@@ -29,24 +29,17 @@ export function SignInForm({ field, isOnly = true, pending, error, onSubmit }: S
   return (
     // The method is `post`, so that a key that is typed before hydration is never part of an address.
     <form method="post" onSubmit={submit} className="flex flex-col gap-4" noValidate>
-      <Field
+      <TextField
         label="API key"
         hint="Starts with confman_. If you do not have one, ask whoever set up this cluster."
         error={empty ? 'Enter an API key.' : error}
-      >
-        {(control) => (
-          <TextInput
-            ref={field}
-            {...control}
-            name="key"
-            type="password"
-            autoComplete="current-password"
-
-            spellCheck={false}
-            className="h-9 font-mono"
-          />
-        )}
-      </Field>
+        ref={field}
+        name="key"
+        type="password"
+        autoComplete="current-password"
+        spellCheck={false}
+        className="h-9 font-mono"
+      />
       <Button type="submit" variant={isOnly ? 'primary' : 'plain'} size="lg" disabled={!hydrated || pending}>
         {pending ? 'Signing in' : 'Sign in'}
       </Button>

@@ -3,9 +3,9 @@
 import { type ReactElement, useState } from 'react';
 import { writeClipboard } from '../../ui/copy-text.ts';
 import { Button } from '../../ui/button.tsx';
-import { Field, TextArea } from '../../ui/field.tsx';
 import { Notice } from '../../ui/notice.tsx';
 import { useFragment } from './use-fragment.ts';
+import { TextAreaField } from '../../ui/form-fields.tsx';
 
 const PROBLEMS: Readonly<Record<string, { readonly title: string; readonly help: string }>> = {
   'no-access': { title: 'You have no access yet', help: 'No access rule matches your account.' },
@@ -50,12 +50,14 @@ export function SignInProblem({ code }: { readonly code: string }): ReactElement
       </Notice>
       {!isRefused || claims === '' ? null : (
         <div className="flex flex-col gap-2">
-          <Field
+          <TextAreaField
             label="Your claims from the identity provider"
             hint="Send this text to an administrator: an access rule can use any of it."
-          >
-            {(control) => <TextArea {...control} readOnly rows={6} value={claims} className="font-mono text-xs" />}
-          </Field>
+            readOnly
+            rows={6}
+            value={claims}
+            className="font-mono text-xs"
+          />
           <Button size="sm" onClick={() => void writeClipboard(claims).then(setCopied)}>
             {copied ? 'Copied' : 'Copy'}
           </Button>
