@@ -12,7 +12,7 @@ import { useHydrated } from '../ui/use-hydrated.ts';
 import type { Operation, Parameter, Schema } from './openapi.ts';
 import { type RequestDraft, type TriedRequest, curlOf, draftKey, prepareRequest, requestOf } from './request.ts';
 import { exampleOf } from './schema-rows.ts';
-import { Field, TextAreaField, IDENTIFIER_INPUT } from '../ui/form-fields.tsx';
+import { Field, TextAreaField, IDENTIFIER_INPUT, Options } from '../ui/form-fields.tsx';
 
 /** Operations that cannot be tried, because they would end the session of the page. */
 const SESSION_OPERATIONS: ReadonlySet<string> = new Set(['signIn', 'signOut']);
@@ -188,11 +188,7 @@ function ParameterInput({ parameter, value, onChange }: ParameterInputProps): Re
         ) : (
           <NativeSelect {...control} value={value} onChange={(event) => onChange(event.target.value)}>
             <option value="">–</option>
-            {choices.map((choice) => (
-              <option key={choice} value={choice}>
-                {choice}
-              </option>
-            ))}
+            <Options values={choices} />
           </NativeSelect>
         )
       }

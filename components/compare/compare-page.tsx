@@ -11,6 +11,7 @@ import { Button } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
 import { NativeSelect } from '../ui/field.tsx';
 import { Comparison, type ComparisonView } from './comparison.tsx';
+import { Options } from '../ui/form-fields.tsx';
 
 /** Page that compares two namespaces, and copies values from one to the other. */
 export function ComparePage(): ReactElement {
@@ -55,11 +56,7 @@ function NamespaceSelectors({ from, to, onChange }: NamespaceSelectorsProps): Re
         <option value="" disabled>
           Choose a namespace
         </option>
-        {[...new Set([...(value === null ? [] : [value]), ...(names ?? [])])].map((name) => (
-          <option key={name} value={name}>
-            {name}
-          </option>
-        ))}
+        <Options values={[...new Set([...(value === null ? [] : [value]), ...(names ?? [])])]} />
       </NativeSelect>
       {side === 'to' && value !== null ? <EnvironmentBadge namespace={value} className="max-sm:hidden" /> : null}
     </label>

@@ -19,6 +19,7 @@ import { usePolicies } from '../policies/environment.tsx';
 import { MissingKey } from '../entries/missing-key.tsx';
 import { VersionLine } from '../entries/version-line.tsx';
 import { type ComparisonState, useComparison } from './use-comparison.tsx';
+import { Options } from '../ui/form-fields.tsx';
 
 const VIEW_LABELS = { differences: 'Differences', all: 'All keys' } as const;
 
@@ -82,11 +83,7 @@ export function Comparison({ sides, at, view, onView }: ComparisonProps): ReactE
           onChange={(event) => onView({ all: event.target.value === 'all' })}
           className="w-auto"
         >
-          {(['differences', 'all'] as const).map((each) => (
-            <option key={each} value={each}>
-              {VIEW_LABELS[each]}
-            </option>
-          ))}
+          <Options values={['differences', 'all']} labels={VIEW_LABELS} />
         </NativeSelect>
         {rows === null ? null : <Summary rows={rows} chosen={isRestore ? null : chosen} />}
         {canWrite ? (

@@ -9,7 +9,7 @@ import { type Lifetime, expiryOf, parseNames } from './key-state.ts';
 import { RevealField } from '../restricted/reveal-field.tsx';
 import { ScopeField } from './scope-field.tsx';
 import { RoleChoice } from './role-choice.tsx';
-import { fieldText, TextField, SelectField } from '../ui/form-fields.tsx';
+import { fieldText, TextField, SelectField, Options } from '../ui/form-fields.tsx';
 
 const LIFETIME_LABELS = {
   never: 'never',
@@ -94,11 +94,7 @@ export function NewKeyDialog({ ownerRole, pending, error, onSubmit, onClose }: N
           value={lifetime}
           onChange={(event) => setLifetime(event.target.value as Lifetime)}
         >
-          {(Object.keys(LIFETIME_LABELS) as Lifetime[]).map((each) => (
-            <option key={each} value={each}>
-              {LIFETIME_LABELS[each]}
-            </option>
-          ))}
+          <Options values={Object.keys(LIFETIME_LABELS) as Lifetime[]} labels={LIFETIME_LABELS} />
         </SelectField>
         {lifetime === 'date' ? (
           <TextField label="Last day" error={fieldErrors.day} layout="min-w-36 flex-1" name="day" type="date" />

@@ -14,7 +14,7 @@ import { LOCAL_ISSUER, ruleNameError } from '../../lib/contract/users.ts';
 import { RevealField } from '../restricted/reveal-field.tsx';
 import { ScopeField } from './scope-field.tsx';
 import { RoleChoice } from './role-choice.tsx';
-import { fieldText, TextField, TextAreaField } from '../ui/form-fields.tsx';
+import { fieldText, TextField, TextAreaField, Options } from '../ui/form-fields.tsx';
 
 export interface RuleDialogProps {
   /** Saved version of the rule; null for a new rule. */
@@ -129,9 +129,7 @@ function RuleFields({ stored, issuers, fieldErrors }: RuleFieldsProps): ReactEle
         <TextField label="Name" error={fieldErrors.name} name="name" maxLength={63} spellCheck={false} autoCapitalize="none" />
       ) : null}
       <datalist id={listId}>
-        {issuers.map((one) => (
-          <option key={one}>{one}</option>
-        ))}
+        <Options values={issuers} />
       </datalist>
       <TextField
         label="Issuer"

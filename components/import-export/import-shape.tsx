@@ -1,7 +1,7 @@
 import type { ReactElement } from 'react';
 import { INI_DIALECTS, type IniDialect, LIST_STYLES, type ListStyle, type Shape } from '../../lib/values/shape.ts';
 import { NativeSelect, TextInput } from '../ui/field.tsx';
-import { CheckField } from '../ui/form-fields.tsx';
+import { CheckField, Options } from '../ui/form-fields.tsx';
 import type { ImportFormat } from '../../lib/values/documents.ts';
 
 const LIST_LABELS = { label: 'Lists', none: 'One key', index: 'hosts/0', brackets: 'hosts[0]' } as const;
@@ -82,11 +82,7 @@ function Choice<T extends string>({ words, choices, value, onChange }: ChoicePro
         className="w-auto"
       >
         <option value="">{words.none}</option>
-        {choices.map((each) => (
-          <option key={each} value={each}>
-            {words[each]}
-          </option>
-        ))}
+        <Options values={choices} labels={words} />
       </NativeSelect>
     </label>
   );

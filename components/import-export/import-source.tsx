@@ -6,7 +6,7 @@ import { dialectOfName } from '../../lib/values/shape.ts';
 import { Button } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
 import { NativeSelect } from '../ui/field.tsx';
-import { CheckField, TextAreaField } from '../ui/form-fields.tsx';
+import { CheckField, TextAreaField, Options } from '../ui/form-fields.tsx';
 import { pluralize } from '../ui/format.ts';
 import { type TextFile, readTextFile } from './file-entries.ts';
 import { IMPORT_FORMAT_LABELS } from './format-labels.ts';
@@ -165,11 +165,7 @@ function DocumentFields({ source, onSource }: Pick<ImportSourceFieldsProps, 'sou
             }}
             className="w-auto"
           >
-            {IMPORT_FORMATS.map((each) => (
-              <option key={each} value={each}>
-                {IMPORT_FORMAT_LABELS[each]}
-              </option>
-            ))}
+            <Options values={IMPORT_FORMATS} labels={IMPORT_FORMAT_LABELS} />
           </NativeSelect>
         </label>
         <CheckField checked={source.inferTypes} onChange={(inferTypes) => onSource({ ...source, inferTypes })}>

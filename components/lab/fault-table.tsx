@@ -5,6 +5,7 @@ import { formatNumber } from '../ui/format.ts';
 import { Switch } from '../ui/switch.tsx';
 import { Table, Td, Th } from '../ui/table.tsx';
 import type { Faults } from './use-faults.ts';
+import { Options } from '../ui/form-fields.tsx';
 
 const CLOCK_LABELS = {
   '0': 'right',
@@ -101,11 +102,7 @@ function ClockChoice({
       onChange={({ target }) => onClock(node, Number(target.value))}
       className="min-w-32 max-sm:min-w-0"
     >
-      {(['0', '60000', '-60000', '3600000', '-3600000'] as const).map((offset) => (
-        <option key={offset} value={offset}>
-          {CLOCK_LABELS[offset]}
-        </option>
-      ))}
+      <Options values={['0', '60000', '-60000', '3600000', '-3600000']} labels={CLOCK_LABELS} />
       {isPreset ? null : <option value={String(offsetMs)}>{formatNumber(Math.round(offsetMs / 1000))} s off</option>}
     </NativeSelect>
   );

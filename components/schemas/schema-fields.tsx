@@ -4,7 +4,7 @@ import { Plus, X } from 'lucide-react';
 import { type ReactElement, useId, useState } from 'react';
 import { Button } from '../ui/button.tsx';
 import { NativeSelect, TextInput } from '../ui/field.tsx';
-import { CheckField, TextArea } from '../ui/form-fields.tsx';
+import { CheckField, TextArea, Options } from '../ui/form-fields.tsx';
 import { EMPTY_RULE, RULE_KINDS, type RuleForm, schemaOf } from './rule-form.ts';
 
 const KIND_LABELS = {
@@ -39,9 +39,7 @@ export function SchemaFields({ rules, suggestions, onChange, derive }: SchemaFie
   return (
     <fieldset disabled={isDeriving} className="flex min-w-0 flex-col gap-2">
       <datalist id={datalistId}>
-        {suggestions.map((key) => (
-          <option key={key}>{key}</option>
-        ))}
+        <Options values={suggestions} />
       </datalist>
       {rules.map((rule, at) => {
         const set = (part: Partial<RuleForm>): void => onChange(rules.with(at, { ...rule, ...part }));
@@ -73,11 +71,7 @@ export function SchemaFields({ rules, suggestions, onChange, derive }: SchemaFie
                 })
               }
             >
-              {RULE_KINDS.map((kind) => (
-                <option key={kind} value={kind}>
-                  {KIND_LABELS[kind]}
-                </option>
-              ))}
+              <Options values={RULE_KINDS} labels={KIND_LABELS} />
             </NativeSelect>
             <RuleFields rule={rule} set={set} />
             <Button

@@ -17,7 +17,7 @@ import { type FirstFailure, readState } from '../shell/reads/read-state.ts';
 import { SearchProgress } from './search-progress.tsx';
 import { useSearch } from './use-search.ts';
 import { VersionLine } from '../entries/version-line.tsx';
-import { fieldText } from '../ui/form-fields.tsx';
+import { fieldText, Options } from '../ui/form-fields.tsx';
 
 const SCOPE_LABELS = { both: 'Keys and values', key: 'Keys', value: 'Values' } as const;
 
@@ -61,11 +61,7 @@ export function SearchPage({ query, where, failure }: SearchPageProps): ReactEle
               className="max-w-xl min-w-48 flex-1 max-sm:basis-full"
             />
             <NativeSelect name="in" defaultValue={where} aria-label="Where" className="w-auto">
-              {(['both', 'key', 'value'] as const).map((each) => (
-                <option key={each} value={each}>
-                  {SCOPE_LABELS[each]}
-                </option>
-              ))}
+              <Options values={['both', 'key', 'value']} labels={SCOPE_LABELS} />
             </NativeSelect>
             <Button type="submit" variant="primary">
               <Search aria-hidden />

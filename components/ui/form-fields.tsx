@@ -104,9 +104,7 @@ export function NameField({ value, placeholder, suggestions, first, onChange, ..
           />
           {suggestions && (
             <datalist id={list}>
-              {suggestions.map((name) => (
-                <option key={name}>{name}</option>
-              ))}
+              <Options values={suggestions} />
             </datalist>
           )}
         </>
@@ -138,4 +136,18 @@ export function CheckField({
       {children}
     </label>
   );
+}
+
+interface OptionsProps<T extends string> {
+  readonly values: readonly T[];
+  /** By default a value is its own label. */
+  readonly labels?: Readonly<Record<T, string>>;
+}
+
+export function Options<T extends string>({ values, labels }: OptionsProps<T>): ReactNode {
+  return values.map((value) => (
+    <option key={value} value={value}>
+      {labels?.[value] ?? value}
+    </option>
+  ));
 }

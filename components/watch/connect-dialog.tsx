@@ -15,7 +15,7 @@ import { Button, buttonStyle } from '../ui/button.tsx';
 import { copyText } from '../ui/copy-text.ts';
 import { Dialog, DialogBody } from '../ui/dialog.tsx';
 import { NativeSelect, TextInput } from '../ui/field.tsx';
-import { CheckField } from '../ui/form-fields.tsx';
+import { CheckField, Options } from '../ui/form-fields.tsx';
 import { Link } from '../ui/link.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { Tabs } from '../ui/tabs.tsx';
@@ -103,9 +103,7 @@ export function ConnectDialog({
             onChange={(event) => setNamespace(event.target.value)}
             className="w-auto max-w-full"
           >
-            {environments.map((each) => (
-              <option key={each}>{each}</option>
-            ))}
+            <Options values={environments} />
           </NativeSelect>
           <TextInput
             ref={field}
@@ -224,9 +222,7 @@ function AgentExample({ namespace }: { readonly namespace: string }): ReactEleme
         onChange={(event) => setLanguage(event.target.value as typeof language)}
         className="w-auto"
       >
-        {Object.keys(examples).map((each) => (
-          <option key={each}>{each}</option>
-        ))}
+        <Options values={Object.keys(examples)} />
       </NativeSelect>
       <CodeBlock name={`${language} example`} code={examples[language]} />
     </div>

@@ -4,7 +4,7 @@ import { type ReactElement, useState } from 'react';
 import type { PutWebhookRequest, Webhook } from '../../lib/contract/schemas/webhooks.ts';
 import { DEFAULT_TOPICS, WEBHOOK_FORMATS, WEBHOOK_TOPICS } from '../../lib/contract/webhooks.ts';
 import { type FormError, FormDialog } from '../shell/writes/form-dialog.tsx';
-import { CheckField, fieldText, TextField, SelectField } from '../ui/form-fields.tsx';
+import { CheckField, fieldText, TextField, SelectField, Options } from '../ui/form-fields.tsx';
 import { parseNames } from '../identity/key-state.ts';
 import { ScopeField } from '../identity/scope-field.tsx';
 import { TOPIC_LABELS, FORMAT_LABELS } from './webhook-card.tsx';
@@ -50,11 +50,7 @@ export function WebhookDialog({ hook, pending, error, onSubmit, onClose }: Webho
         className="font-mono"
       />
       <SelectField label="Format" name="format" defaultValue={hook?.format}>
-        {WEBHOOK_FORMATS.map((format) => (
-          <option key={format} value={format}>
-            {FORMAT_LABELS[format]}
-          </option>
-        ))}
+        <Options values={WEBHOOK_FORMATS} labels={FORMAT_LABELS} />
       </SelectField>
       <fieldset className="grid grid-cols-2 gap-1">
         <legend className="mb-1 text-sm font-medium">Events</legend>

@@ -8,7 +8,7 @@ import { EnvironmentBadge, usePolicyOf } from '../../policies/environment.tsx';
 import { useNewVisibility } from './use-new-visibility.tsx';
 import { isSecretKey } from '../../../lib/contract/secrets.ts';
 import { leafOf } from '../../../lib/changes/stages.ts';
-import { CheckField, NameField, TextArea, TextField, SelectField } from '../../ui/form-fields.tsx';
+import { CheckField, NameField, TextArea, TextField, SelectField, Options } from '../../ui/form-fields.tsx';
 import { ENTRY_TYPES, type EntryType } from '../../../lib/contract/model.ts';
 import { isKey, keyError } from '../../../lib/contract/names.ts';
 import { suggestType } from '../../../lib/values/suggest-type.ts';
@@ -86,11 +86,7 @@ export function NewKey({
       <div className="grid gap-3 sm:grid-cols-3">
         <SelectField label="Type" value={chosenType} onChange={(event) => setType(event.target.value as EntryType | '')}>
           <option value="">{TYPE_LABELS[suggestedType]} (suggested)</option>
-          {ENTRY_TYPES.map((each) => (
-            <option key={each} value={each}>
-              {TYPE_LABELS[each]}
-            </option>
-          ))}
+          <Options values={ENTRY_TYPES} labels={TYPE_LABELS} />
         </SelectField>
         <TextField
           label="Description (optional)"

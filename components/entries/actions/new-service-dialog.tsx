@@ -18,7 +18,7 @@ import { RadioCards } from '../../ui/radio-cards.tsx';
 import { ImportSourceFields } from '../../import-export/import-source.tsx';
 import { byStage, isProduction, leafOf } from '../../../lib/changes/stages.ts';
 import { paths } from '../../shell/paths.ts';
-import { CheckField, NameField, SelectField } from '../../ui/form-fields.tsx';
+import { CheckField, NameField, SelectField, Options } from '../../ui/form-fields.tsx';
 import { namespaceError } from '../../../lib/contract/names.ts';
 import type { Edit } from '../../../lib/changes/edit.ts';
 import type { ImportRow } from '../../../lib/changes/plan-import.ts';
@@ -156,9 +156,7 @@ function useStartingValues(
           value={leafOf(secretsOwner)}
           onChange={({ target }) => setOwner(target.value)}
         >
-          {environments.map((name) => (
-            <option key={name}>{leafOf(name)}</option>
-          ))}
+          <Options values={environments.map(leafOf)} />
         </SelectField>
       )}
       {secretKeys.length === 0 || !environments.some(isProduction) ? null : (

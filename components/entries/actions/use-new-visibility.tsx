@@ -13,7 +13,7 @@ import { keys } from '../../shell/queries/keys.ts';
 import { showAcknowledged } from '../../shell/writes/show-acknowledged.ts';
 import { Notice } from '../../ui/notice.tsx';
 import { currentEntries } from '../queries/change.ts';
-import { SelectField } from '../../ui/form-fields.tsx';
+import { SelectField, Options } from '../../ui/form-fields.tsx';
 
 const LEVELS: readonly Visibility[] = ['Plain', 'Masked', 'Restricted'];
 
@@ -63,9 +63,7 @@ export function useNewVisibility(namespaces: readonly string[], key: string, val
         disabled={!isAdmin}
         onChange={({ target }) => setChosen(target.value as Visibility)}
       >
-        {offered.map((each) => (
-          <option key={each}>{each}</option>
-        ))}
+        <Options values={offered} />
       </SelectField>
       {chosen === 'Restricted' ? (
         <Notice variant="warn" live="polite" title="Grant the reveal permission to your services first">

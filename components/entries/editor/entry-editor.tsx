@@ -24,6 +24,7 @@ import { OutageNotice } from '../../shell/writes/outage-notice.tsx';
 import { editId } from '../../../lib/changes/edit.ts';
 import { useInheritedIn } from '../../inheritance/inherited.tsx';
 import { RolloutNotices } from '../../rollouts/rollout-notice.tsx';
+import { Options } from '../../ui/form-fields.tsx';
 
 export interface EntryEditorProps {
   readonly namespace: string;
@@ -170,11 +171,7 @@ function TypeChoice({ type, readOnly, onChange }: TypeChoiceProps): ReactElement
     <label className="flex items-center gap-2 text-sm">
       <span className="text-ink-soft">Type</span>
       <NativeSelect value={type} disabled={readOnly} onChange={(event) => onChange(event.target.value as EntryType)} className="w-auto">
-        {ENTRY_TYPES.map((each) => (
-          <option key={each} value={each}>
-            {TYPE_LABELS[each]}
-          </option>
-        ))}
+        <Options values={ENTRY_TYPES} labels={TYPE_LABELS} />
       </NativeSelect>
     </label>
   );

@@ -16,7 +16,7 @@ import { formatNumber, pluralize } from '../../ui/format.ts';
 import { MatrixTable } from './matrix-table.tsx';
 import { Button } from '../../ui/button.tsx';
 import { NativeSelect } from '../../ui/field.tsx';
-import { CheckField } from '../../ui/form-fields.tsx';
+import { CheckField, Options } from '../../ui/form-fields.tsx';
 import { Menu, type MenuPart } from '../../ui/menu.tsx';
 import { SkeletonLines } from '../../ui/skeleton.tsx';
 import { type Matrix, matrixQuery } from '../queries/matrix.ts';
@@ -158,9 +158,7 @@ function PhoneColumn({
       onChange={({ target }) => onChange(target.value)}
       className="w-36 sm:hidden"
     >
-      {columns.map((namespace) => (
-        <option key={namespace}>{leafOf(namespace)}</option>
-      ))}
+      <Options values={columns.map(leafOf)} />
     </NativeSelect>
   );
 }

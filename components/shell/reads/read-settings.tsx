@@ -4,7 +4,7 @@ import type { ReactElement } from 'react';
 import { useConsole } from '../console-provider.tsx';
 import { useLive } from '../live/live-provider.tsx';
 import { ANY_NODE, READ_MODE_LABELS } from '../navigation/preference-labels.ts';
-import { SelectField } from '../../ui/form-fields.tsx';
+import { SelectField, Options } from '../../ui/form-fields.tsx';
 
 const READ_MODE_HINTS = {
   session: 'read-your-writes: never misses your latest changes',
@@ -36,9 +36,7 @@ export function ReadSettings(): ReactElement {
       </SelectField>
       <SelectField label="Read from" value={node ?? ''} onChange={({ target }) => setChoice({ mode, node: target.value || null })}>
         <option value="">{ANY_NODE}</option>
-        {[...nodes].map((id) => (
-          <option key={id}>{id}</option>
-        ))}
+        <Options values={[...nodes]} />
       </SelectField>
     </details>
   );
