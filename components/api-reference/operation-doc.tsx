@@ -2,7 +2,7 @@ import type { ReactElement } from 'react';
 import { PROBLEMS } from '../../lib/contract/problems.ts';
 import { Badge } from '../ui/badge.tsx';
 import { Panel } from '../ui/page.tsx';
-import { Table, Td, Th } from '../ui/table.tsx';
+import { Table, Td, Th, TableHead } from '../ui/table.tsx';
 import { type Operation, type Parameter, type Schema, refName } from './openapi.ts';
 import { schemaRows, typeText } from './schema-rows.ts';
 
@@ -117,13 +117,11 @@ function SchemaTable({ label, schema, schemas }: SchemaTableProps): ReactElement
 
 function Head(): ReactElement {
   return (
-    <thead>
-      <tr>
-        <Th className="w-64">Field</Th>
-        <Th className="w-56">Type</Th>
-        <Th className="max-sm:hidden">Meaning</Th>
-      </tr>
-    </thead>
+    <TableHead>
+      <Th className="w-64">Field</Th>
+      <Th className="w-56">Type</Th>
+      <Th className="max-sm:hidden">Meaning</Th>
+    </TableHead>
   );
 }
 
@@ -148,14 +146,12 @@ function Type({ type }: { readonly type: string }): ReactElement {
 function ProblemTable(): ReactElement {
   return (
     <Table label="Errors">
-      <thead>
-        <tr>
-          <Th className="w-20">Status</Th>
-          <Th>Code</Th>
-          <Th className="max-sm:hidden">Meaning</Th>
-          <Th className="w-24 max-sm:hidden">Retryable</Th>
-        </tr>
-      </thead>
+      <TableHead>
+        <Th className="w-20">Status</Th>
+        <Th>Code</Th>
+        <Th className="max-sm:hidden">Meaning</Th>
+        <Th className="w-24 max-sm:hidden">Retryable</Th>
+      </TableHead>
       <tbody>
         {Object.entries(PROBLEMS).map(([code, { status, title, retryable }]) => (
           <tr key={code}>

@@ -5,7 +5,7 @@ import { Badge } from '../ui/badge.tsx';
 import { Button } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
 import { formatNumber } from '../ui/format.ts';
-import { Table, Td, Th } from '../ui/table.tsx';
+import { Table, Td, Th, TableHead } from '../ui/table.tsx';
 import { isFresh } from '../shell/live/cluster-summary.ts';
 import { NODE_STATE_LABELS, REPLICA_ROLE_LABELS } from './node-labels.ts';
 import { lagText } from '../shell/reads/format-freshness.ts';
@@ -23,18 +23,14 @@ export function GroupsOverview({ status, chosen, onChoose }: GroupsOverviewProps
   );
   return (
     <Table label="Raft groups">
-      <thead>
-        <tr>
-          <Th>Group</Th>
-          <Th>Leader</Th>
-          <Th className="text-right">Committed</Th>
-          {status.nodes.map(({ id }) => (
-            <Th key={id} className="font-mono">
-              {id}
-            </Th>
-          ))}
-        </tr>
-      </thead>
+      <TableHead columns={['Group', 'Leader']}>
+        <Th className="text-right">Committed</Th>
+        {status.nodes.map(({ id }) => (
+          <Th key={id} className="font-mono">
+            {id}
+          </Th>
+        ))}
+      </TableHead>
       <tbody>
         {groups.map((group) => (
           <tr key={group.id} className={group.id === chosen ? 'bg-accent-wash' : undefined}>

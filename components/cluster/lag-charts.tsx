@@ -7,7 +7,7 @@ import { ageText } from '../ui/time.tsx';
 import { Button } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
 import { Panel } from '../ui/page.tsx';
-import { Table, Td, Th } from '../ui/table.tsx';
+import { Table, Td, Th, TableHead } from '../ui/table.tsx';
 import { type Sample, HISTORY_MS } from '../shell/live/lag-samples.ts';
 import { type Series, lagRows, seriesOf } from '../shell/live/lag-series.ts';
 import { lazyPart } from '../ui/lazy-part.ts';
@@ -91,14 +91,12 @@ function Lines({
       <div className="min-h-[168px]">
         {asTable ? (
           <Table label={title}>
-            <thead>
-              <tr>
-                <Th>Node</Th>
-                <Th className="text-right">Now</Th>
-                <Th className="text-right">Peak, last minute</Th>
-                <Th className="text-right">Peak, 5 minutes</Th>
-              </tr>
-            </thead>
+            <TableHead>
+              <Th>Node</Th>
+              <Th className="text-right">Now</Th>
+              <Th className="text-right">Peak, last minute</Th>
+              <Th className="text-right">Peak, 5 minutes</Th>
+            </TableHead>
             <tbody>
               {rows.map(({ node, now, lastMinute, all }) => (
                 <tr key={node}>

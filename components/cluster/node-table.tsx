@@ -4,7 +4,7 @@ import type { ClusterStatus, GroupStatus, NodeRow, ReplicaRow } from '../../lib/
 import { formatNumber } from '../ui/format.ts';
 import { ageText } from '../ui/time.tsx';
 import { cx } from '../ui/cx.ts';
-import { Table, Td, Th } from '../ui/table.tsx';
+import { Table, Td, Th, TableHead } from '../ui/table.tsx';
 import { bytesText } from './format-units.ts';
 import { isFresh } from '../shell/live/cluster-summary.ts';
 import { NODE_STATE_LABELS, REPLICA_ROLE_LABELS } from './node-labels.ts';
@@ -34,23 +34,18 @@ export function NodeTable(props: NodeTableProps): ReactElement {
   const { status, detailed, onAction } = props;
   return (
     <Table label="Nodes">
-      <thead>
-        <tr>
-          <Th>Node</Th>
-          <Th>Role</Th>
-          <Th>Commit lag</Th>
-          {(detailed ? DETAILED_COLUMNS : COLUMNS).map((name) => (
-            <Th key={name} className={cx(!detailed && 'max-md:hidden')}>
-              {name}
-            </Th>
-          ))}
-          {onAction && (
-            <Th>
-              <span className="sr-only">Actions</span>
-            </Th>
-          )}
-        </tr>
-      </thead>
+      <TableHead columns={['Node', 'Role', 'Commit lag']}>
+        {(detailed ? DETAILED_COLUMNS : COLUMNS).map((name) => (
+          <Th key={name} className={cx(!detailed && 'max-md:hidden')}>
+            {name}
+          </Th>
+        ))}
+        {onAction && (
+          <Th>
+            <span className="sr-only">Actions</span>
+          </Th>
+        )}
+      </TableHead>
       <tbody>
         {status.nodes.map((node) => (
           <Row key={node.id} {...props} node={node} />

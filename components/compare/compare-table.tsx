@@ -6,7 +6,6 @@ import { EnvironmentBadge } from '../policies/environment.tsx';
 import { PlainValue } from '../entries/plain-value.tsx';
 import { MASK } from '../policies/secret-masking.tsx';
 import { cx } from '../ui/cx.ts';
-import { tableStyle } from '../ui/table.tsx';
 import { useRowKeys } from '../ui/row-keys.ts';
 import { SelectCell, VirtualTable } from '../ui/virtual-table.tsx';
 import { type ComparedRow, isPromotable } from '../../lib/changes/promotion.ts';
@@ -14,6 +13,7 @@ import { type Sides, isInSelectAll, stateText, renamedHint } from './sides.ts';
 import { StateTag } from './state-tag.tsx';
 import { RestrictedTag } from '../restricted/restricted-tag.tsx';
 import { Origin } from '../inheritance/origin.tsx';
+import { tableStyle } from '../ui/table-style.ts';
 
 const ROW_PX = 36;
 const HEAD_PX = 41;

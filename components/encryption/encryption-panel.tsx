@@ -8,7 +8,7 @@ import { Badge } from '../ui/badge.tsx';
 import { pluralize } from '../ui/format.ts';
 import { Notice } from '../ui/notice.tsx';
 import { Panel } from '../ui/page.tsx';
-import { Table, Td, Th } from '../ui/table.tsx';
+import { Table, Td, TableHead } from '../ui/table.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { useConsole } from '../shell/console-provider.tsx';
 import { keys as queryKeys } from '../shell/queries/keys.ts';
@@ -113,13 +113,7 @@ function Keys({ keys }: Pick<EncryptionStatus, 'keys'>): ReactElement {
   const rows = keys.map((key) => ({ ...key, missing: missingText(key) }));
   return (
     <Table label="Encryption keys" className="sm:table-fixed">
-      <thead>
-        <tr>
-          <Th>Key</Th>
-          <Th>State</Th>
-          <Th>Missing on</Th>
-        </tr>
-      </thead>
+      <TableHead columns={['Key', 'State', 'Missing on']} />
       <tbody>
         {rows.map(({ id, state, missing }) => (
           <tr key={id}>
@@ -138,13 +132,7 @@ function Keys({ keys }: Pick<EncryptionStatus, 'keys'>): ReactElement {
 function Scrubs({ nodes }: Pick<EncryptionStatus, 'nodes'>): ReactElement {
   return (
     <Table label="Scrubs" className="sm:table-fixed">
-      <thead>
-        <tr>
-          <Th>Node</Th>
-          <Th>Scrub</Th>
-          <Th>Files set aside</Th>
-        </tr>
-      </thead>
+      <TableHead columns={['Node', 'Scrub', 'Files set aside']} />
       <tbody>
         {nodes.map(({ id, reachable, scrub, asideFiles }) => (
           <tr key={id}>

@@ -16,7 +16,7 @@ import { buttonStyle } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
 import { Link } from '../ui/link.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
-import { Table, Td, Th } from '../ui/table.tsx';
+import { Table, Td, TableHead } from '../ui/table.tsx';
 import { CONDITION_LABELS, LOCKED_OUT_LABEL, unavailableText } from '../../lib/changes/restart-text.ts';
 import { failureText } from '../../lib/contract/instances.ts';
 import type { ReaderRow } from '../../lib/contract/schemas/readers.ts';
@@ -94,15 +94,7 @@ export function ClientsPage({ namespace, requestsBar }: { readonly namespace: st
             )}
           </div>
           <Table label="Clients" className="whitespace-nowrap">
-            <thead>
-              <tr>
-                <Th>Client</Th>
-                <Th>Status</Th>
-                <Th>In use</Th>
-                <Th>Since</Th>
-                <Th>Last report</Th>
-              </tr>
-            </thead>
+            <TableHead columns={['Client', 'Status', 'In use', 'Since', 'Last report']} />
             <tbody>
               {list.readers.map((row) => (
                 <ClientRow key={row.name} row={row} candidate={candidates.get(row.name)} unavailable={unavailable.get(row.name)} />

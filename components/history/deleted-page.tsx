@@ -22,7 +22,8 @@ import { TypeTag } from '../entries/type-tag.tsx';
 import { paths } from '../shell/paths.ts';
 import { Ago } from '../ui/time.tsx';
 import { cx } from '../ui/cx.ts';
-import { Table, tableStyle, Td, Th } from '../ui/table.tsx';
+import { Table, Td, Th, TableHead } from '../ui/table.tsx';
+import { tableStyle } from '../ui/table-style.ts';
 
 /** Page with the deleted keys of a namespace: their last values, a button that restores them, and links to their histories. */
 export function DeletedPage({ namespace, failure }: { readonly namespace: string; readonly failure: FirstFailure | null }): ReactElement {
@@ -100,19 +101,15 @@ interface DeletedTableProps {
 function DeletedTable({ namespace, deletions, onRestore }: DeletedTableProps): ReactElement {
   return (
     <Table label={`Deleted keys of ${namespace}`} className="table-fixed">
-      <thead>
-        <tr>
-          <Th>Key</Th>
-          <Th>Last value</Th>
-          <Th className="w-24 max-sm:hidden">Type</Th>
-          <Th className="w-28 max-sm:hidden">Deleted</Th>
-          <Th className="w-36 max-md:hidden">By</Th>
-          <Th className="max-xl:hidden">Message</Th>
-          <Th className="w-24">
-            <span className="sr-only">Restore</span>
-          </Th>
-        </tr>
-      </thead>
+      <TableHead columns={['Key', 'Last value']}>
+        <Th className="w-24 max-sm:hidden">Type</Th>
+        <Th className="w-28 max-sm:hidden">Deleted</Th>
+        <Th className="w-36 max-md:hidden">By</Th>
+        <Th className="max-xl:hidden">Message</Th>
+        <Th className="w-24">
+          <span className="sr-only">Restore</span>
+        </Th>
+      </TableHead>
       <tbody>
         {deletions.map((deletion) => (
           <tr key={deletion.key} className={cx('relative focus-within:bg-ink/5', tableStyle.row)}>

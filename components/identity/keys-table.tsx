@@ -7,8 +7,9 @@ import { Ago, Moment } from '../ui/time.tsx';
 import { Badge } from '../ui/badge.tsx';
 import { Button } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
-import { Table, tableStyle, Td, Th } from '../ui/table.tsx';
+import { Table, Td, Th, TableHead } from '../ui/table.tsx';
 import { type KeyState, isInForce, keyState } from './key-state.ts';
+import { tableStyle } from '../ui/table-style.ts';
 
 const KEY_STATE_LABELS = { active: 'active', expired: 'expired', revoked: 'revoked', soon: 'expires soon' } as const;
 
@@ -24,21 +25,19 @@ export interface KeysTableProps {
 export function KeysTable({ keys, ownKeyId, nowMs, onRevoke }: KeysTableProps): ReactElement {
   return (
     <Table label="API keys" className="table-fixed [&_tbody>tr:last-child>td]:border-b-0">
-      <thead>
-        <tr>
-          <Th>Name</Th>
-          <Th className="w-20">Role</Th>
-          <Th className="max-md:hidden">Namespaces</Th>
-          <Th className="w-28 max-md:hidden" title="May be a few minutes out of date">
-            Last used
-          </Th>
-          <Th className="w-44 max-lg:hidden">Expires</Th>
-          <Th className="w-44 max-lg:hidden">Created</Th>
-          <Th className="w-24">
-            <span className="sr-only">Actions</span>
-          </Th>
-        </tr>
-      </thead>
+      <TableHead>
+        <Th>Name</Th>
+        <Th className="w-20">Role</Th>
+        <Th className="max-md:hidden">Namespaces</Th>
+        <Th className="w-28 max-md:hidden" title="May be a few minutes out of date">
+          Last used
+        </Th>
+        <Th className="w-44 max-lg:hidden">Expires</Th>
+        <Th className="w-44 max-lg:hidden">Created</Th>
+        <Th className="w-24">
+          <span className="sr-only">Actions</span>
+        </Th>
+      </TableHead>
       <tbody>
         {keys.map((key) => (
           <Row

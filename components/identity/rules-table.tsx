@@ -4,9 +4,10 @@ import { grantLines } from '../shell/grant-lines.ts';
 import { Ago } from '../ui/time.tsx';
 import { Badge } from '../ui/badge.tsx';
 import { Button } from '../ui/button.tsx';
-import { Table, tableStyle, Td, Th } from '../ui/table.tsx';
+import { Table, Td, Th, TableHead } from '../ui/table.tsx';
 import { conditionText } from '../../lib/contract/conditions.ts';
 import { CARDS_ON_PHONES } from './phone-table-style.ts';
+import { tableStyle } from '../ui/table-style.ts';
 
 export interface RulesTableProps {
   readonly rules: readonly AccessRuleDocument[];
@@ -17,17 +18,12 @@ export interface RulesTableProps {
 export function RulesTable({ rules, onChange }: RulesTableProps): ReactElement {
   return (
     <Table label="Access rules" className={CARDS_ON_PHONES}>
-      <thead>
-        <tr>
-          <Th>Name</Th>
-          <Th>Who</Th>
-          <Th>Permissions</Th>
-          <Th className="max-lg:hidden">Changed</Th>
-          <Th>
-            <span className="sr-only">Actions</span>
-          </Th>
-        </tr>
-      </thead>
+      <TableHead columns={['Name', 'Who', 'Permissions']}>
+        <Th className="max-lg:hidden">Changed</Th>
+        <Th>
+          <span className="sr-only">Actions</span>
+        </Th>
+      </TableHead>
       <tbody>
         {rules.map((stored) => (
           <tr key={stored.name} className={tableStyle.row}>

@@ -21,7 +21,7 @@ import type { Person } from '../../lib/contract/schemas/people.ts';
 import { LOCAL_ISSUER } from '../../lib/contract/users.ts';
 import { Ago } from '../ui/time.tsx';
 import { Badge } from '../ui/badge.tsx';
-import { Table, tableStyle, Td, Th } from '../ui/table.tsx';
+import { Table, Td, Th, TableHead } from '../ui/table.tsx';
 import { CARDS_ON_PHONES } from './phone-table-style.ts';
 import { ConsolePage } from '../shell/console-page.tsx';
 import { paths } from '../shell/paths.ts';
@@ -30,6 +30,7 @@ import { ActionsMenu } from '../shell/actions-menu.tsx';
 import { writeFailure } from '../shell/writes/write-failure.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
 import { warnOfPendingNodes } from './warn-of-pending-nodes.ts';
+import { tableStyle } from '../ui/table-style.ts';
 
 const USER_ACTION_LABELS = {
   end: 'End sessions',
@@ -225,16 +226,12 @@ function UsersTable({ users, onAction }: UsersTableProps): ReactElement {
   });
   return (
     <Table label="Users" className={CARDS_ON_PHONES}>
-      <thead>
-        <tr>
-          <Th>Name</Th>
-          <Th>Permissions</Th>
-          <Th>Last sign-in</Th>
-          <Th>
-            <span className="sr-only">Actions</span>
-          </Th>
-        </tr>
-      </thead>
+      <TableHead columns={['Name', 'Permissions']}>
+        <Th>Last sign-in</Th>
+        <Th>
+          <span className="sr-only">Actions</span>
+        </Th>
+      </TableHead>
       <tbody>
         {users.map((user) => (
           <tr key={user.id} className={tableStyle.row}>

@@ -3,7 +3,7 @@ import { Button } from '../ui/button.tsx';
 import { NativeSelect } from '../ui/field.tsx';
 import { formatNumber } from '../ui/format.ts';
 import { Switch } from '../ui/switch.tsx';
-import { Table, Td, Th } from '../ui/table.tsx';
+import { Table, Td, TableHead } from '../ui/table.tsx';
 import type { Faults } from './use-faults.ts';
 import { Options } from '../ui/form-fields.tsx';
 
@@ -25,14 +25,7 @@ export function FaultTable({ faults }: { readonly faults: Faults }): ReactElemen
   return (
     <>
       <Table label="Inject faults">
-        <thead>
-          <tr>
-            <Th>Node</Th>
-            <Th>Applying</Th>
-            <Th>Network</Th>
-            <Th>Clock</Th>
-          </tr>
-        </thead>
+        <TableHead columns={['Node', 'Applying', 'Network', 'Clock']} />
         <tbody>
           {nodes.map((node) => (
             <tr key={node.id}>

@@ -11,7 +11,7 @@ import { paths } from '../shell/paths.ts';
 import { Badge } from '../ui/badge.tsx';
 import { pluralize } from '../ui/format.ts';
 import { Link } from '../ui/link.tsx';
-import { Table, Td, Th } from '../ui/table.tsx';
+import { Table, Td, Th, TableHead } from '../ui/table.tsx';
 import { ON } from './policy-fields.ts';
 import type { PolicyDrafts } from './use-policy-drafts.ts';
 import { OwnRuleButton, ancestorsRequiring } from './inherited-rules.tsx';
@@ -61,14 +61,12 @@ export function RulesGrid(props: GridProps): ReactElement {
   );
   return (
     <Table label="Rules by environment" className={columns.length > 2 ? 'min-w-2xl table-fixed' : 'table-fixed'}>
-      <thead>
-        <tr>
-          <Th>Environment</Th>
-          {columns.map((column) => (
-            <Th key={column}>{column}</Th>
-          ))}
-        </tr>
-      </thead>
+      <TableHead>
+        <Th>Environment</Th>
+        {columns.map((column) => (
+          <Th key={column}>{column}</Th>
+        ))}
+      </TableHead>
       <tbody>
         {namespaces.map((namespace) => (
           <tr key={namespace} className="align-top">

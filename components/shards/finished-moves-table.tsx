@@ -3,7 +3,7 @@ import type { Registry } from '../../lib/contract/schemas/shards.ts';
 import { formatNumber } from '../ui/format.ts';
 import type { MoveTimes } from './queries.ts';
 import { Moment } from '../ui/time.tsx';
-import { Table, Td, Th } from '../ui/table.tsx';
+import { Table, Td, Th, TableHead } from '../ui/table.tsx';
 import { FromTo } from './group-mark.tsx';
 import type { Mark } from './marks.ts';
 import { RangeText } from './range-text.tsx';
@@ -24,15 +24,9 @@ export function FinishedMovesTable({ ledger, marks, times }: FinishedMovesTableP
   return (
     <>
       <Table label="Completed moves">
-        <thead>
-          <tr>
-            <Th>Move</Th>
-            <Th>From, to</Th>
-            <Th>What</Th>
-            <Th>When</Th>
-            <Th className="text-right">Write pause</Th>
-          </tr>
-        </thead>
+        <TableHead columns={['Move', 'From, to', 'What', 'When']}>
+          <Th className="text-right">Write pause</Th>
+        </TableHead>
         <tbody>
           {shown.map(({ move, from, to, range }) => {
             const timing = times[move];

@@ -4,7 +4,7 @@ import type { Registry, ShardGroup } from '../../lib/contract/schemas/shards.ts'
 import { Badge } from '../ui/badge.tsx';
 import { Button } from '../ui/button.tsx';
 import { formatNumber } from '../ui/format.ts';
-import { Table, Td, Th } from '../ui/table.tsx';
+import { Table, Td, Th, TableHead } from '../ui/table.tsx';
 import { GroupName } from './group-mark.tsx';
 import type { Mark } from './marks.ts';
 import { PARTITIONS } from './ranges.ts';
@@ -27,17 +27,10 @@ export function GroupsPanel({ registry, status, marks, onAction }: GroupsPanelPr
   return (
     <Panel title="Groups" flush>
       <Table label="Raft groups" className="[&_tbody>tr:last-child>td]:border-b-0">
-        <thead>
-          <tr>
-            <Th>Group</Th>
-            <Th>State</Th>
-            <Th>Leader</Th>
-            <Th>Nodes</Th>
-            <Th>Partitions</Th>
-            <Th className="text-right">Routes</Th>
-            {onAction === null ? null : <Th className="sticky right-0">Actions</Th>}
-          </tr>
-        </thead>
+        <TableHead columns={['Group', 'State', 'Leader', 'Nodes', 'Partitions']}>
+          <Th className="text-right">Routes</Th>
+          {onAction === null ? null : <Th className="sticky right-0">Actions</Th>}
+        </TableHead>
         <tbody>
           {registry.groups
             .filter(({ state }) => state !== 'retired')

@@ -2,7 +2,7 @@ import type { ReactElement } from 'react';
 import { Plus } from 'lucide-react';
 import type { Registry } from '../../lib/contract/schemas/shards.ts';
 import { Button } from '../ui/button.tsx';
-import { Table, Td, Th } from '../ui/table.tsx';
+import { Table, Td, Th, TableHead } from '../ui/table.tsx';
 import { GroupName } from './group-mark.tsx';
 import type { Mark } from './marks.ts';
 import { Panel } from '../ui/page.tsx';
@@ -36,13 +36,7 @@ export function RoutesPanel({ registry: { routes }, marks, moving, onAction }: R
         <p className="px-4 pt-3 text-sm">No prefix routes. All namespaces are placed by partition.</p>
       ) : (
         <Table label="Prefix routes" className="[&_tbody>tr:last-child>td]:border-b-0">
-          <thead>
-            <tr>
-              <Th>Prefix</Th>
-              <Th>Group</Th>
-              {onAction === null ? null : <Th className="w-36">Actions</Th>}
-            </tr>
-          </thead>
+          <TableHead columns={['Prefix', 'Group']}>{onAction === null ? null : <Th className="w-36">Actions</Th>}</TableHead>
           <tbody>
             {routes
               .toSorted((a, b) => (a.prefix < b.prefix ? -1 : 1))

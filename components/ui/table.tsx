@@ -1,13 +1,6 @@
-import type { ComponentProps, ReactElement } from 'react';
+import type { ComponentProps, ReactElement, ReactNode } from 'react';
 import { cx } from './cx.ts';
-
-/** Classes of all tables, for the components below and for tables that render their own rows. */
-export const tableStyle = {
-  table: 'w-full border-separate border-spacing-0 text-sm',
-  head: 'border-b bg-sunken px-2 text-xs font-medium text-ink-soft first:pl-4 last:pr-4',
-  cell: 'border-b border-line/60 px-2 first:pl-4 last:pr-4',
-  row: 'hover:bg-ink/4',
-} as const;
+import { tableStyle } from './table-style.ts';
 
 /** A simple table, which scrolls by itself if it is too wide. Its caption is only for screen readers. */
 export function Table({ label, className, children, ...rest }: ComponentProps<'table'> & { readonly label: string }): ReactElement {
@@ -18,6 +11,20 @@ export function Table({ label, className, children, ...rest }: ComponentProps<'t
         {children}
       </table>
     </section>
+  );
+}
+
+/** The row of headers: first the plain `columns`, then the cells in `children`. */
+export function TableHead({ columns = [], children }: Readonly<{ columns?: readonly string[]; children?: ReactNode }>): ReactElement {
+  return (
+    <thead>
+      <tr>
+        {columns.map((name) => (
+          <Th key={name}>{name}</Th>
+        ))}
+        {children}
+      </tr>
+    </thead>
   );
 }
 

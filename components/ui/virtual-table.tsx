@@ -1,7 +1,7 @@
 import type { KeyboardEventHandler, ReactElement, ReactNode, RefObject } from 'react';
 import { cx } from './cx.ts';
-import { tableStyle } from './table.tsx';
 import type { WindowedRows } from './windowed.ts';
+import { tableStyle } from './table-style.ts';
 
 export interface VirtualTableProps {
   readonly label: string;

@@ -7,7 +7,7 @@ import { useConsole } from '../shell/console-provider.tsx';
 import { Button } from '../ui/button.tsx';
 import { lazyPart } from '../ui/lazy-part.ts';
 import { Ago } from '../ui/time.tsx';
-import { Table, Td, Th } from '../ui/table.tsx';
+import { Table, Td, TableHead } from '../ui/table.tsx';
 import { fullClient } from '../../lib/client/create-client.ts';
 import { keys } from '../shell/queries/keys.ts';
 
@@ -35,13 +35,7 @@ export function Deliveries({ hook: { name, deliveries } }: { readonly hook: Webh
     <details open={deliveries[0]?.ok === false}>
       <summary className="cursor-pointer py-1 text-sm font-medium">Recent deliveries ({deliveries.length})</summary>
       <Table label={`Recent deliveries of ${name}`}>
-        <thead>
-          <tr>
-            <Th>Time</Th>
-            <Th>Event</Th>
-            <Th>Result</Th>
-          </tr>
-        </thead>
+        <TableHead columns={['Time', 'Event', 'Result']} />
         <tbody>
           {deliveries.map((one) => (
             <tr key={`${one.id} ${one.time}`}>
