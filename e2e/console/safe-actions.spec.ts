@@ -2,6 +2,7 @@ import type { Page } from '@playwright/test';
 import { paths } from '../../components/shell/paths.ts';
 import { problem } from '../../lib/client/testing/scripted-server.ts';
 import { dependencyLine } from '../../lib/contract/change-requests.ts';
+import { ConfigPages } from '../pages/config-pages.ts';
 import { EntryPage } from '../pages/entry-page.ts';
 import { RequestPage } from '../pages/request-page.ts';
 import { ServicePage } from '../pages/service-page.ts';
@@ -113,7 +114,7 @@ test('an early Enter saves once production is known to have no instances', async
   await expect.poll(async () => api.values(`${namespace}/prod`)).toEqual({ pool: '6' });
 });
 
-test('a save across environments first says that production gets no rollout', async ({ as, api, namespace }) => {
+test('a save across environments rolls production out, and a large one first says that it does not', async ({ as, api, namespace }) => {
   const prod = `${namespace}/prod`;
   const instances = new AbortController();
   try {
@@ -121,19 +122,36 @@ test('a save across environments first says that production gets no rollout', as
     await api.client.subscribe(prod, { apply: () => undefined, service: 'web', signal: instances.signal });
     await expect.poll(async () => (await api.client.changeRequests.previewRollout(prod)).data.instances).toBe(1);
     const service = new ServicePage(await as('editor', { at: paths.service(namespace) }));
-    const release = await hold(service.page, PREVIEW);
+    const { page, dialog } = service;
+    const config = new ConfigPages(page);
+    const submit = dialog.locator('[type=submit]');
+    const message = dialog.getByLabel('Why are you making this change?');
+    await config.open(prod);
+    const release = await hold(page, PREVIEW);
+    await config.choose('Import');
+    await dialog.getByRole('textbox', { name: /^Document/ }).fill(Array.from({ length: 129 }, (_, at) => `K${at}=1`).join('\n'));
+    await expect(dialog).toContainText('Saved in 2 batches');
+    await expect(submit).toBeDisabled();
+    await message.press('Enter');
+    release();
+    await expect(dialog).toContainText('no stages and no automatic rollback');
+    await message.fill('Read the warning');
+    await submit.click();
+    await expect(dialog).toBeHidden();
+    expect(await api.entry(prod, 'K0')).toMatchObject({ message: 'Read the warning' });
+
+    await api.client.policies.put(prod, { rollout: { bake: 'manual' } });
+    await page.goto(`${paths.service(namespace)}?filter=pool`);
     await service.edit('pool in dev', '6');
     await service.edit('pool in prod', '6');
     await service.review.click();
-    await expect(service.dialog).toContainText('5 → 6');
-    await expect(service.save).toBeDisabled();
-    await service.dialog.getByRole('textbox').press('Enter');
-    release();
-    await expect(service.dialog).toContainText('no stages and no automatic rollback');
-    await service.dialog.getByRole('textbox').fill('Read the warning');
-    await service.save.click();
-    await expect(service.dialog).toBeHidden();
-    expect(await api.entry(prod, 'pool')).toMatchObject({ value: '6', message: 'Read the warning' });
+    await expect(service.way('Gradually')).toBeChecked();
+    await expect(dialog).toContainText(`All at once: ${namespace}/dev.`);
+    await submit.click();
+    await expect(new RequestPage(page).button('Roll back')).toBeVisible();
+    expect(await api.values(`${namespace}/dev`)).toEqual({ pool: '6' });
+    expect(await api.entry(prod, 'pool')).toMatchObject({ value: '5' });
+    await api.client.changeRequests.close({ namespace: prod, number: 1 }, { iteration: 1 });
   } finally {
     instances.abort();
   }

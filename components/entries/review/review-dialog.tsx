@@ -68,6 +68,8 @@ export interface ReviewChoices {
   readonly draft: boolean;
   /** Set if the change goes through a staged rollout: the fields that replace those of the policy's plan. */
   readonly rollout?: RolloutPlan | undefined;
+  /** The namespaces that get that rollout. The others are saved at once. */
+  readonly gradualIn?: readonly string[] | undefined;
 }
 
 export interface ReviewDialogProps {
@@ -111,9 +113,10 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
   const [sentPlan, setSentPlan] = useState<RolloutPlan>();
   const mayDraft = waiting.size === 0;
   const isDraft = draft && mayDraft && proposed.length > 0;
-  const fits = batches === 1 && props.deletes === undefined && !isDraft;
-  const { plan, isLoading, skipsRollout, control, effect } = useRolloutChoice(props.rollouts, {
-    namespace: edits[0]?.namespace,
+  const namespaces = [...new Set(edits.map(({ namespace }) => namespace))];
+  const fits = areIndependent(batches, namespaces.length, resolution) && props.deletes === undefined && !isDraft;
+  const { plan, gradualIn, isLoading, skipsRollout, control, effect } = useRolloutChoice(props.rollouts, {
+    namespaces,
     fits,
     isSame: edits.length > 0 && resolution.edits.every(changesNothing),
     proposed,
@@ -138,7 +141,7 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
     isQueued.current = isValid && !ready;
     if (!ready) return form.current?.querySelectorAll<HTMLElement>('[data-confirms]')[unconfirmed]?.focus();
     setSentPlan(plan ?? undefined);
-    props.onSubmit({ confirmed: guarded, proposed, draft: isDraft, rollout: plan ?? undefined });
+    props.onSubmit({ confirmed: guarded, proposed, draft: isDraft, rollout: plan ?? undefined, gradualIn });
   };
   return (
     <Dialog
@@ -178,7 +181,7 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
         </ReviewBody>
         <DialogNotices>
           {props.notices}
-          <OutageNotice namespaces={groups.map(({ namespace }) => namespace)} />
+          <OutageNotice namespaces={namespaces} />
           {obstacle === null ? null : <Notice variant="bad" live="polite" title={obstacle} />}
           <RolloutNotices previews={props.rollouts} entries={edits} isGradual={plan !== undefined} />
         </DialogNotices>
@@ -273,6 +276,11 @@ function ProposalNote({ namespaces, waiting, draft, onDraft }: ProposalNoteProps
       )}
     </div>
   );
+}
+
+/** Whether no batch has to wait for another, so that each can be a rollout. */
+function areIndependent(batches: number, namespaces: number, { order }: Resolution): boolean {
+  return batches === 1 || (batches === namespaces && order.after.size === 0);
 }
 
 function submitLabel(direct: string, proposed: number, namespaces: number): string {

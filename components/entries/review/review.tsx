@@ -62,7 +62,7 @@ export function Review({ children, split, onClose, ...proposal }: ReviewProps): 
   const save = async (chosen: ReviewChoices): Promise<void> => {
     setChoices(chosen);
     // Requests are one change in the timeline only if their titles are the same.
-    const needsTitle = (chosen.proposed ?? []).length > 0 && batchesOf(proposal.edits).length > 1;
+    const needsTitle = ((chosen.proposed ?? []).length > 0 || chosen.rollout !== undefined) && batchesOf(proposal.edits).length > 1;
     const keys = [...new Set(proposal.edits.map(({ key }) => key))];
     const title = needsTitle ? `Change ${keys.length === 1 ? keys[0] : `${keys.length} keys`}` : '';
     const batches = await run.save(message.trim() || title, chosen, resolution.order.after);

@@ -107,7 +107,8 @@ export function useChangeRun(proposal: Proposal): ChangeRun {
         editsInFlight = batch.edits;
         const dependsOn = dependenciesAmong(done, after.get(batch.namespace));
         const part = partAmong([...saved, ...batches], done, batch.namespace);
-        done = [...done, await submit({ ...batch, message, ...choices, requestId, dependsOn, part })];
+        const rollout = choices.gradualIn?.includes(batch.namespace) === true ? choices.rollout : undefined;
+        done = [...done, await submit({ ...batch, message, ...choices, rollout, requestId, dependsOn, part })];
         setSaved(done);
         proposal.onSettled?.(batch.edits);
       }

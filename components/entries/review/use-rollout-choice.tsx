@@ -18,14 +18,16 @@ interface RolloutChoice {
   readonly plan?: RolloutPlan | null | undefined;
   /** Whether production's instances get the change at once, because it fits into no rollout. */
   readonly skipsRollout?: boolean;
+  /** The namespaces to which `plan` applies. */
+  readonly gradualIn?: readonly string[];
   readonly control?: ReactElement | null;
   /** What the chosen way does. */
   readonly effect?: ReactNode;
 }
 
 interface ReviewState {
-  readonly namespace: string | undefined;
-  /** Whether the change fits into a rollout. */
+  readonly namespaces: readonly string[];
+  /** Whether the change of each namespace fits into a rollout of its own. */
   readonly fits: boolean;
   /** Whether programs get the same values as before, so that a rollout would prove nothing. */
   readonly isSame: boolean;
@@ -35,33 +37,55 @@ interface ReviewState {
 }
 
 /** The choice between a rollout and a direct write, where instances are connected. */
-export function useRolloutChoice(rollouts: RolloutPreviews, { namespace = '', fits, isSame, proposed, sent }: ReviewState): RolloutChoice {
-  const preview = rollouts.get(namespace);
+export function useRolloutChoice(rollouts: RolloutPreviews, { namespaces, fits, isSame, proposed, sent }: ReviewState): RolloutChoice {
   const [input, setInput] = useState<PlanInput | null>(null);
   const [chosen, setChosen] = useState<boolean | null>(null);
   // Instances drop out while their nodes are unreachable, which must not turn the rollout into a direct write.
-  const [offeredIn, setOfferedIn] = useState<string | null>(null);
+  const [offeredIn, setOfferedIn] = useState<readonly string[]>([]);
   const policyOf = usePolicyOf();
+  const needsRollout = useNeedsRollout();
   const changesProduction = (one: string): boolean => !isSame && [one, policyOf(one).label?.value].some((name = '') => isProduction(name));
-  const needsRollout = useNeedsRollout()(namespace);
-  const isPreselected = needsRollout || changesProduction(namespace);
-  if (!fits) return withoutRollout(rollouts, { proposed, sent }, changesProduction);
-  if (offeredIn !== namespace) {
-    if (preview === null ? isPreselected : isOffered(preview)) setOfferedIn(namespace);
-    return { isLoading: isPreselected && preview === undefined && rollouts.has(namespace), ...sent };
-  }
-  const { required, latest } = preview ?? { required: needsRollout, latest: null };
-  const edited = required ? null : input;
-  const isProposed = proposed.length > 0;
-  const gradualPlan = (): RolloutPlan | null =>
-    !required && !isProposed && isActive(latest?.state) ? null : edited === null ? {} : planOf(edited);
-  const { plan } = sent ?? { plan: required || (chosen ?? isPreselected) ? gradualPlan() : undefined };
+  const isPreselected = (one: string): boolean => needsRollout(one) || changesProduction(one);
+  if (!fits && sent?.plan === undefined) return withoutRollout(rollouts, { proposed, sent }, changesProduction);
+
+  const gradualIn = namespaces.filter((one) => offeredIn.includes(one));
+  const others = namespaces.filter((one) => !offeredIn.includes(one));
+  const undecided = sent === null ? others.filter((one) => rollouts.has(one)) : [];
+  const found = undecided.filter((one) => (rollouts.get(one) === null ? isPreselected(one) : isOffered(rollouts.get(one))));
+  if (found.length > 0) setOfferedIn([...offeredIn, ...found]);
+  const isLoading = undecided.some((one) => isPreselected(one) && rollouts.get(one) === undefined);
+  if (gradualIn.length === 0) return { isLoading };
+
+  const required = gradualIn.some((one) => rollouts.get(one)?.required ?? needsRollout(one));
+  // Several rollouts each follow the plan of their own policy.
+  const isFixed = required || gradualIn.length > 1;
+  const edited = isFixed ? null : input;
+  const isBusy = gradualIn.some((one) => !required && !proposed.includes(one) && isActive(rollouts.get(one)?.latest?.state));
+  const gradualPlan = (): RolloutPlan | null => (isBusy ? null : edited === null ? {} : planOf(edited));
+  const { plan } = sent ?? { plan: required || (chosen ?? gradualIn.some(isPreselected)) ? gradualPlan() : undefined };
   const isGradual = plan !== undefined;
-  const stages = preview ? <PlanChoice preview={preview} input={edited} readOnly={sent !== null} onChange={setInput} /> : UNKNOWN;
+  const effects = gradualIn.map((one) => {
+    const preview = rollouts.get(one);
+    const stages = preview ? (
+      <PlanChoice preview={preview} input={edited} readOnly={isFixed || sent !== null} onChange={setInput} />
+    ) : (
+      UNKNOWN
+    );
+    return (
+      <Effect key={one} name={namespaces.length > 1 ? one : null} isProposed={proposed.includes(one)} stages={isGradual ? stages : null} />
+    );
+  });
   return {
     plan,
+    gradualIn,
+    isLoading,
     control: required ? null : <Ways isGradual={isGradual} disabled={sent !== null} onChange={setChosen} />,
-    effect: <Effect isProposed={isProposed} stages={isGradual ? stages : null} />,
+    effect: (
+      <>
+        {effects}
+        {isGradual && others.length > 0 ? <p className="text-sm text-ink-soft">All at once: {others.join(', ')}.</p> : null}
+      </>
+    ),
   };
 }
 
@@ -77,16 +101,21 @@ function withoutRollout(
   const skipsRollout = production.some((preview) => preview === null || isOffered(preview));
   const reachesInstances = skipsRollout || direct.some(([, preview]) => isOffered(preview));
   return {
-    ...sent,
     isLoading: sent === null && production.includes(undefined),
     skipsRollout,
-    effect: reachesInstances && <p className="text-sm text-ink-soft">{AT_ONCE} A rollout takes one batch in one environment.</p>,
+    effect: reachesInstances && (
+      <p className="text-sm text-ink-soft">{AT_ONCE} For a rollout, save one environment at a time, with up to 128 keys.</p>
+    ),
   };
 }
 
-function Effect({ isProposed, stages }: Readonly<{ isProposed: boolean; stages: ReactNode }>): ReactElement {
+function Effect({ name, isProposed, stages }: Readonly<{ name: string | null; isProposed: boolean; stages: ReactNode }>): ReactElement {
   return (
-    <section aria-label="Rollout" className="flex flex-col gap-1.5 rounded-md border bg-ground px-3 py-2 text-sm">
+    <section
+      aria-label={name === null ? 'Rollout' : `Rollout in ${name}`}
+      className="flex flex-col gap-1.5 rounded-md border bg-ground px-3 py-2 text-sm"
+    >
+      {name === null ? null : <p className="font-mono text-xs break-all">{name}</p>}
       {isProposed ? (
         <p>{stages === null ? 'Once it is approved and published:' : 'The rollout starts once the request is approved.'}</p>
       ) : null}
