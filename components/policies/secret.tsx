@@ -36,6 +36,7 @@ export function Secret(props: SecretProps): ReactElement {
           <Button
             // oxlint-disable-next-line jsx-a11y/no-autofocus -- the user has opened this entry, and can continue by keyboard
             autoFocus={takesFocus}
+            className="max-w-full"
             onClick={() => {
               setRevealed(true);
               reveal();
@@ -43,7 +44,7 @@ export function Secret(props: SecretProps): ReactElement {
             }}
           >
             <Eye aria-hidden />
-            Show the value of {entryKey}
+            <span className="truncate">Show the value of {entryKey}</span>
           </Button>
           {onReplace && <Button onClick={onReplace}>Replace</Button>}
         </div>

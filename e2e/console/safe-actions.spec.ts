@@ -221,6 +221,7 @@ test('a review names white space around a secret, and trims it', async ({ as, ap
   const [service, entry] = [new ServicePage(page), new EntryPage(page)];
   const trimAndSave = async (key: string): Promise<void> => {
     await page.getByRole('button', { name: `Trim ${key}` }).click();
+    await expect(entry.message).toBeFocused();
     await service.save.click();
     await expect(service.dialog).toBeHidden();
   };
@@ -236,6 +237,7 @@ test('a review names white space around a secret, and trims it', async ({ as, ap
   await page.goto(paths.entry(namespace, 'password'));
   await page.getByRole('button', { name: 'Replace', exact: true }).click();
   await expect(entry.editor).toHaveText('');
+  await expect(entry.reviewButton).toBeDisabled();
   await entry.replaceValue('hunter2\n');
   await entry.reviewButton.click();
   await expect(service.dialog).toContainText('ends with a line break');

@@ -57,7 +57,7 @@ export function EntryEditor(props: EntryEditorProps): ReactElement {
   const [dialog, setDialog] = useState<OpenDialog>(null);
   const readOnly = !useHasRole('editor', namespace);
   const shouldFocus = useValueFocus(paths.entry(namespace, entryKey));
-  const [opened, setOpened] = useState<'revealed' | 'replacing' | null>(null);
+  const [opened, setOpened] = useState<'revealed' | 'blank' | 'replacing' | null>(null);
   const [seen, setSeen] = useState<SeenRevision | null>(() => (entry === null ? null : seenRevisionOf(entry)));
   const markSeen = (): void => setSeen(entry === null ? null : seenRevisionOf(entry));
   const discard = (): void => {
@@ -65,9 +65,11 @@ export function EntryEditor(props: EntryEditorProps): ReactElement {
     setOpened(null);
     markSeen();
   };
-  const replace = (): void => {
-    dispatch({ type: 'typed', value: '' });
-    setOpened('replacing');
+  const isReplacing = opened === 'blank' || opened === 'replacing';
+  // An empty replacement is no edit: the draft keeps the secret, and the editor does not get it.
+  const change = (value: string): void => {
+    if (isReplacing) setOpened(value === '' ? 'blank' : 'replacing');
+    dispatch({ type: 'typed', value: isReplacing && value === '' ? (draft.base?.value ?? '') : value });
   };
   const handleSaved = ({ revision }: SaveResult, value: string, type: EntryType): void => {
     setSeen({ revision, value, type });
@@ -89,11 +91,11 @@ export function EntryEditor(props: EntryEditorProps): ReactElement {
     <EditorCard
       allowed={allowed}
       schemaError={schemaError}
-      draft={draft}
+      draft={opened === 'blank' ? blank(draft) : draft}
       readOnly={readOnly}
       blocked={blocked !== null}
       takesFocus={shouldFocus || opened !== null}
-      onChange={(value) => dispatch({ type: 'typed', value })}
+      onChange={change}
       onReview={review}
       onDiscard={discard}
     />
@@ -124,7 +126,7 @@ export function EntryEditor(props: EntryEditorProps): ReactElement {
         onSeen={markSeen}
       />
       <div className={cx('flex shrink-0 flex-col', heightClassOf(draft))}>
-        {entry === null || opened === 'replacing' ? (
+        {entry === null || isReplacing ? (
           editor
         ) : (
           <Secret
@@ -132,7 +134,7 @@ export function EntryEditor(props: EntryEditorProps): ReactElement {
             entryKey={entryKey}
             values={[entry.value]}
             takesFocus={shouldFocus}
-            onReplace={readOnly || isDirty(draft) ? undefined : replace}
+            onReplace={readOnly || isDirty(draft) ? undefined : () => setOpened('blank')}
             onReveal={() => setOpened('revealed')}
           >
             {editor}
@@ -144,6 +146,8 @@ export function EntryEditor(props: EntryEditorProps): ReactElement {
     </div>
   );
 }
+
+const blank = (draft: Draft): Draft => ({ ...draft, value: '', base: draft.base && { ...draft.base, value: '' } });
 
 /** A new entry gets the type of the value that it overrides. */
 function useInheritedType({ namespace, entryKey: key, entry }: EntryEditorProps, dispatch: (action: DraftAction) => void): void {

@@ -135,6 +135,10 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
     isQueued.current = false;
     if (plan === undefined && skipsRollout !== true) form.current?.requestSubmit();
   }, [isLoading, plan, skipsRollout]);
+  const trim = (edit: Edit): void => {
+    props.onTrim(edit);
+    message.current?.focus();
+  };
   const submit = (event: SyntheticEvent): void => {
     event.preventDefault();
     if (steps.needsReview) return edits.length === 0 ? undefined : steps.show('diff');
@@ -165,7 +169,7 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
         onInput={() => (isQueued.current = false)}
         onKeyDown={(event) => (event.key === 'Enter' && (event.ctrlKey || event.metaKey) && !event.repeat ? submit(event) : undefined)}
       >
-        <ReviewBody {...props} groups={groups} source={children}>
+        <ReviewBody {...props} onTrim={trim} groups={groups} source={children}>
           {fields}
           {locked ? null : <OverlapNotice edits={edits} />}
           {groups.map((group) => (

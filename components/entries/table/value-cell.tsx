@@ -238,7 +238,7 @@ function CellInput({ name, onChange, onLeave, ...current }: CellInputProps): Rea
       <textarea
         // oxlint-disable-next-line jsx-a11y/no-autofocus -- the field replaces the button that had the focus
         autoFocus
-        rows={1}
+        rows={typed.includes('\n') ? 2 : 1}
         wrap="off"
         spellCheck={false}
         autoCapitalize="none"
@@ -259,7 +259,7 @@ function CellInput({ name, onChange, onLeave, ...current }: CellInputProps): Rea
           if (event.key === 'Escape') onChange(cell, unsaved);
           if (event.key === 'Escape' || !invalid) onLeave(true);
         }}
-        className="field-box relative z-1 -mx-1.5 h-7 min-w-0 flex-1 resize-none overflow-hidden px-1.5 py-1 font-mono text-xs"
+        className="field-box relative z-1 -mx-1.5 min-h-7 min-w-0 flex-1 resize-none overflow-hidden px-1.5 py-1 font-mono text-xs"
       />
       {invalid ? (
         <span role="alert" className="ml-3 shrink-0 text-2xs text-bad">
