@@ -1,5 +1,6 @@
 'use client';
 
+import { Link2 } from 'lucide-react';
 import type { QueryKey } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { covers } from '../../lib/contract/scope.ts';
@@ -54,6 +55,19 @@ export function Origin({ consumer, entry: { namespace, key }, isOverridden = fal
     <span title={title} className={LABEL}>
       {text}
     </span>
+  );
+}
+
+/** The origin in a cell of a table. A narrow one has room only for an icon. */
+export function CellOrigin(props: OriginProps): ReactElement {
+  return (
+    <>
+      <span className="ml-auto pl-3 @max-[8.5rem]:hidden" />
+      <Origin {...props} />
+      {props.isOverridden === true ? null : (
+        <Link2 aria-label="Inherited" className="hidden size-3 shrink-0 text-ink-faint @max-[8.5rem]:block" />
+      )}
+    </>
   );
 }
 

@@ -46,7 +46,8 @@ export function ProposalLink({ request, entryKey, others, tabIndex }: ProposalLi
       title={`${request.title} (${requestLabel})`}
       className="relative z-1 flex h-6 max-w-[75%] min-w-0 items-center gap-1 overflow-hidden rounded-sm border border-dashed border-accent/50 bg-accent-wash px-1.5 text-2xs whitespace-nowrap text-accent hover:border-solid"
     >
-      <span className="min-w-8 truncate font-mono">→ {target}</span> <span className="font-medium">{requestLabel}</span>
+      <span className="min-w-8 truncate font-mono @max-[10rem]/cell:sr-only">→ {target}</span>{' '}
+      <span className="font-medium">{requestLabel}</span>
     </Link>
   );
 }

@@ -20,7 +20,7 @@ import { useInherited } from '../../inheritance/inherited.tsx';
 import { lazyPart, optionalPart } from '../../ui/lazy-part.ts';
 import { useHydrated } from '../../ui/use-hydrated.ts';
 
-const Origin = lazyPart(async () => (await import('../../inheritance/origin.tsx')).Origin);
+const Origin = lazyPart(async () => (await import('../../inheritance/origin.tsx')).CellOrigin);
 const CopyValueButton = optionalPart(async () => (await import('./value-actions.tsx')).CopyValueButton);
 const ReplaceButton = optionalPart(async () => (await import('./value-actions.tsx')).ReplaceButton);
 const SchemaMark = optionalPart(async () => (await import('../editor/schema-hint.tsx')).SchemaMark);
@@ -105,7 +105,6 @@ export function ValueCell(props: ValueCellProps): ReactElement {
       )}
       {offered === undefined || typing ? null : (
         <Suspense>
-          <span className="ml-auto pl-3 @max-[8.5rem]:hidden" />
           <Origin consumer={cell.namespace} entry={offered} isOverridden={(unsaved ?? cell.stored) !== null} tabIndex={tabIndex} />
         </Suspense>
       )}
