@@ -13,7 +13,6 @@ import { type Resolution, useGuardsDeletions } from '../inheritance/use-resoluti
 import { useRolloutPreviews } from '../rollouts/use-rollout-previews.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { paths } from '../shell/paths.ts';
-import { revertQuery } from '../shell/queries/requests.ts';
 import { Button, buttonStyle } from '../ui/button.tsx';
 import { Link } from '../ui/link.tsx';
 import { Menu } from '../ui/menu.tsx';
@@ -28,6 +27,7 @@ import { useCommentDraft } from './use-comment-draft.ts';
 import { type RequestProps, type StepCall, useRequestStep } from './use-request-step.ts';
 import { planText } from '../policies/plan-input.ts';
 import { useSettled } from '../ui/use-settled.ts';
+import { revertQuery } from './revert-query.ts';
 
 /** Actions that stop a change do not wait for the diff. */
 const STOPS: ReadonlySet<RequestAction> = new Set(['pause', 'rollback', 'cancelAutoPublish', 'close']);

@@ -5,7 +5,6 @@ import { isConfmanError } from '../../lib/client/errors.ts';
 import { EditList, Effects, confirmDeletionLabel } from '../entries/review/edit-list.tsx';
 import { Button } from '../ui/button.tsx';
 import { useRelated } from './use-related.tsx';
-import { ChangesIn } from '../policies/environment.tsx';
 import { FormDialog } from '../shell/writes/form-dialog.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { type RequestProps, type StepCall, type StepState, useRequestStep } from './use-request-step.ts';
@@ -14,6 +13,7 @@ import { useLive } from '../shell/live/live-provider.tsx';
 import { lacksLeader } from '../shell/writes/write-failure.ts';
 import type { Resolution } from '../inheritance/use-resolution.ts';
 import { TextField } from '../ui/form-fields.tsx';
+import { ChangesIn } from '../policies/changes-in.tsx';
 
 export interface StepDialogProps extends RequestProps {
   readonly title: string;

@@ -12,7 +12,7 @@ import { type Edit, storedContentOf } from '../../../lib/changes/edit.ts';
 import { DeleteNamespaceDialog } from './delete-namespace-dialog.tsx';
 import { ExportDialog } from '../../import-export/export-dialog.tsx';
 import { ImportPreview } from '../../import-export/import-preview.tsx';
-import { usePolicies, ChangesIn } from '../../policies/environment.tsx';
+import { usePolicies } from '../../policies/environment.tsx';
 import { ImportSourceFields } from '../../import-export/import-source.tsx';
 import { paths } from '../../shell/paths.ts';
 import { CheckField, fieldText, TextField, TextAreaField } from '../../ui/form-fields.tsx';
@@ -28,6 +28,7 @@ import { NewKey } from './new-key-dialog.tsx';
 import { NewService } from './new-service-dialog.tsx';
 import { CreateNamespace } from './create-namespace.tsx';
 import { FormDialog } from '../../shell/writes/form-dialog.tsx';
+import { ChangesIn } from '../../policies/changes-in.tsx';
 
 /** An action that opens a dialog, with the entries that it concerns. */
 export type EntryAction =

@@ -2,10 +2,10 @@
 
 import { type ReactElement, useState } from 'react';
 import type { Namespace } from '../../../lib/contract/model.ts';
-import { ChangesIn } from '../../policies/environment.tsx';
 import { FormDialog } from '../../shell/writes/form-dialog.tsx';
 import { pluralize } from '../../ui/format.ts';
 import { TypedName } from '../../ui/typed-name.tsx';
+import { ChangesIn } from '../../policies/changes-in.tsx';
 
 export interface DeleteNamespaceDialogProps {
   readonly about: Namespace;

@@ -4,7 +4,6 @@ import { type KeyboardEvent, type ReactElement, type SubmitEvent, useRef } from 
 import type { Entry, EntryType } from '../../../lib/contract/model.ts';
 import { formatNumber, pluralize } from '../../ui/format.ts';
 import { Ago } from '../../ui/time.tsx';
-import { ChangesIn } from '../../policies/environment.tsx';
 import { Secret } from '../../policies/secret.tsx';
 import { Button } from '../../ui/button.tsx';
 import { Dialog, DialogBody, DialogFooter } from '../../ui/dialog.tsx';
@@ -14,6 +13,7 @@ import type { Draft } from './draft.ts';
 import { MergeViews } from './merge-views.tsx';
 import { MessageField } from '../../ui/message-field.tsx';
 import { useMerge } from './use-merge.ts';
+import { ChangesIn } from '../../policies/changes-in.tsx';
 
 export interface ConflictDialogProps {
   /** Replaces the title of the merge, where the page behind it does not name the key. */

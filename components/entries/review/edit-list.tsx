@@ -2,7 +2,6 @@
 
 import { Eye } from 'lucide-react';
 import { type ReactElement, type ReactNode, useMemo, useState } from 'react';
-import { ChangesIn } from '../../policies/environment.tsx';
 import { formatNumber } from '../../ui/format.ts';
 import { BlankValue } from '../plain-value.tsx';
 import { MaskedDiff } from '../../policies/masked-diff.tsx';
@@ -21,6 +20,7 @@ import { TYPE_LABELS } from '../labels.ts';
 import { type Excerpt, excerptsOf } from './excerpt.ts';
 import { RestrictedTag } from '../../restricted/restricted-tag.tsx';
 import { PurgedTag } from '../../restricted/purged.tsx';
+import { ChangesIn } from '../../policies/changes-in.tsx';
 
 const KIND_LABELS = { added: 'Added', changed: 'Changed', deleted: 'Deleted', same: 'Same value' } as const;
 

@@ -4,7 +4,6 @@ import { type ReactElement, useRef, useState } from 'react';
 import { SchemaHint } from '../editor/schema-hint.tsx';
 import { useSnapshot } from '../../shell/queries/use-snapshot.tsx';
 import { editId, storedContentOf } from '../../../lib/changes/edit.ts';
-import { ChangesIn } from '../../policies/environment.tsx';
 import { Secret } from '../../policies/secret.tsx';
 import { problemAtLine } from '../review/edit-messages.ts';
 import type { CellEditing, CellValue } from './value-cell.tsx';
@@ -14,6 +13,7 @@ import { Dialog, DialogBody, DialogFooter } from '../../ui/dialog.tsx';
 import { currentEntries } from '../queries/change.ts';
 import { checkValue } from '../../../lib/values/check-value.ts';
 import type { ValueViolation } from '../../../lib/values/violation.ts';
+import { ChangesIn } from '../../policies/changes-in.tsx';
 
 export interface ValueDialogProps {
   readonly cell: CellValue;

@@ -2,7 +2,7 @@ import type { InfiniteData, QueryKey, UseInfiniteQueryOptions, UseQueryOptions }
 import type { RequestName } from '../../../lib/client/resources/change-requests.ts';
 import type { Answer } from '../../../lib/client/types.ts';
 import type { RequestState } from '../../../lib/contract/change-requests.ts';
-import type { ChangeRequest, RequestList, RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
+import type { ChangeRequest, RequestList } from '../../../lib/contract/schemas/change-requests.ts';
 import type { ConsoleApi } from './console-api.ts';
 import { keys } from './keys.ts';
 
@@ -41,20 +41,5 @@ export function requestQuery(
   return {
     queryKey: keys.request(namespace, number, iteration),
     queryFn: async ({ signal }) => api.client.changeRequests.get({ namespace, number }, { ...api.options(), iteration, signal }),
-  };
-}
-
-/** Query for the latest request that reverts a published one and is not closed; null if there is none. */
-export function revertQuery(api: ConsoleApi, { namespace, number }: RequestName): UseQueryOptions<RequestSummary | null> {
-  return {
-    queryKey: keys.revert(namespace, number),
-    queryFn: async ({ signal }) => {
-      const listing = api.client.changeRequests.list({ ...api.options(), namespace, limit: 200, signal });
-      for await (const { data } of listing.pages()) {
-        const found = data.items.find(({ reverts, state }) => reverts === number && state !== 'closed');
-        if (found !== undefined || data.items.some((one) => one.number <= number)) return found ?? null;
-      }
-      return null;
-    },
   };
 }
