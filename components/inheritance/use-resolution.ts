@@ -39,7 +39,7 @@ function combine(results: readonly UseQueryResult<InheritedRead>[]): Reads {
   };
 }
 
-function consumersOf(policies: Policies, sources: ReadonlySet<string>): readonly string[] {
+export function consumersOf(policies: Policies, sources: ReadonlySet<string>): readonly string[] {
   return [...policies].flatMap(([path, { inherits }]) => (inherits?.some((source) => sources.has(source)) === true ? path : []));
 }
 

@@ -157,6 +157,19 @@ test('a save across environments rolls production out, and a large one first say
   }
 });
 
+test('Gradually is preselected for a source of production', async ({ as, api, namespace }) => {
+  const source = `${namespace}/base`;
+  await api.fill(source, { pool: 5 });
+  await api.client.policies.put(source, { sharedWith: [`${namespace}/prod`] });
+  await api.fill(`${namespace}/prod`, { idle: 1 });
+  await api.client.policies.put(`${namespace}/prod`, { inherits: [source] });
+  const service = new ServicePage(await as('editor', { at: paths.service(namespace) }));
+  await service.page.route(PREVIEW, async (route) => route.fulfill({ status: 503, json: problem('no-leader').body }));
+  await service.edit('pool in base', '6');
+  await service.review.click();
+  await expect(service.way('Gradually')).toBeChecked();
+});
+
 test.describe('a request', () => {
   let page: Page;
   let request: RequestPage;

@@ -114,7 +114,7 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
   const mayDraft = waiting.size === 0;
   const isDraft = draft && mayDraft && proposed.length > 0;
   const namespaces = [...new Set(edits.map(({ namespace }) => namespace))];
-  const fits = areIndependent(batches, namespaces.length, resolution) && props.deletes === undefined && !isDraft;
+  const fits = batches === namespaces.length && resolution.order.after.size === 0 && props.deletes === undefined && !isDraft;
   const { plan, gradualIn, isLoading, skipsRollout, control, effect } = useRolloutChoice(props.rollouts, {
     namespaces,
     fits,
@@ -128,13 +128,7 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
   // The label's count follows the user's typing, and changes no meaning.
   const isSettled = useSettled(submitLabel(plan === undefined ? 'Save' : 'Roll out', proposed.length, groups.length));
   const steps = useSteps(props, form);
-  // An early Enter takes effect once the instances are known, unless the review then says something new.
-  const isQueued = useRef(false);
-  useEffect(() => {
-    if (isLoading === true || !isQueued.current) return;
-    isQueued.current = false;
-    if (plan === undefined && skipsRollout !== true) form.current?.requestSubmit();
-  }, [isLoading, plan, skipsRollout]);
+  const setQueued = useQueuedSubmit(form, isLoading === true, plan === undefined && skipsRollout !== true);
   const trim = (edit: Edit): void => {
     props.onTrim(edit);
     message.current?.focus();
@@ -142,7 +136,7 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
   const submit = (event: SyntheticEvent): void => {
     event.preventDefault();
     if (steps.needsReview) return edits.length === 0 ? undefined : steps.show('diff');
-    isQueued.current = isValid && !ready;
+    setQueued(isValid && !ready);
     if (!ready) return form.current?.querySelectorAll<HTMLElement>('[data-confirms]')[unconfirmed]?.focus();
     setSentPlan(plan ?? undefined);
     props.onSubmit({ confirmed: guarded, proposed, draft: isDraft, rollout: plan ?? undefined, gradualIn });
@@ -166,7 +160,7 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
         // The browser cannot point to an invalid field of the hidden step.
         noValidate={steps.needsReview}
         onSubmit={submit}
-        onInput={() => (isQueued.current = false)}
+        onInput={() => setQueued(false)}
         onKeyDown={(event) => (event.key === 'Enter' && (event.ctrlKey || event.metaKey) && !event.repeat ? submit(event) : undefined)}
       >
         <ReviewBody {...props} onTrim={trim} groups={groups} source={children}>
@@ -205,6 +199,19 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
       </form>
     </Dialog>
   );
+}
+
+/** An early Enter takes effect once the instances are known, unless the review then says something new. */
+function useQueuedSubmit(form: RefObject<HTMLFormElement | null>, isLoading: boolean, isUnchanged: boolean): (isQueued: boolean) => void {
+  const isQueued = useRef(false);
+  useEffect(() => {
+    if (isLoading || !isQueued.current) return;
+    isQueued.current = false;
+    if (isUnchanged) form.current?.requestSubmit();
+  }, [form, isLoading, isUnchanged]);
+  return (next) => {
+    isQueued.current = next;
+  };
 }
 
 interface ReviewButtonsProps extends ReviewDialogProps {
@@ -280,11 +287,6 @@ function ProposalNote({ namespaces, waiting, draft, onDraft }: ProposalNoteProps
       )}
     </div>
   );
-}
-
-/** Whether no batch has to wait for another, so that each can be a rollout. */
-function areIndependent(batches: number, namespaces: number, { order }: Resolution): boolean {
-  return batches === 1 || (batches === namespaces && order.after.size === 0);
 }
 
 function submitLabel(direct: string, proposed: number, namespaces: number): string {

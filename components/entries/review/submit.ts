@@ -44,7 +44,8 @@ export function useSubmit(): (submission: Submission) => Promise<SavedBatch> {
   const recordWrite = useOwnWrite();
   const idempotent = useIdempotent();
   return async (submission) => {
-    const { namespace, edits, message, draft, confirmed, rollout, part, requestId, proposed = [], dependsOn = [] } = submission;
+    const { namespace, edits, message, draft, confirmed, part, requestId, proposed = [], dependsOn = [] } = submission;
+    const rollout = submission.gradualIn?.includes(namespace) === false ? undefined : submission.rollout;
     const operations = edits.map(operationOf);
     const isProposed = needsApproval(namespace, edits) || proposed.includes(namespace) || dependsOn.length > 0;
     const input = [namespace, operations, message, isProposed, draft];

@@ -107,8 +107,7 @@ export function useChangeRun(proposal: Proposal): ChangeRun {
         editsInFlight = batch.edits;
         const dependsOn = dependenciesAmong(done, after.get(batch.namespace));
         const part = partAmong([...saved, ...batches], done, batch.namespace);
-        const rollout = choices.gradualIn?.includes(batch.namespace) === true ? choices.rollout : undefined;
-        done = [...done, await submit({ ...batch, message, ...choices, rollout, requestId, dependsOn, part })];
+        done = [...done, await submit({ ...batch, message, ...choices, requestId, dependsOn, part })];
         setSaved(done);
         proposal.onSettled?.(batch.edits);
       }

@@ -4,11 +4,12 @@ import { type ReactElement, type ReactNode, useState } from 'react';
 import { isProduction } from '../../../lib/changes/stages.ts';
 import { isActive } from '../../../lib/contract/rollouts.ts';
 import type { RolloutPlan, RolloutPreview } from '../../../lib/contract/schemas/rollouts.ts';
-import { useNeedsRollout, usePolicyOf } from '../../policies/environment.tsx';
+import { consumersOf } from '../../inheritance/use-resolution.ts';
+import { useNeedsRollout, usePolicies, usePolicyOf } from '../../policies/environment.tsx';
 import { PlanChoice, type PlanInput, planOf } from '../../rollouts/plan-fields.tsx';
 import type { RolloutPreviews } from '../../rollouts/rollout-notice.tsx';
 
-const AT_ONCE = 'Reaches all instances, with no stages and no automatic rollback.';
+const AT_ONCE = 'Reaches all instances that use it, with no stages and no automatic rollback.';
 const UNKNOWN = 'The instances could not be listed. Those that are connected get the change in stages.';
 
 interface RolloutChoice {
@@ -44,9 +45,15 @@ export function useRolloutChoice(rollouts: RolloutPreviews, { namespaces, fits, 
   const [offeredIn, setOfferedIn] = useState<readonly string[]>([]);
   const policyOf = usePolicyOf();
   const needsRollout = useNeedsRollout();
-  const changesProduction = (one: string): boolean => !isSame && [one, policyOf(one).label?.value].some((name = '') => isProduction(name));
+  const policies = usePolicies();
+  const reachOf = (one: string): readonly string[] => [one, ...consumersOf(policies, new Set([one]))];
+  const changesProduction = (one: string): boolean =>
+    !isSame && reachOf(one).some((name) => isProduction(name) || isProduction(policyOf(name).label?.value ?? ''));
   const isPreselected = (one: string): boolean => needsRollout(one) || changesProduction(one);
-  if (!fits && sent?.plan === undefined) return withoutRollout(rollouts, { proposed, sent }, changesProduction);
+  // Rollouts that run side by side must not share instances.
+  const reached = namespaces.flatMap(reachOf);
+  const canRollOut = fits && new Set(reached).size === reached.length;
+  if (!canRollOut && sent?.plan === undefined) return withoutRollout(rollouts, { proposed, sent }, changesProduction);
 
   const gradualIn = namespaces.filter((one) => offeredIn.includes(one));
   const others = namespaces.filter((one) => !offeredIn.includes(one));
