@@ -54,7 +54,7 @@ export function AuditTable({ events, grouped, open, onOpen, renderDetail }: Audi
           <th scope="col" className={cx(head, 'w-36 max-md:hidden')}>
             Actor
           </th>
-          <th scope="col" className={cx(head, 'w-40 max-sm:hidden')}>
+          <th scope="col" className={cx(head, 'w-44 max-sm:hidden')}>
             Action
           </th>
           <th scope="col" className={head}>

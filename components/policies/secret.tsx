@@ -15,7 +15,8 @@ export interface SecretProps {
   /** Whether the button gets the focus at once. */
   readonly takesFocus?: boolean | undefined;
   readonly onReveal?: (() => void) | undefined;
-  readonly onReplace?: (() => void) | undefined;
+  /** A further button on the mask. */
+  readonly action?: ReactNode;
   /** What is shown below the button while the values are masked. */
   readonly preview?: ReactNode;
   readonly children: ReactNode;
@@ -23,7 +24,7 @@ export interface SecretProps {
 
 /** Shows the values of a key. If they are secret, a button shows them first. */
 export function Secret(props: SecretProps): ReactElement {
-  const { namespace, entryKey, values, always, takesFocus = false, onReveal, onReplace, preview, children } = props;
+  const { namespace, entryKey, values, always, takesFocus = false, onReveal, action, preview, children } = props;
   const { masked, reveal } = useMasking(namespace, entryKey, values, always);
   const [revealed, setRevealed] = useState(false);
   if (masked) {
@@ -46,7 +47,7 @@ export function Secret(props: SecretProps): ReactElement {
             <Eye aria-hidden />
             <span className="truncate">Show the value of {entryKey}</span>
           </Button>
-          {onReplace && <Button onClick={onReplace}>Replace</Button>}
+          {action}
         </div>
         {preview}
       </>

@@ -14,6 +14,7 @@ import { EditorCard } from './editor-card.tsx';
 import { type SeenRevision, changedSince, seenRevisionOf } from './changed-since.ts';
 import { paths } from '../../shell/paths.ts';
 import { useAllowedValues } from './allowed-values.tsx';
+import { Button } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';
 import { NativeSelect } from '../../ui/field.tsx';
 import { type Entry, type EntryType, ENTRY_TYPES } from '../../../lib/contract/model.ts';
@@ -101,6 +102,7 @@ export function EntryEditor(props: EntryEditorProps): ReactElement {
     />
   );
 
+  const maskAction = <Button onClick={isDirty(draft) ? review : () => setOpened('blank')}>{isDirty(draft) ? 'Review' : 'Replace'}</Button>;
   const rollouts = useRolloutPreviews(readOnly ? [] : [namespace]);
   return (
     <div className="scroll-thin relative flex min-h-0 flex-1 flex-col gap-3 overflow-auto bg-ground px-4 py-3 sm:py-4">
@@ -134,7 +136,7 @@ export function EntryEditor(props: EntryEditorProps): ReactElement {
             entryKey={entryKey}
             values={[entry.value]}
             takesFocus={shouldFocus}
-            onReplace={readOnly || isDirty(draft) ? undefined : () => setOpened('blank')}
+            action={readOnly ? null : maskAction}
             onReveal={() => setOpened('revealed')}
           >
             {editor}

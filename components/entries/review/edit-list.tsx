@@ -132,7 +132,7 @@ function EditRow({
       </div>
       {origin === undefined ? null : <p className="-mt-1 text-xs break-words text-ink-soft md:pl-18">{origin}</p>}
       {edit.description === undefined ? null : (
-        <p className="-mt-1 text-xs break-words text-ink-faint md:pl-18">{edit.description || 'Removes the description'}</p>
+        <p className="-mt-1 text-xs break-words text-ink-faint md:pl-18">{descriptionText(edit.description)}</p>
       )}
       {warning === undefined ? null : (
         <Notice
@@ -155,6 +155,8 @@ function EditRow({
     </li>
   );
 }
+
+const descriptionText = (text: string): string => (text === '' ? 'Removes the description' : `Description: ${text}`);
 
 function kindOf(edit: ShownEdit): keyof typeof KIND_LABELS {
   if (edit.before === null || edit.after === null) return edit.before === null ? 'added' : 'deleted';
