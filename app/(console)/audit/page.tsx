@@ -1,13 +1,10 @@
-import { dehydrate } from '@tanstack/react-query';
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
 import { auditFilterFrom } from '@/components/audit/filter.ts';
 import { auditQuery } from '@/components/audit/queries.ts';
 import { policiesQuery } from '@/components/policies/queries.ts';
 import { PoliciesProvider } from '@/components/policies/policies-provider.tsx';
-import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
-import { failureOf, createRenderQueryClient } from '@/app/_server/prefetch.ts';
-import { serverApi } from '@/app/_server/server-api.ts';
+import { failureOf, startPrefetch } from '@/app/_server/prefetch.tsx';
 import { AuditPage } from '@/components/audit/audit-page.tsx';
 
 export const metadata: Metadata = { title: 'Audit' };
@@ -22,17 +19,14 @@ export default async function Page({ searchParams }: Props): Promise<ReactElemen
     const value = params[name];
     return typeof value === 'string' ? value : value?.[0];
   });
-  const api = await serverApi();
-  const queries = createRenderQueryClient();
+  const { api, queries, hydrate } = await startPrefetch();
   const [failure] = await Promise.all([
     failureOf(queries.infiniteQuery(auditQuery(api, filter))),
     failureOf(queries.query(policiesQuery(api))),
   ]);
-  return (
-    <Hydrate state={dehydrate(queries)} dropped={api.dropped}>
-      <PoliciesProvider>
-        <AuditPage failure={failure} />
-      </PoliciesProvider>
-    </Hydrate>
+  return hydrate(
+    <PoliciesProvider>
+      <AuditPage failure={failure} />
+    </PoliciesProvider>,
   );
 }

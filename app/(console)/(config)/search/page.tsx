@@ -1,10 +1,7 @@
-import { dehydrate } from '@tanstack/react-query';
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
 import { type SearchScope, searchQuery } from '@/components/entries/queries/search.ts';
-import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
-import { failureOf, createRenderQueryClient } from '@/app/_server/prefetch.ts';
-import { serverApi } from '@/app/_server/server-api.ts';
+import { failureOf, startPrefetch } from '@/app/_server/prefetch.tsx';
 import { SearchPage } from '@/components/search/search-page.tsx';
 
 interface Props {
@@ -23,12 +20,7 @@ export async function generateMetadata(props: Props): Promise<Metadata> {
 
 export default async function Page(props: Props): Promise<ReactElement> {
   const { query, where } = await searchOf(props);
-  const api = await serverApi();
-  const queries = createRenderQueryClient();
+  const { api, queries, hydrate } = await startPrefetch();
   const failure = query === '' ? null : await failureOf(queries.infiniteQuery(searchQuery(api, query, where)));
-  return (
-    <Hydrate state={dehydrate(queries)} dropped={api.dropped}>
-      <SearchPage key={`${where} ${query}`} query={query} where={where} failure={failure} />
-    </Hydrate>
-  );
+  return hydrate(<SearchPage key={`${where} ${query}`} query={query} where={where} failure={failure} />);
 }

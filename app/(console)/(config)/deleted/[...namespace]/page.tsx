@@ -1,29 +1,18 @@
-import { dehydrate } from '@tanstack/react-query';
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
 import { namespaceOfSegments } from '@/components/shell/paths.ts';
 import { deletedQuery } from '@/components/entries/queries/history.ts';
-import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
-import { failureOf, createRenderQueryClient } from '@/app/_server/prefetch.ts';
-import { serverApi } from '@/app/_server/server-api.ts';
+import { failureOf, startPrefetch } from '@/app/_server/prefetch.tsx';
 import { DeletedPage } from '@/components/history/deleted-page.tsx';
+import type { EntryAddress } from '@/components/entries/entry-address.ts';
 
-interface Props {
-  readonly params: Promise<{ readonly namespace: readonly string[] }>;
-}
-
-export async function generateMetadata({ params }: Props): Promise<Metadata> {
+export async function generateMetadata({ params }: EntryAddress): Promise<Metadata> {
   return { title: `Deleted keys · ${namespaceOfSegments((await params).namespace)}` };
 }
 
-export default async function Page({ params }: Props): Promise<ReactElement> {
+export default async function Page({ params }: EntryAddress): Promise<ReactElement> {
   const namespace = namespaceOfSegments((await params).namespace);
-  const api = await serverApi();
-  const queries = createRenderQueryClient();
+  const { api, queries, hydrate } = await startPrefetch();
   const failure = await failureOf(queries.infiniteQuery(deletedQuery(api, namespace)));
-  return (
-    <Hydrate state={dehydrate(queries)} dropped={api.dropped}>
-      <DeletedPage namespace={namespace} failure={failure} />
-    </Hydrate>
-  );
+  return hydrate(<DeletedPage namespace={namespace} failure={failure} />);
 }

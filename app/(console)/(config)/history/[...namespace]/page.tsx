@@ -1,9 +1,6 @@
-import { dehydrate } from '@tanstack/react-query';
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
-import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
-import { failureOf, createRenderQueryClient } from '@/app/_server/prefetch.ts';
-import { serverApi } from '@/app/_server/server-api.ts';
+import { failureOf, startPrefetch } from '@/app/_server/prefetch.tsx';
 import { auditQuery } from '@/components/audit/queries.ts';
 import { namespaceOfSegments } from '@/components/shell/paths.ts';
 import { timelineQuery } from '@/components/history/queries.ts';
@@ -38,27 +35,17 @@ async function NamespaceHistory({
   readonly namespace: string;
   readonly isService: boolean;
 }): Promise<ReactElement> {
-  const api = await serverApi();
-  const queries = createRenderQueryClient();
+  const { api, queries, hydrate } = await startPrefetch();
   const failure = await failureOf(queries.infiniteQuery(timelineQuery(api, namespace, isService)));
-  return (
-    <Hydrate state={dehydrate(queries)} dropped={api.dropped}>
-      <NamespaceHistoryPage key={namespace} namespace={namespace} failure={failure} />
-    </Hydrate>
-  );
+  return hydrate(<NamespaceHistoryPage key={namespace} namespace={namespace} failure={failure} />);
 }
 
 async function EntryHistory(address: EntryAddress): Promise<ReactElement> {
   const { namespace, key } = await entryOfAddress(address);
-  const api = await serverApi();
-  const queries = createRenderQueryClient();
+  const { api, queries, hydrate } = await startPrefetch();
   const [failure] = await Promise.all([
     failureOf(queries.infiniteQuery(historyQuery(api, namespace, key))),
     failureOf(queries.infiniteQuery(auditQuery(api, { namespace, key }))),
   ]);
-  return (
-    <Hydrate state={dehydrate(queries)} dropped={api.dropped}>
-      <HistoryPage key={`${namespace} ${key}`} namespace={namespace} entryKey={key} failure={failure} />
-    </Hydrate>
-  );
+  return hydrate(<HistoryPage key={`${namespace} ${key}`} namespace={namespace} entryKey={key} failure={failure} />);
 }

@@ -1,28 +1,21 @@
-import { dehydrate } from '@tanstack/react-query';
 import type { Metadata } from 'next';
 import { redirect } from 'next/navigation';
 import type { ReactElement } from 'react';
-import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
-import { failureOf, createRenderQueryClient } from '@/app/_server/prefetch.ts';
-import { serverApi } from '@/app/_server/server-api.ts';
+import { failureOf, startPrefetch } from '@/app/_server/prefetch.tsx';
 import { namespaceOfSegments, paths } from '@/components/shell/paths.ts';
 import { entriesQuery } from '@/components/entries/queries/entries.ts';
 import { namespaceQuery } from '@/components/shell/queries/namespaces.ts';
 import { NamespacePage } from '@/components/entries/table/namespace-page.tsx';
 import { RequestsBar } from '@/components/change-requests/requests-bar.tsx';
+import type { EntryAddress } from '@/components/entries/entry-address.ts';
 
-interface Props {
-  readonly params: Promise<{ readonly namespace: readonly string[] }>;
-}
-
-export async function generateMetadata({ params }: Props): Promise<Metadata> {
+export async function generateMetadata({ params }: EntryAddress): Promise<Metadata> {
   return { title: namespaceOfSegments((await params).namespace) };
 }
 
-export default async function Page({ params }: Props): Promise<ReactElement> {
+export default async function Page({ params }: EntryAddress): Promise<ReactElement> {
   const namespace = namespaceOfSegments((await params).namespace);
-  const api = await serverApi();
-  const queries = createRenderQueryClient();
+  const { api, queries, hydrate } = await startPrefetch();
   const [namespaceFailure, entriesFailure] = await Promise.all([
     failureOf(queries.query(namespaceQuery(api, namespace))),
     failureOf(queries.infiniteQuery(entriesQuery(api, namespace))),
@@ -31,14 +24,12 @@ export default async function Page({ params }: Props): Promise<ReactElement> {
     const childrenPage = api.client.namespaces.list({ ...api.options(), prefix: `${namespace}/`, limit: 1 }).page();
     if ((await failureOf(childrenPage)) === null && (await childrenPage).data.items.length > 0) redirect(paths.service(namespace));
   }
-  return (
-    <Hydrate state={dehydrate(queries)} dropped={api.dropped}>
-      <NamespacePage
-        namespace={namespace}
-        aboutFailure={namespaceFailure}
-        entriesFailure={entriesFailure}
-        requestsBar={<RequestsBar namespaces={[namespace]} />}
-      />
-    </Hydrate>
+  return hydrate(
+    <NamespacePage
+      namespace={namespace}
+      aboutFailure={namespaceFailure}
+      entriesFailure={entriesFailure}
+      requestsBar={<RequestsBar namespaces={[namespace]} />}
+    />,
   );
 }
