@@ -21,6 +21,7 @@ import { type FirstFailure, readState } from '../shell/reads/read-state.ts';
 import { useCreateKey, useRevokeKey } from './use-keys.ts';
 import { lazyPart } from '../ui/lazy-part.ts';
 import { ConsolePage } from '../shell/console-page.tsx';
+import { writeFailure } from '../shell/writes/write-failure.ts';
 
 const LEAD = 'API keys for services and scripts. Each key has a role and can be limited to certain namespaces.';
 
@@ -40,8 +41,8 @@ export function ApiKeysPage({ failure }: { readonly failure: FirstFailure | null
   const [showInactive, setShowInactive] = useState(false);
   const [creating, setCreating] = useState(false);
   const [keyToRevoke, setKeyToRevoke] = useState<ApiKey | null>(null);
-  const create = useCreateKey(() => setCreating(false));
-  const revoke = useRevokeKey((id) => {
+  const create = useCreateKey('keys', () => setCreating(false));
+  const revoke = useRevokeKey('keys', (id) => {
     setKeyToRevoke(null);
     if (id === session.key.id) location.assign(paths.signIn());
   });
@@ -101,17 +102,22 @@ export function ApiKeysPage({ failure }: { readonly failure: FirstFailure | null
       )}
       <Suspense>
         {creating ? (
-          <NewKeyDialog pending={create.pending} error={create.error} onSubmit={create.submit} onClose={() => setCreating(false)} />
+          <NewKeyDialog
+            pending={create.isPending}
+            error={writeFailure(create.error)}
+            onSubmit={create.mutate}
+            onClose={() => setCreating(false)}
+          />
         ) : null}
-        {create.created === null ? null : <SecretDialog name={create.created.name} secret={create.created.secret} onDone={create.forget} />}
+        {create.data === undefined ? null : <SecretDialog name={create.data.name} secret={create.data.secret} onDone={create.reset} />}
         {keyToRevoke === null ? null : (
           <RevokeDialog
             apiKey={keyToRevoke}
             own={keyToRevoke.id === session.key.id}
             lastAdmin={isLastAdmin(keyToRevoke, allKeys, nowMs)}
-            pending={revoke.pending}
-            error={revoke.error}
-            onRevoke={() => revoke.submit(keyToRevoke.id)}
+            pending={revoke.isPending}
+            error={writeFailure(revoke.error)}
+            onRevoke={() => revoke.mutate(keyToRevoke.id)}
             onClose={() => setKeyToRevoke(null)}
           />
         )}

@@ -1,6 +1,6 @@
 'use client';
 
-import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
+import { useQuery } from '@tanstack/react-query';
 import { type ReactElement, Suspense, useState } from 'react';
 import { isInForce } from './key-state.ts';
 import { KeysTable } from './keys-table.tsx';
@@ -12,15 +12,12 @@ import { Panel } from '../ui/page.tsx';
 import type { ApiKey } from '../../lib/contract/model.ts';
 import { keys } from '../shell/queries/keys.ts';
 import { useConsole } from '../shell/console-provider.tsx';
-import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
-import { useIdempotent } from '../shell/writes/use-idempotent.ts';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import { readState } from '../shell/reads/read-state.ts';
-import type { CreateOwnKeyRequest } from '../../lib/contract/schemas/access.ts';
 import { ConsolePage } from '../shell/console-page.tsx';
 import { writeFailure } from '../shell/writes/write-failure.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
-import { warnOfPendingNodes } from './warn-of-pending-nodes.ts';
+import { useCreateKey, useRevokeKey } from './use-keys.ts';
 
 const LEAD =
   'A personal access token lets scripts act as you. It never exceeds your permissions, and is suspended after 30 days without a sign-in.';
@@ -33,7 +30,6 @@ const AGE_REFRESH_MS = 60_000;
 /** Page with the personal access tokens of the signed-in user. */
 export function OwnKeysPage(): ReactElement {
   const { api, session } = useConsole();
-  const queries = useQueryClient();
   const nowMs = useNow(AGE_REFRESH_MS);
   const isPerson = session.issuer !== undefined;
   const [creating, setCreating] = useState(false);
@@ -42,26 +38,9 @@ export function OwnKeysPage(): ReactElement {
     queryFn: ({ signal }) => fullClient(api.client).ownKeys.list({ signal }),
     enabled: isPerson,
   });
-  const idempotent = useIdempotent();
-  // The response contains the secret, which must not stay in a cache.
-  const create = useMutation({
-    mutationFn: async (body: CreateOwnKeyRequest) =>
-      idempotent(body, async (options) => fullClient(api.client).ownKeys.create(body, options)),
-    onSuccess: () => {
-      setCreating(false);
-      void showAcknowledged(queries, keys.ownKeys());
-    },
-    gcTime: 0,
-  });
-  const revoke = useMutation({
-    mutationFn: async (id: string) => fullClient(api.client).ownKeys.revoke(id),
-    onSuccess: ({ data }) => {
-      warnOfPendingNodes(data);
-      setKeyToRevoke(null);
-      void showAcknowledged(queries, keys.ownKeys());
-    },
-  });
   const [keyToRevoke, setKeyToRevoke] = useState<ApiKey | null>(null);
+  const create = useCreateKey('ownKeys', () => setCreating(false));
+  const revoke = useRevokeKey('ownKeys', () => setKeyToRevoke(null));
   const activeKeys = list.data?.data.items.filter((key) => isInForce(key, nowMs)) ?? [];
   if (!isPerson) {
     return (
@@ -102,7 +81,7 @@ export function OwnKeysPage(): ReactElement {
           />
         ) : null}
         {create.data === undefined ? null : (
-          <SecretDialog name={create.data.data.name} secret={create.data.data.secret} onDone={() => create.reset()} />
+          <SecretDialog name={create.data.name} secret={create.data.secret} onDone={() => create.reset()} />
         )}
         {keyToRevoke === null ? null : (
           <RevokeDialog
