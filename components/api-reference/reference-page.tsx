@@ -19,7 +19,7 @@ import { useTryRequest } from './use-try-request.ts';
 import { openapiQuery } from './queries.ts';
 import { Link } from '../ui/link.tsx';
 import { cx } from '../ui/cx.ts';
-import { NativeSelect, TextInput } from '../ui/field.tsx';
+import { NativeSelect, FilterInput } from '../ui/field.tsx';
 import { ConsolePage } from '../shell/console-page.tsx';
 
 const methodColours: Readonly<Record<string, string>> = { GET: 'text-ink-soft', DELETE: 'text-bad', PUT: 'text-warn', POST: 'text-ok' };
@@ -155,13 +155,7 @@ function OperationList({ operations, current, onChoose }: OperationListProps): R
       </div>
       <div className="hidden w-88 shrink-0 flex-col border-r bg-surface lg:flex">
         <div className="p-3 pb-2">
-          <TextInput
-            type="search"
-            value={filter}
-            onChange={(event) => setFilter(event.target.value)}
-            placeholder="Filter operations"
-            aria-label="Filter operations"
-          />
+          <FilterInput label="Filter operations" value={filter} onChange={(event) => setFilter(event.target.value)} />
         </div>
         <nav aria-label="Operations" className="scroll-thin min-h-0 flex-1 overflow-auto px-2 pb-3">
           {matches.length === 0 ? <p className="px-2 py-3 text-sm text-ink-soft">No operation matches “{filter.trim()}”.</p> : null}

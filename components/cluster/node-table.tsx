@@ -4,7 +4,7 @@ import type { ClusterStatus, GroupStatus, NodeRow, ReplicaRow } from '../../lib/
 import { formatNumber } from '../ui/format.ts';
 import { ageText } from '../ui/time.tsx';
 import { cx } from '../ui/cx.ts';
-import { Table, Td, Th, TableHead } from '../ui/table.tsx';
+import { Table, Td, Th, TableHead, ActionsTh } from '../ui/table.tsx';
 import { bytesText } from './format-units.ts';
 import { isFresh } from '../shell/live/cluster-summary.ts';
 import { NODE_STATE_LABELS, REPLICA_ROLE_LABELS } from './node-labels.ts';
@@ -40,11 +40,7 @@ export function NodeTable(props: NodeTableProps): ReactElement {
             {name}
           </Th>
         ))}
-        {onAction && (
-          <Th>
-            <span className="sr-only">Actions</span>
-          </Th>
-        )}
+        {onAction && <ActionsTh />}
       </TableHead>
       <tbody>
         {status.nodes.map((node) => (

@@ -11,7 +11,7 @@ import { type ComparedRow, countStates, isDifference, isPromotable, promotionEdi
 import { type Sides, promoteLabel, recheck } from './sides.ts';
 import { EmptyState } from '../ui/empty-state.tsx';
 import { Button } from '../ui/button.tsx';
-import { NativeSelect, TextInput } from '../ui/field.tsx';
+import { NativeSelect, FilterInput } from '../ui/field.tsx';
 import { lazyPart } from '../ui/lazy-part.ts';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { toast } from '../ui/toast.ts';
@@ -69,12 +69,10 @@ export function Comparison({ sides, at, view, onView }: ComparisonProps): ReactE
   return (
     <>
       <div className="flex min-h-13 shrink-0 flex-wrap items-center gap-2 border-b px-4 py-2">
-        <TextInput
-          type="search"
+        <FilterInput
+          label="Filter keys"
           value={filter}
           onChange={(event) => setFilter(event.target.value)}
-          placeholder="Filter keys"
-          aria-label="Filter keys"
           className="w-56 max-sm:flex-[1_1_6rem]"
         />
         <NativeSelect

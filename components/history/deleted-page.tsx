@@ -10,7 +10,7 @@ import { useLoadMore } from '../shell/queries/use-load-more.ts';
 import { EmptyState } from '../ui/empty-state.tsx';
 import { formatNumber, pluralize } from '../ui/format.ts';
 import { Button } from '../ui/button.tsx';
-import { TextInput } from '../ui/field.tsx';
+import { FilterInput } from '../ui/field.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import type { Revision } from '../../lib/contract/model.ts';
 import { deletedQuery } from '../entries/queries/history.ts';
@@ -43,12 +43,10 @@ export function DeletedPage({ namespace, failure }: { readonly namespace: string
     <>
       <PathHeader path={namespace} current="Deleted" />
       <div className="flex flex-wrap items-center gap-2 border-b px-4 py-2">
-        <TextInput
-          type="search"
+        <FilterInput
+          label="Filter deleted keys"
           value={filter}
           onChange={(event) => setFilter(event.target.value)}
-          placeholder="Filter deleted keys"
-          aria-label="Filter deleted keys"
           className="w-64 max-sm:flex-1"
         />
         <output className="tnum text-xs text-ink-faint">

@@ -7,21 +7,18 @@ import { scopeError } from '../../lib/contract/names.ts';
 import { usernameError } from '../../lib/contract/users.ts';
 import { RevealField } from '../restricted/reveal-field.tsx';
 import { RoleChoice } from './role-choice.tsx';
-import { type FormError, FormDialog } from '../shell/writes/form-dialog.tsx';
+import { FormDialog, type FormStateProps } from '../shell/writes/form-dialog.tsx';
 import { parseNames } from './key-state.ts';
 import { GROUPS_HINT } from './groups-hint.ts';
 import { ScopeField } from './scope-field.tsx';
 import { fieldText, TextField } from '../ui/form-fields.tsx';
 
-export interface InviteDialogProps {
-  readonly pending: boolean;
-  readonly error: FormError | null;
+export interface InviteDialogProps extends FormStateProps {
   readonly onSubmit: (request: InviteUserRequest) => void;
-  readonly onClose: () => void;
 }
 
 /** Dialog for a new local user and their permissions. */
-export function InviteDialog({ pending, error, onSubmit, onClose }: InviteDialogProps): ReactElement {
+export function InviteDialog({ onSubmit, ...state }: InviteDialogProps): ReactElement {
   const [role, setRole] = useState<Role | ''>('editor');
   const [fieldErrors, setFieldErrors] = useState<Record<'username' | 'scope', string | null>>({ username: null, scope: null });
   const submit = (form: FormData): void => {
@@ -44,10 +41,8 @@ export function InviteDialog({ pending, error, onSubmit, onClose }: InviteDialog
       description="You get a link at which the user sets a password."
       submit="Create invitation"
       submitting="Creating"
-      pending={pending}
-      error={error}
+      {...state}
       onSubmit={submit}
-      onClose={onClose}
     >
       <TextField
         label="Username"

@@ -7,7 +7,7 @@ import { Ago, Moment } from '../ui/time.tsx';
 import { Badge } from '../ui/badge.tsx';
 import { Button } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
-import { Table, Td, Th, TableHead } from '../ui/table.tsx';
+import { Table, Td, Th, TableHead, ActionsTh } from '../ui/table.tsx';
 import { type KeyState, isInForce, keyState } from './key-state.ts';
 import { tableStyle } from '../ui/table-style.ts';
 
@@ -34,9 +34,7 @@ export function KeysTable({ keys, ownKeyId, nowMs, onRevoke }: KeysTableProps): 
         </Th>
         <Th className="w-44 max-lg:hidden">Expires</Th>
         <Th className="w-44 max-lg:hidden">Created</Th>
-        <Th className="w-24">
-          <span className="sr-only">Actions</span>
-        </Th>
+        <ActionsTh className="w-24" />
       </TableHead>
       <tbody>
         {keys.map((key) => (

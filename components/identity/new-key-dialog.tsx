@@ -4,7 +4,7 @@ import { type ReactElement, useState } from 'react';
 import { type Role, ROLES } from '../../lib/contract/model.ts';
 import { scopeError } from '../../lib/contract/names.ts';
 import type { CreateKeyRequest } from '../../lib/contract/schemas/access.ts';
-import { type FormError, FormDialog } from '../shell/writes/form-dialog.tsx';
+import { FormDialog, type FormStateProps } from '../shell/writes/form-dialog.tsx';
 import { type Lifetime, expiryOf, parseNames } from './key-state.ts';
 import { RevealField } from '../restricted/reveal-field.tsx';
 import { ScopeField } from './scope-field.tsx';
@@ -22,17 +22,14 @@ const LIFETIME_LABELS = {
 
 type KeyRole = Role | 'backup';
 
-export interface NewKeyDialogProps {
+export interface NewKeyDialogProps extends FormStateProps {
   /** Highest role of the user, if the key is their personal access token. */
   readonly ownerRole?: Role | undefined;
-  readonly pending: boolean;
-  readonly error: FormError | null;
   readonly onSubmit: (request: CreateKeyRequest) => void;
-  readonly onClose: () => void;
 }
 
 /** Dialog for a new API key: its name, role, namespaces and expiry. */
-export function NewKeyDialog({ ownerRole, pending, error, onSubmit, onClose }: NewKeyDialogProps): ReactElement {
+export function NewKeyDialog({ ownerRole, onSubmit, ...state }: NewKeyDialogProps): ReactElement {
   const choices: readonly KeyRole[] = ownerRole === undefined ? [...ROLES, 'backup'] : ROLES.slice(0, ROLES.indexOf(ownerRole) + 1);
   const [role, setRole] = useState<KeyRole>(ownerRole ?? 'viewer');
   const [lifetime, setLifetime] = useState<Lifetime>(ownerRole === undefined ? 'never' : 'quarter');
@@ -66,10 +63,8 @@ export function NewKeyDialog({ ownerRole, pending, error, onSubmit, onClose }: N
       submit={ownerRole === undefined ? 'Create key' : 'Create token'}
       submitting="Creating"
       noValidate
-      pending={pending}
-      error={error}
+      {...state}
       onSubmit={submit}
-      onClose={onClose}
     >
       <TextField
         label="Name"

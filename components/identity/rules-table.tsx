@@ -4,7 +4,7 @@ import { grantLines } from '../shell/grant-lines.ts';
 import { Ago } from '../ui/time.tsx';
 import { Badge } from '../ui/badge.tsx';
 import { Button } from '../ui/button.tsx';
-import { Table, Td, Th, TableHead } from '../ui/table.tsx';
+import { Table, Td, Th, TableHead, ActionsTh } from '../ui/table.tsx';
 import { conditionText } from '../../lib/contract/conditions.ts';
 import { CARDS_ON_PHONES } from './phone-table-style.ts';
 import { tableStyle } from '../ui/table-style.ts';
@@ -20,9 +20,7 @@ export function RulesTable({ rules, onChange }: RulesTableProps): ReactElement {
     <Table label="Access rules" className={CARDS_ON_PHONES}>
       <TableHead columns={['Name', 'Who', 'Permissions']}>
         <Th className="max-lg:hidden">Changed</Th>
-        <Th>
-          <span className="sr-only">Actions</span>
-        </Th>
+        <ActionsTh />
       </TableHead>
       <tbody>
         {rules.map((stored) => (

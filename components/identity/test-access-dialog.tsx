@@ -3,20 +3,17 @@
 import { type ReactElement, useState } from 'react';
 import type { TryAccessAnswer, TryAccessRequest } from '../../lib/contract/schemas/people.ts';
 import { grantLines } from '../shell/grant-lines.ts';
-import { FormDialog } from '../shell/writes/form-dialog.tsx';
+import { FormDialog, type FormStateProps } from '../shell/writes/form-dialog.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { fieldText, TextAreaField } from '../ui/form-fields.tsx';
 
-export interface TestAccessDialogProps {
-  readonly pending: boolean;
-  readonly error: string | null;
+export interface TestAccessDialogProps extends FormStateProps {
   readonly result: TryAccessAnswer | null;
   readonly onSubmit: (request: TryAccessRequest) => void;
-  readonly onClose: () => void;
 }
 
 /** Tests which access rules match. The administrator enters the text that was shown to a person who could not sign in. */
-export function TestAccessDialog({ pending, error, result, onSubmit, onClose }: TestAccessDialogProps): ReactElement {
+export function TestAccessDialog({ result, onSubmit, ...state }: TestAccessDialogProps): ReactElement {
   const [fieldError, setFieldError] = useState<string | null>(null);
   const submit = (form: FormData): void => {
     const request = parseClaims(fieldText(form, 'shown'));
@@ -30,10 +27,8 @@ export function TestAccessDialog({ pending, error, result, onSubmit, onClose }: 
       description="Paste the claims that the sign-in page showed to a rejected user. Nothing is changed."
       cancel="Close"
       submit="Test"
-      pending={pending}
-      error={error}
+      {...state}
       onSubmit={submit}
-      onClose={onClose}
     >
       <TextAreaField
         label="Issuer and claims (JSON)"

@@ -21,7 +21,7 @@ import type { Person } from '../../lib/contract/schemas/people.ts';
 import { LOCAL_ISSUER } from '../../lib/contract/users.ts';
 import { Ago } from '../ui/time.tsx';
 import { Badge } from '../ui/badge.tsx';
-import { Table, Td, Th, TableHead } from '../ui/table.tsx';
+import { Table, Td, Th, TableHead, ActionsTh } from '../ui/table.tsx';
 import { CARDS_ON_PHONES } from './phone-table-style.ts';
 import { ConsolePage } from '../shell/console-page.tsx';
 import { paths } from '../shell/paths.ts';
@@ -228,9 +228,7 @@ function UsersTable({ users, onAction }: UsersTableProps): ReactElement {
     <Table label="Users" className={CARDS_ON_PHONES}>
       <TableHead columns={['Name', 'Permissions']}>
         <Th>Last sign-in</Th>
-        <Th>
-          <span className="sr-only">Actions</span>
-        </Th>
+        <ActionsTh />
       </TableHead>
       <tbody>
         {users.map((user) => (

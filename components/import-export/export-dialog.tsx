@@ -2,7 +2,7 @@
 
 import { type ReactElement, useState } from 'react';
 import { usePolicies } from '../policies/environment.tsx';
-import { FormDialog } from '../shell/writes/form-dialog.tsx';
+import { FormDialog, type FormStateProps } from '../shell/writes/form-dialog.tsx';
 import { pluralize } from '../ui/format.ts';
 import { IMPORT_FORMAT_LABELS } from './format-labels.ts';
 import { RadioCards } from '../ui/radio-cards.tsx';
@@ -16,17 +16,14 @@ const FORMAT_HINTS = {
 } as const;
 const FORMATS = TRANSFER_FORMATS.map((format) => [format, IMPORT_FORMAT_LABELS[format], FORMAT_HINTS[format]] as const);
 
-export interface ExportDialogProps {
+export interface ExportDialogProps extends FormStateProps {
   readonly namespace: string;
   readonly count: number;
-  readonly pending: boolean;
-  readonly error: string | null;
   readonly onSubmit: (format: TransferFormat) => void;
-  readonly onClose: () => void;
 }
 
 /** Dialog that exports entries to a file in a selected format. */
-export function ExportDialog({ namespace, count, pending, error, onSubmit, onClose }: ExportDialogProps): ReactElement {
+export function ExportDialog({ namespace, count, onSubmit, ...state }: ExportDialogProps): ReactElement {
   const isLinked = usePolicies().get(namespace)?.inherits !== undefined;
   const [format, setFormat] = useState<TransferFormat>('yaml');
   return (
@@ -37,10 +34,8 @@ export function ExportDialog({ namespace, count, pending, error, onSubmit, onClo
       layout="flex flex-col gap-3"
       submit="Download"
       submitting="Loading values"
-      pending={pending}
-      error={error}
+      {...state}
       onSubmit={() => onSubmit(format)}
-      onClose={onClose}
     >
       <RadioCards legend="Format" name="format" options={FORMATS} value={format} onChange={setFormat} />
       <p className="text-sm text-ink-soft">The file holds every value as plain text, passwords and other secrets included.</p>

@@ -9,3 +9,7 @@ export function TextInput({ className, ...rest }: ComponentProps<'input'>): Reac
 export function NativeSelect({ className, ...rest }: ComponentProps<'select'>): ReactElement {
   return <select className={cx('field-box field-line cursor-pointer pr-1', className)} {...rest} />;
 }
+
+export function FilterInput({ label, ...rest }: ComponentProps<'input'> & { readonly label: string }): ReactElement {
+  return <TextInput type="search" placeholder={label} aria-label={label} {...rest} />;
+}

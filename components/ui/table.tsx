@@ -32,6 +32,14 @@ export function Th({ className, scope = 'col', ...rest }: ComponentProps<'th'>):
   return <th scope={scope} className={cx('h-8 text-left whitespace-nowrap', tableStyle.head, className)} {...rest} />;
 }
 
+export function ActionsTh(props: ComponentProps<'th'>): ReactElement {
+  return (
+    <Th {...props}>
+      <span className="sr-only">Actions</span>
+    </Th>
+  );
+}
+
 export function Td({ className, ...rest }: ComponentProps<'td'>): ReactElement {
   return <td className={cx('h-9 py-1.5', tableStyle.cell, className)} {...rest} />;
 }

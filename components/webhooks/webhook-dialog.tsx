@@ -3,22 +3,19 @@
 import { type ReactElement, useState } from 'react';
 import type { PutWebhookRequest, Webhook } from '../../lib/contract/schemas/webhooks.ts';
 import { DEFAULT_TOPICS, WEBHOOK_FORMATS, WEBHOOK_TOPICS } from '../../lib/contract/webhooks.ts';
-import { type FormError, FormDialog } from '../shell/writes/form-dialog.tsx';
+import { FormDialog, type FormStateProps } from '../shell/writes/form-dialog.tsx';
 import { CheckField, fieldText, TextField, SelectField, Options } from '../ui/form-fields.tsx';
 import { parseNames } from '../identity/key-state.ts';
 import { ScopeField } from '../identity/scope-field.tsx';
 import { TOPIC_LABELS, FORMAT_LABELS } from './webhook-card.tsx';
 
-export interface WebhookDialogProps {
+export interface WebhookDialogProps extends FormStateProps {
   /** Null for a new webhook. */
   readonly hook: Webhook | null;
-  readonly pending: boolean;
-  readonly error: FormError | null;
   readonly onSubmit: (name: string, body: PutWebhookRequest) => void;
-  readonly onClose: () => void;
 }
 
-export function WebhookDialog({ hook, pending, error, onSubmit, onClose }: WebhookDialogProps): ReactElement {
+export function WebhookDialog({ hook, onSubmit, ...state }: WebhookDialogProps): ReactElement {
   const [events, setEvents] = useState<string[]>(hook?.events ?? [...DEFAULT_TOPICS]);
   const [batch, setBatch] = useState(hook?.batch ?? false);
   const submit = (form: FormData): void => {
@@ -34,10 +31,8 @@ export function WebhookDialog({ hook, pending, error, onSubmit, onClose }: Webho
       title={hook === null ? 'New webhook' : `Edit ${hook.name}`}
       submit="Save"
       submitting="Working…"
-      pending={pending}
-      error={error}
+      {...state}
       onSubmit={submit}
-      onClose={onClose}
     >
       {hook === null ? <TextField label="Name" name="name" required maxLength={63} spellCheck={false} autoCapitalize="none" /> : null}
       <TextField

@@ -27,7 +27,7 @@ import { CopyNamespace } from './copy-namespace-dialog.tsx';
 import { NewKey } from './new-key-dialog.tsx';
 import { NewService } from './new-service-dialog.tsx';
 import { CreateNamespace } from './create-namespace.tsx';
-import { FormDialog } from '../../shell/writes/form-dialog.tsx';
+import { FormDialog, type FormStateProps } from '../../shell/writes/form-dialog.tsx';
 import { ChangesIn } from '../../policies/changes-in.tsx';
 
 /** An action that opens a dialog, with the entries that it concerns. */
@@ -169,26 +169,21 @@ function DeleteNamespace({ namespace, onClose, about }: Props & { readonly about
   return <DeleteNamespaceDialog about={about} pending={pending} error={error} onSubmit={() => run()} onClose={onClose} />;
 }
 
-interface EditNamespaceDialogProps {
+interface EditNamespaceDialogProps extends FormStateProps {
   readonly about: Namespace;
-  readonly pending: boolean;
-  readonly error: string | null;
   readonly onSubmit: (about: { readonly description: string; readonly owner: string }) => void;
-  readonly onClose: () => void;
 }
 
 /** Dialog for the description and the owner of a namespace. */
-function EditNamespaceDialog({ about, pending, error, onSubmit, onClose }: EditNamespaceDialogProps): ReactElement {
+function EditNamespaceDialog({ about, onSubmit, ...state }: EditNamespaceDialogProps): ReactElement {
   return (
     <FormDialog
       writesTo={[about.namespace]}
       where={<ChangesIn namespace={about.namespace} />}
       title="Edit namespace"
       submit="Save"
-      pending={pending}
-      error={error}
+      {...state}
       onSubmit={(form) => onSubmit({ description: fieldText(form, 'description'), owner: fieldText(form, 'owner') })}
-      onClose={onClose}
     >
       <TextAreaField label="What is it for? (optional)" name="description" rows={3} maxLength={2000} defaultValue={about.description} />
       <TextField label="Who is responsible for it? (optional)" name="owner" maxLength={200} defaultValue={about.owner} />

@@ -2,21 +2,18 @@
 
 import { type ReactElement, useState } from 'react';
 import type { Namespace } from '../../../lib/contract/model.ts';
-import { FormDialog } from '../../shell/writes/form-dialog.tsx';
+import { FormDialog, type FormStateProps } from '../../shell/writes/form-dialog.tsx';
 import { pluralize } from '../../ui/format.ts';
 import { TypedName } from '../../ui/typed-name.tsx';
 import { ChangesIn } from '../../policies/changes-in.tsx';
 
-export interface DeleteNamespaceDialogProps {
+export interface DeleteNamespaceDialogProps extends FormStateProps {
   readonly about: Namespace;
-  readonly pending: boolean;
-  readonly error: string | null;
   readonly onSubmit: () => void;
-  readonly onClose: () => void;
 }
 
 /** Dialog that deletes a namespace with all of its entries. Its name has to be typed as a confirmation. */
-export function DeleteNamespaceDialog({ about, pending, error, onSubmit, onClose }: DeleteNamespaceDialogProps): ReactElement {
+export function DeleteNamespaceDialog({ about, onSubmit, ...state }: DeleteNamespaceDialogProps): ReactElement {
   const [typed, setTyped] = useState('');
   return (
     <FormDialog
@@ -27,10 +24,8 @@ export function DeleteNamespaceDialog({ about, pending, error, onSubmit, onClose
       submit="Delete namespace"
       danger
       disabled={typed.trim() !== about.namespace}
-      pending={pending}
-      error={error}
+      {...state}
       onSubmit={() => onSubmit()}
-      onClose={onClose}
     >
       <TypedName label={`Type ${about.namespace} to confirm`} value={typed} onChange={setTyped} />
     </FormDialog>

@@ -2,7 +2,7 @@
 
 import { type ReactElement, useState } from 'react';
 import { namespaceError } from '../../../lib/contract/names.ts';
-import { FormDialog } from '../../shell/writes/form-dialog.tsx';
+import { FormDialog, type FormStateProps } from '../../shell/writes/form-dialog.tsx';
 import { fieldText, TextField, TextAreaField, IDENTIFIER_INPUT } from '../../ui/form-fields.tsx';
 
 export interface NewNamespace {
@@ -11,16 +11,13 @@ export interface NewNamespace {
   readonly owner: string;
 }
 
-export interface NewNamespaceDialogProps {
+export interface NewNamespaceDialogProps extends FormStateProps {
   readonly noun: 'namespace' | 'environment';
   readonly parent: string | undefined;
-  readonly pending: boolean;
-  readonly error: string | null;
   readonly onSubmit: (namespace: NewNamespace) => void;
-  readonly onClose: () => void;
 }
 
-export function NewNamespaceDialog({ noun, parent, pending, error, onSubmit, onClose }: NewNamespaceDialogProps): ReactElement {
+export function NewNamespaceDialog({ noun, parent, onSubmit, ...state }: NewNamespaceDialogProps): ReactElement {
   const [nameError, setNameError] = useState<string | null>(null);
   const submit = (form: FormData): void => {
     const namespace = fieldText(form, 'namespace');
@@ -29,7 +26,7 @@ export function NewNamespaceDialog({ noun, parent, pending, error, onSubmit, onC
     if (validationError === null) onSubmit({ namespace, description: fieldText(form, 'description'), owner: fieldText(form, 'owner') });
   };
   return (
-    <FormDialog title={`New ${noun}`} submit={`Create ${noun}`} pending={pending} error={error} onSubmit={submit} onClose={onClose}>
+    <FormDialog title={`New ${noun}`} submit={`Create ${noun}`} {...state} onSubmit={submit}>
       <TextField
         label="Path"
         hint="Up to 8 segments, for example teams/payments/prod"

@@ -3,7 +3,7 @@
 import { Plus } from 'lucide-react';
 import { type ComponentProps, type ReactElement, useRef } from 'react';
 import { Button } from '../../ui/button.tsx';
-import { TextInput } from '../../ui/field.tsx';
+import { FilterInput } from '../../ui/field.tsx';
 import { isForPage, usePageKeys } from '../../ui/page-keys.ts';
 
 function useShortcut(key: string, run: () => void): void {
@@ -17,7 +17,7 @@ function useShortcut(key: string, run: () => void): void {
 export function KeyFilter(props: ComponentProps<'input'>): ReactElement {
   const field = useRef<HTMLInputElement>(null);
   useShortcut('/', () => field.current?.focus());
-  return <TextInput ref={field} type="search" placeholder="Filter keys" aria-label="Filter keys" aria-keyshortcuts="/" {...props} />;
+  return <FilterInput ref={field} label="Filter keys" aria-keyshortcuts="/" {...props} />;
 }
 
 /** The primary action of a table, until it has unsaved edits to review. */

@@ -16,7 +16,7 @@ import {
 import type { Namespace } from '../../../lib/contract/model.ts';
 import { paths } from '../../shell/paths.ts';
 import { cx } from '../../ui/cx.ts';
-import { TextInput } from '../../ui/field.tsx';
+import { FilterInput } from '../../ui/field.tsx';
 import { useWindowedRows } from '../../ui/windowed.ts';
 import { type TreeRow, treeRows } from './tree-rows.ts';
 import { LongName } from '../../ui/long-name.tsx';
@@ -81,13 +81,7 @@ export function NamespaceTree({ namespaces, partial, selected, onOpen, action }:
   return (
     <div className="flex min-h-0 flex-1 flex-col">
       <div className="flex gap-2 p-3 pb-2">
-        <TextInput
-          type="search"
-          value={filter}
-          onChange={(event) => setFilter(event.target.value)}
-          placeholder="Filter namespaces"
-          aria-label="Filter namespaces"
-        />
+        <FilterInput label="Filter namespaces" value={filter} onChange={(event) => setFilter(event.target.value)} />
         {action}
       </div>
       <nav aria-label="Namespaces" className="flex min-h-0 flex-1 flex-col">

@@ -42,6 +42,9 @@ export interface FormDialogProps extends Pick<DialogProps, 'title' | 'descriptio
   readonly onClose: () => void;
 }
 
+/** What a dialog passes through from the page that sends its request. */
+export type FormStateProps = Pick<FormDialogProps, 'pending' | 'error' | 'onClose'>;
+
 /** Dialog with a form. While `pending`, it can be neither closed nor submitted again. After an error the input is still there. */
 export function FormDialog(props: FormDialogProps): ReactElement {
   const { initialFocus, layout = 'flex flex-col gap-4', cancel = 'Cancel', submit, submitting = submit, pending, error, onClose } = props;
