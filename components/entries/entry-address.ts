@@ -1,7 +1,7 @@
 import { redirect } from 'next/navigation';
 import { namespaceOfSegments, paths } from '../shell/paths.ts';
 
-/** Parameters that Next gives to a page about one entry. */
+/** Parameters that Next gives to a page about a namespace, or one of its entries. */
 export interface EntryAddress {
   readonly params: Promise<{ readonly namespace: readonly string[] }>;
   readonly searchParams: Promise<Record<string, string | string[] | undefined>>;
