@@ -127,10 +127,12 @@ test.describe('without the permission', () => {
     const prod = `${namespace}/prod`;
     const page = await as('editor', { at: paths.entry(prod, 'pin') });
     const { dialog, save } = new ServicePage(page);
-    await page.getByRole('button', { name: 'Replace' }).click();
+    await expect(page.getByRole('button', { name: 'Replace' })).toBeEnabled();
     await expect(page.getByRole('button', { name: 'Reveal', exact: true })).toHaveCount(0);
+    await page.getByRole('button', { name: 'Replace' }).click();
     await page.getByLabel('New value').fill('rotated');
-    await page.getByRole('button', { name: 'Review', exact: true }).click();
+    await page.keyboard.press('Escape');
+    await dialog.getByRole('button', { name: 'Keep editing' }).click();
     await save.click();
     await page.getByRole('button', { name: 'Undo' }).click();
     await save.click();

@@ -1,8 +1,8 @@
 'use client';
 
-import { type ReactElement, useState } from 'react';
+import { type ReactElement, Suspense, useState } from 'react';
 import { RestrictedValue } from '../../restricted/restricted-value.tsx';
-import { openReview } from '../review/proposal.ts';
+import { HostedReview } from '../review/review-host.tsx';
 import { type StoredContent, storedContentOf } from '../../../lib/changes/edit.ts';
 import { Button } from '../../ui/button.tsx';
 import { useHydrated } from '../../ui/use-hydrated.ts';
@@ -20,38 +20,33 @@ export function RestrictedEntry({ entry, writes }: { readonly entry: Entry; read
     setBefore(null);
     setValue('');
   };
-  const review = (): void => openReview({ edits: [{ namespace, key, before, after: { value, type } }], onSettled: close });
+  const edits = value === '' ? [] : [{ namespace, key, before, after: { value, type }, secret: true }];
   return (
     <>
       <RestrictedValue key={entry.revision} of={entry}>
-        {writes && before === null ? (
+        {writes ? (
           <Button disabled={!hydrated} onClick={() => setBefore(storedContentOf(entry))}>
             Replace
           </Button>
         ) : null}
       </RestrictedValue>
       {before === null ? null : (
-        <div className="flex shrink-0 flex-col gap-3 rounded-lg border bg-surface p-4">
-          <TextAreaField
-            label="New value"
-            hint="No draft is kept."
-            // oxlint-disable-next-line jsx-a11y/no-autofocus -- the field replaces the button that had the focus
-            autoFocus
-            rows={4}
-            spellCheck={false}
-            autoComplete="off"
-            autoCapitalize="none"
-            className="font-mono"
-            value={value}
-            onChange={(event) => setValue(event.target.value)}
-          />
-          <div className="flex justify-end gap-2">
-            <Button onClick={close}>Cancel</Button>
-            <Button variant="primary" disabled={value === ''} onClick={review}>
-              Review
-            </Button>
-          </div>
-        </div>
+        <Suspense>
+          <HostedReview title={`Replace ${key}`} edits={edits} onClose={close}>
+            <TextAreaField
+              label="New value"
+              hint="No draft is kept."
+              data-autofocus
+              rows={4}
+              spellCheck={false}
+              autoComplete="off"
+              autoCapitalize="none"
+              className="font-mono"
+              value={value}
+              onChange={(event) => setValue(event.target.value)}
+            />
+          </HostedReview>
+        </Suspense>
       )}
     </>
   );
