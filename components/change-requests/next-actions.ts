@@ -143,7 +143,10 @@ export function actionsOf(situation: Situation): Actions {
   };
   const isOffered = (action: RequestAction | undefined): action is RequestAction => action !== undefined && offered[action] === true;
   const next = waysForward(situation).find(isOffered);
-  const common = COMMON_ACTIONS.filter((action) => action !== 'requestChanges' || (!approved && approve));
+  // Instances that could not be listed may exist, so publishing to all of them is only in the menu.
+  const isListed = situation.preview !== undefined;
+  const hasButton: typeof offered = { requestChanges: !approved && approve, publish: isListed, whenApproved: isListed };
+  const common = COMMON_ACTIONS.filter((action) => hasButton[action] ?? true);
   const isRolling = isActive(request.rollout?.state);
   const preferred = isRolling ? ([next, 'pause', 'rollback'] as const) : [next, ...common];
   const buttons = [...new Set<RequestAction | undefined>(preferred)].filter(isOffered).slice(0, isRolling ? 3 : 2);

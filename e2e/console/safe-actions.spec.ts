@@ -200,6 +200,16 @@ test.describe('a request', () => {
     expect((await api.client.changeRequests.get({ namespace, number: 1 })).data.reviews).toEqual([]);
   });
 
+  test('has Publish only in its menu if the instances cannot be listed', async ({ api, namespace }) => {
+    await page.route(PREVIEW, async (route) => route.fulfill({ status: 503, json: problem('no-leader').body }));
+    await page.goto(paths.request({ namespace, number: 1 }));
+    await request.button('Approve').click();
+    await expect(request.main).toContainText('Ready to publish');
+    await expect(request.button('Publish')).toHaveCount(0);
+    await request.choose('Publish');
+    await expect.poll(async () => api.values(namespace)).toEqual({ pool: '6' });
+  });
+
   test('keeps its diff while a related request is loaded', async ({ api, namespace }) => {
     await page.goto(paths.request({ namespace, number: 1 }));
     await expect(request.main).toContainText('5 → 6');

@@ -24,6 +24,7 @@ test('reports the outcome of a save without a quorum, keeps the text, and saves 
   const { data: proposed } = await api.client.changeRequests.create(namespace, { title: 'Add a pool', operations });
   const request = await as('admin', { at: paths.request(proposed) });
   await expect(request.getByRole('main')).toContainText('Ready to publish');
+  await expect(request.getByRole('button', { name: 'Publish', exact: true })).toBeEnabled();
   const invite = await as('admin', { at: paths.invite });
   await expect(invite.getByLabel('Username')).toBeVisible();
   const audit = await as('admin', { at: '/audit' });
