@@ -10,6 +10,8 @@ import { isConfmanError } from '../../lib/client/errors.ts';
 import { revertOf } from '../entries/review/edit-messages.ts';
 import { openReview } from '../entries/review/proposal.ts';
 import { type Resolution, useGuardsDeletions } from '../inheritance/use-resolution.ts';
+import { mayMissInstances } from '../rollouts/queries.ts';
+import { useReach } from '../rollouts/use-reach.ts';
 import { useRolloutPreviews } from '../rollouts/use-rollout-previews.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { paths } from '../shell/paths.ts';
@@ -128,7 +130,8 @@ export function RequestActions({ resolution, ...props }: RequestProps & { readon
   const { data: rollout, error: rolloutError } = useLatestRollout(request);
   // Instances drop out while their nodes are unreachable, which must not move another button under the pointer.
   const [hadInstances, setHadInstances] = useState(false);
-  if (!hadInstances && (preview?.instances ?? 0) > 0) setHadInstances(true);
+  const mayHaveInstances = useReach().reachesProduction(namespace) && mayMissInstances(preview);
+  if (!hadInstances && (mayHaveInstances || (preview?.instances ?? 0) > 0)) setHadInstances(true);
   const situation = { request, preview, hadInstances, rollout, userId: session.actor.id, isReverted: revert !== null };
   const actions = actionsOf(situation);
   const isRolling = isActive(request.rollout?.state);

@@ -39,7 +39,7 @@ function combine(results: readonly UseQueryResult<InheritedRead>[]): Reads {
   };
 }
 
-export function consumersOf(policies: Policies, sources: ReadonlySet<string>): readonly string[] {
+function consumersOf(policies: Policies, sources: ReadonlySet<string>): readonly string[] {
   return [...policies].flatMap(([path, { inherits }]) => (inherits?.some((source) => sources.has(source)) === true ? path : []));
 }
 

@@ -5,7 +5,7 @@ import { isConfmanError, isNotFound } from '../../lib/client/errors.ts';
 import type { RolloutPreview } from '../../lib/contract/schemas/rollouts.ts';
 import type { RolloutPreviews } from './rollout-notice.tsx';
 import { useConsole } from '../shell/console-provider.tsx';
-import { rolloutPreviewQuery } from './queries.ts';
+import { mayMissInstances, rolloutPreviewQuery } from './queries.ts';
 
 /** Each preview asks all nodes, so a large import gets them only for its first namespaces. */
 const NAMESPACES_MAX = 12;
@@ -13,7 +13,7 @@ const NAMESPACES_MAX = 12;
 /**
  * Loads the plans, instances and rollouts of namespaces whose change requests the user may see.
  *
- * @param isForWrite whether only a fresh response proves that there are no instances
+ * @param isForWrite whether only a fresh and complete response proves that there are no instances
  */
 export function useRolloutPreviews(namespaces: readonly string[], isForWrite = false): RolloutPreviews {
   const { api } = useConsole();
@@ -24,6 +24,7 @@ export function useRolloutPreviews(namespaces: readonly string[], isForWrite = f
       const name = names[at] ?? '';
       if (isForWrite && (data?.data.instances ?? 0) === 0) {
         if (!isFetchedAfterMount) return [[name, undefined]];
+        if (mayMissInstances(data?.data)) return [[name, null]];
         if (error !== null && !isNotFound(error) && !isConfmanError(error, 'forbidden')) return [[name, null]];
       }
       return data === undefined && errorUpdateCount > 0 ? [] : [[name, data?.data]];

@@ -1,11 +1,10 @@
 'use client';
 
 import { type ReactElement, type ReactNode, useState } from 'react';
-import { isProduction } from '../../../lib/changes/stages.ts';
 import { isActive } from '../../../lib/contract/rollouts.ts';
 import type { RolloutPlan, RolloutPreview } from '../../../lib/contract/schemas/rollouts.ts';
-import { consumersOf } from '../../inheritance/use-resolution.ts';
-import { useNeedsRollout, usePolicies, usePolicyOf } from '../../policies/environment.tsx';
+import { useReach } from '../../rollouts/use-reach.ts';
+import { useNeedsRollout } from '../../policies/environment.tsx';
 import { PlanChoice, type PlanInput, planOf } from '../../rollouts/plan-fields.tsx';
 import type { RolloutPreviews } from '../../rollouts/rollout-notice.tsx';
 
@@ -43,12 +42,9 @@ export function useRolloutChoice(rollouts: RolloutPreviews, { namespaces, fits, 
   const [chosen, setChosen] = useState<boolean | null>(null);
   // Instances drop out while their nodes are unreachable, which must not turn the rollout into a direct write.
   const [offeredIn, setOfferedIn] = useState<readonly string[]>([]);
-  const policyOf = usePolicyOf();
   const needsRollout = useNeedsRollout();
-  const policies = usePolicies();
-  const reachOf = (one: string): readonly string[] => [one, ...consumersOf(policies, new Set([one]))];
-  const changesProduction = (one: string): boolean =>
-    !isSame && reachOf(one).some((name) => isProduction(name) || isProduction(policyOf(name).label?.value ?? ''));
+  const { reachOf, reachesProduction } = useReach();
+  const changesProduction = (one: string): boolean => !isSame && reachesProduction(one);
   const isPreselected = (one: string): boolean => needsRollout(one) || changesProduction(one);
   // Rollouts that run side by side must not share instances.
   const reached = namespaces.flatMap(reachOf);
