@@ -17,6 +17,10 @@ import { SelectField, Options } from '../../ui/form-fields.tsx';
 
 const LEVELS: readonly Visibility[] = ['Plain', 'Masked', 'Restricted'];
 
+function scrollIntoView(element: HTMLElement | null): void {
+  element?.scrollIntoView({ block: 'nearest' });
+}
+
 interface NewVisibility {
   /** Whether the user has chosen to mask or restrict the key. */
   readonly isRaised: boolean;
@@ -66,9 +70,11 @@ export function useNewVisibility(namespaces: readonly string[], key: string, val
         <Options values={offered} />
       </SelectField>
       {chosen === 'Restricted' ? (
-        <Notice variant="warn" live="polite" title="Grant the reveal permission to your services first">
-          Without it, they get no more updates from these environments, and cannot start.
-        </Notice>
+        <div ref={scrollIntoView}>
+          <Notice variant="warn" live="polite" title="Grant the reveal permission to your services first">
+            Without it, they get no more updates from these environments, and cannot start.
+          </Notice>
+        </div>
       ) : null}
     </>
   );

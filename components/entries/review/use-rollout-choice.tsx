@@ -3,6 +3,7 @@
 import { type ReactElement, type ReactNode, useState } from 'react';
 import { isActive } from '../../../lib/contract/rollouts.ts';
 import type { RolloutPlan, RolloutPreview } from '../../../lib/contract/schemas/rollouts.ts';
+import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import { useReach } from '../../rollouts/use-reach.ts';
 import { useNeedsRollout } from '../../policies/environment.tsx';
 import { PlanChoice, type PlanInput, planOf } from '../../rollouts/plan-fields.tsx';
@@ -82,13 +83,15 @@ export function useRolloutChoice(rollouts: RolloutPreviews, { namespaces, fits, 
     plan,
     gradualIn,
     isLoading,
-    control: required ? null : <Ways isGradual={isGradual} disabled={sent !== null} onChange={setChosen} />,
-    effect: (
+    control: (
       <>
-        {effects}
-        {isGradual && others.length > 0 ? <p className="text-sm text-ink-soft">All at once: {others.join(', ')}.</p> : null}
+        {required ? null : <Ways isGradual={isGradual} disabled={sent !== null} onChange={setChosen} />}
+        {isGradual && others.length > 0 ? (
+          <p className="mb-2 text-xs break-words text-ink-soft">All at once: {joinTruncated(others, 6)}.</p>
+        ) : null}
       </>
     ),
+    effect: effects,
   };
 }
 

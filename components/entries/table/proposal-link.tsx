@@ -44,10 +44,10 @@ export function ProposalLink({ request, entryKey, others, tabIndex }: ProposalLi
       href={paths.request(request)}
       tabIndex={tabIndex}
       title={`${request.title} (${requestLabel})`}
-      className="relative z-1 flex h-6 max-w-[75%] min-w-0 items-center gap-1 overflow-hidden rounded-sm border border-dashed border-accent/50 bg-accent-wash px-1.5 text-2xs whitespace-nowrap text-accent hover:border-solid"
+      className="relative z-1 flex h-6 max-w-[75%] @max-[10rem]/cell:max-w-9 @max-[10rem]/cell:px-1 min-w-0 items-center gap-1 overflow-hidden rounded-sm border border-dashed border-accent/50 bg-accent-wash px-1.5 text-2xs whitespace-nowrap text-accent hover:border-solid"
     >
       <span className="min-w-8 truncate font-mono @max-[10rem]/cell:sr-only">→ {target}</span>{' '}
-      <span className="font-medium">{requestLabel}</span>
+      <span className="font-medium @max-[10rem]/cell:truncate">{requestLabel}</span>
     </Link>
   );
 }
