@@ -114,6 +114,14 @@ function ActionButtons({ request, next, awaitsPreview, awaitsDiff, pending, onCh
   );
 }
 
+/** Instances drop out while their nodes are unreachable, which must not move another button under the pointer. */
+function useHadInstances(namespace: string, preview: Situation['preview']): boolean {
+  const [hadInstances, setHadInstances] = useState(false);
+  const mayHaveInstances = useReach().reachesProduction(namespace) && mayMissInstances(preview);
+  if (!hadInstances && (mayHaveInstances || (preview?.instances ?? 0) > 0)) setHadInstances(true);
+  return hadInstances;
+}
+
 /** One sentence on what a change request still needs, the next action, and the other steps that change its state. */
 export function RequestActions({ resolution, ...props }: RequestProps & { readonly resolution: Resolution }): ReactElement {
   const { request } = props;
@@ -128,10 +136,7 @@ export function RequestActions({ resolution, ...props }: RequestProps & { readon
   const preview = previews.get(namespace) ?? undefined;
   const revert = useQuery({ ...revertQuery(api, request), enabled: state === 'published' }).data ?? null;
   const { data: rollout, error: rolloutError } = useLatestRollout(request);
-  // Instances drop out while their nodes are unreachable, which must not move another button under the pointer.
-  const [hadInstances, setHadInstances] = useState(false);
-  const mayHaveInstances = useReach().reachesProduction(namespace) && mayMissInstances(preview);
-  if (!hadInstances && (mayHaveInstances || (preview?.instances ?? 0) > 0)) setHadInstances(true);
+  const hadInstances = useHadInstances(namespace, preview);
   const situation = { request, preview, hadInstances, rollout, userId: session.actor.id, isReverted: revert !== null };
   const actions = actionsOf(situation);
   const isRolling = isActive(request.rollout?.state);

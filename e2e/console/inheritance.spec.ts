@@ -72,6 +72,7 @@ test('moves a value of three services into a shared namespace, overrides and res
     await table.edit('broker', 'amqp://next');
     await table.review.click();
     await expect(table.dialog).toContainText('Reaches 2 inheriting namespaces with 2 running instances; 1 overrides it.');
+    await table.way('All at once').check();
     await table.save.click();
     await expect(table.dialog).toBeHidden();
     await page.goto(paths.service(`${namespace}/web`));
