@@ -32,6 +32,8 @@ async function take(browser: Browser, cluster: Cluster, { name, path, loaded, pr
   // Inherited cells arrive after their table.
   if (/^(?:service|entries|new-key|review)-/.test(name)) await page.getByText('from shared').first().waitFor({ state: 'attached' });
   await prepare?.(page, new Api(cluster));
+  // A button is disabled for a moment after its label has changed.
+  await page.locator('[role=dialog] [type=submit][aria-disabled=true]').waitFor({ state: 'detached' });
   await page.evaluate(() => document.fonts.ready);
   const { length } = await page.screenshot({ path: join(ROOT, 'docs', 'screenshots', `${name}.png`), animations: 'disabled' });
   if (length > FILE_BYTES_MAX) throw new Error(`${name} is larger than ${FILE_BYTES_MAX} bytes`);
