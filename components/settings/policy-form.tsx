@@ -233,6 +233,7 @@ export function PolicyForm({ environments, ...props }: PolicyFormProps & { reado
       </p>
     );
   };
+  const metrics = drafts.policyOf(path)?.rollout?.metrics ?? [];
   const reviewTexts = drafts.textOf(path, 'review') === ON ? REVIEW_TEXTS : [];
   return (
     <Panel flush>
@@ -249,6 +250,11 @@ export function PolicyForm({ environments, ...props }: PolicyFormProps & { reado
         {overrideHint('rollout', 'separate plan')}
         {texts(PLAN_TEXTS)}
         {checks(PLAN_CHECKS)}
+        {metrics.length === 0 ? null : (
+          <p className="col-span-full text-xs text-ink-soft">
+            Metrics: {metrics.map(({ name, max }) => `${name} at most ${max}`).join(', ')}. Set them with <code>confman policy set</code>.
+          </p>
+        )}
       </Section>
       <Section title="Schemas" {...sectionPropsOf('schemas')}>
         <Schemas {...props} />
