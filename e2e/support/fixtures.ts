@@ -200,12 +200,14 @@ const RULES = {
 export async function expectAccessible(page: Page, within?: 'dialog' | 'menu', rules: keyof typeof RULES = 'all'): Promise<void> {
   await expect.poll(() => page.evaluate(isAtRest), 'everything that fades or moves has come to rest').toBe(true);
   if (!(await page.evaluate(() => 'axe' in globalThis))) await page.evaluate(AXE);
+  // Toasts have the role of a dialog too, and may fade out during the check.
+  const part = within === 'dialog' && (await page.locator(MODAL).count()) > 0 ? MODAL : `[role=${within}]`;
   const violations = await page.evaluate(
     async ([selector, options]) => {
       const { run } = (globalThis as unknown as { readonly axe: typeof axe }).axe;
       return (await run(selector, { resultTypes: ['violations'], ...options })).violations;
     },
-    [within === undefined ? ':root' : `[role=${within}]`, RULES[rules]] as const,
+    [within === undefined ? ':root' : part, RULES[rules]] as const,
   );
   const messages = violations.map(
     ({ id, help, nodes }) =>
