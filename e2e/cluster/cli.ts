@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { withoutProgress } from '../../server/cli/testing/progress-lines.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
+const CLI = join(ROOT, 'dist', 'cli.mjs');
 
 export interface CliResult {
   readonly code: number | null;
@@ -13,9 +14,9 @@ export interface CliResult {
 }
 
 /** Runs one command until it ends, without a terminal. */
-export async function confman(args: readonly string[], env: Readonly<Record<string, string>> = {}): Promise<CliResult> {
+export async function confman(args: readonly string[], env: Readonly<Record<string, string>> = {}, cli = CLI): Promise<CliResult> {
   const clean = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(CONFMAN_|VITEST|NODE_OPTIONS|NODE_ENV)/.test(name)));
-  const child = spawn(process.execPath, [join(ROOT, 'dist', 'cli.mjs'), ...args], {
+  const child = spawn(process.execPath, [cli, ...args], {
     cwd: ROOT,
     env: { ...clean, ...env } as NodeJS.ProcessEnv,
     stdio: ['ignore', 'pipe', 'pipe'],
