@@ -70,8 +70,8 @@ export function proves(hold: Hold, request: SwitchRequest, isAwaited: () => bool
     const neededMs = hold.kind === 'rollback' ? 0 : (hold.healthyMs ?? 0) + PROOF_MARGIN_MS;
     return healthyMs >= neededMs && matchesOf(hold, request).every((match) => match === 'same');
   }
-  // Any write changes the digest, so a start with the published values ends the hold of a rollback whatever its own is.
-  if (hold.kind === 'rollback' && request.status === 'proven' && revisions?.length === 0) return true;
+  // Any write changes the digest, so every start or switch that works with published values ends the hold of a rollback.
+  if (hold.kind === 'rollback' && revisions !== undefined && values !== '-') return true;
   const isRecovery = instance === hold.instance && claims.some(({ kind }) => kind === 'write');
   return values === hold.values ? hold.kind === 'rollback' || hold.healthyMs === 0 || isRecovery : isAwaited();
 }
