@@ -70,8 +70,6 @@ export function proves(hold: Hold, request: SwitchRequest, isAwaited: () => bool
     const neededMs = hold.kind === 'rollback' ? 0 : (hold.healthyMs ?? 0) + PROOF_MARGIN_MS;
     return healthyMs >= neededMs && matchesOf(hold, request).every((match) => match === 'same');
   }
-  // Any write changes the digest, so every start or switch that works with published values ends the hold of a rollback.
-  if (hold.kind === 'rollback' && revisions !== undefined && values !== '-') return true;
   const isRecovery = instance === hold.instance && claims.some(({ kind }) => kind === 'write');
   return values === hold.values ? hold.kind === 'rollback' || hold.healthyMs === 0 || isRecovery : isAwaited();
 }
@@ -91,7 +89,9 @@ export function holdsFor(request: SwitchRequest, cause: HoldCause): readonly Hol
   const facts = { instance, name, callerId, service, values, cause, failure, changedMs: null, healthyMs: Math.min(healthyMs, BLAME_MS) };
   return claims.flatMap(({ namespace, kind }) => {
     const own = changed.filter((one) => one.namespace === namespace && one.revision !== 'unused' && one.revision !== 'candidate');
-    if (kind !== 'rollback' && (kind !== 'write' || (own.length === 0 && layers !== undefined))) return [];
+    // Only clients and nodes up to 0.5.0 can change keys without naming them.
+    const namesKeys = (kind === 'rollback' ? revisions : layers) !== undefined;
+    if ((kind !== 'rollback' && kind !== 'write') || (own.length === 0 && namesKeys)) return [];
     const keys = own.map(({ key, revision, previous = null }) => ({
       key,
       revision: typeof revision === 'number' ? revision : null,
