@@ -117,7 +117,7 @@ export function EntryEditor(props: EntryEditorProps): ReactElement {
         readOnly={readOnly}
         isNew={entry === null}
         restored={restored}
-        onOther={hasOthers ? showOther : null}
+        onOther={hasOthers && opened !== 'blank' ? showOther : null}
         entry={entry}
         since={draft.newer === null && changedSince(seen, entry) !== null ? seen : null}
         newer={draft.newer !== null}

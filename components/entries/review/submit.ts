@@ -61,7 +61,10 @@ export function useSubmit(): (submission: Submission) => Promise<SavedBatch> {
       // The request stays open, because its page offers the rollout again.
       if (failure !== undefined)
         toast({
-          title: rollout === undefined ? `${namespace} #${receipt.number} has to be published by hand` : 'The rollout has not started',
+          title:
+            rollout === undefined
+              ? `${namespace} #${receipt.number} has to be published by hand`
+              : `The rollout in ${namespace} has not started`,
           detail: failure.cause instanceof Error ? failure.cause.message : String(failure.cause),
         });
       return { namespace, edits, request: receipt, version: receipt.version, revision: 0, replayed };

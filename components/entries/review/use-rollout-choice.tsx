@@ -60,11 +60,12 @@ export function useRolloutChoice(rollouts: RolloutPreviews, { namespaces, fits, 
   const isLoading = undecided.some((one) => isPreselected(one) && rollouts.get(one) === undefined);
   if (gradualIn.length === 0) return { isLoading };
 
-  const required = gradualIn.some((one) => rollouts.get(one)?.required ?? needsRollout(one));
+  const isRequired = (one: string): boolean => rollouts.get(one)?.required ?? needsRollout(one);
+  const required = gradualIn.some(isRequired);
   // Several rollouts each follow the plan of their own policy.
   const isFixed = required || gradualIn.length > 1;
   const edited = isFixed ? null : input;
-  const isBusy = gradualIn.some((one) => !required && !proposed.includes(one) && isActive(rollouts.get(one)?.latest?.state));
+  const isBusy = gradualIn.some((one) => !isRequired(one) && !proposed.includes(one) && isActive(rollouts.get(one)?.latest?.state));
   const gradualPlan = (): RolloutPlan | null => (isBusy ? null : edited === null ? {} : planOf(edited));
   const { plan } = sent ?? { plan: required || (chosen ?? gradualIn.some(isPreselected)) ? gradualPlan() : undefined };
   const isGradual = plan !== undefined;
@@ -95,7 +96,8 @@ export function useRolloutChoice(rollouts: RolloutPreviews, { namespaces, fits, 
   };
 }
 
-const isOffered = (preview?: RolloutPreview | null): boolean => Boolean(preview && (preview.instances > 0 || preview.required));
+const isOffered = (preview?: RolloutPreview | null): boolean =>
+  Boolean(preview && (preview.instances > 0 || preview.required || isActive(preview.latest?.state)));
 
 function withoutRollout(
   rollouts: RolloutPreviews,
