@@ -224,12 +224,14 @@ export class Permits {
     // After a rejection, the failed checks are those of the candidate.
     const hasFailedCheck = this.#outage?.failure !== undefined && change.from.every(({ rollout }) => rollout === undefined);
     const isFailing = permit === null ? this.#outage?.status === 'failing' || hasFailedCheck : permit.target.condition === 'failing';
+    const changed = changedRevisions({ ...change, from: permit?.origin ?? change.from });
     return {
       values: digestOf(change),
       namespaces: [...parts.values()].slice(0, SWITCH_NAMESPACES_MAX),
       condition: isFailing ? 'failing' : change.onFallback === true ? 'fallback' : undefined,
       subject: { to: change.to, uses: change.uses, lacks: change.lacks },
-      changed: changedRevisions({ ...change, from: permit?.origin ?? change.from }),
+      // A rollback under the candidate's own permit ends where that began, and still changes its keys.
+      changed: changed.length === 0 && change.from.some(({ rollout }) => rollout !== undefined) ? changedRevisions(change) : changed,
       wasHeld: (this.#delay ?? permit?.target)?.wasHeld === true,
     };
   }

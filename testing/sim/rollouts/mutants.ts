@@ -115,8 +115,8 @@ export const MUTANTS: readonly FleetMutant[] = [
   {
     name: 'a metric that passes without data',
     file: 'server/features/rollouts/metrics/samples.ts',
-    find: "null ? 'no-data'",
-    put: "null ? 'passed'",
+    find: "return 'no-data'",
+    put: "return 'passed'",
     alarm: /^metric: a stage/,
     seed: 30000004,
   },
