@@ -39,6 +39,9 @@ interface Proposal extends Pick<RequestProposal, 'operations' | 'origin' | 'part
 
 const NAMED_MAX = 5;
 
+const retypeMessage = (run: Run, operations: readonly BatchOperation[]): string =>
+  markedMessage(textOption(run, 'message') ?? defaultTitle(operations));
+
 export function isProposing(run: Run): boolean {
   return (
     flagOption(run, 'propose') ||
@@ -192,7 +195,7 @@ export async function proposeAll(
           part,
           dependsOn,
           kept: reused[at],
-          message: retyped.has(namespace) ? markedMessage(textOption(run, 'message') ?? defaultTitle(operations)) : undefined,
+          message: retyped.has(namespace) ? retypeMessage(run, operations) : undefined,
           origin: earlier && 'apply',
         });
         lastByNamespace.set(namespace, opened);
