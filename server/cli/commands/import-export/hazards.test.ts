@@ -98,7 +98,8 @@ test('an edited override of a restricted URL does not expose its password', asyn
   for (const policy of ['shared sharedWith=s restricted=db', 'a inherits=s/shared']) await ok(`policy set s/${policy} --yes`);
   write({ 'own.env': 'db=postgres://app:hidden@db2/app' });
   await expectStopped(['apply own.env -n s/a -y'], 'db is restricted in s/shared');
-  expect(cli.api.entries('s/a')).toEqual([]);
+  // Only the run with the flag has written it.
+  expect(cli.api.entries('s/a')).toMatchObject([{ revision: 1 }]);
 });
 
 test('changes that expose nothing new pass', async () => {
