@@ -10,7 +10,7 @@ import { ConfmanError } from './errors.ts';
 import type { Exchange } from './exchange.ts';
 import type { Outage } from './instance/types.ts';
 import { requestMs, requestPermit } from './request-permit.ts';
-import { type Switch, changedRevisions, digestOf, namespacesOf, pacedParts, provableIn, withHeldKeys } from './switch.ts';
+import { type Switch, changedSince, digestOf, namespacesOf, pacedParts, provableIn, withHeldKeys } from './switch.ts';
 
 export type WaitReason = 'waiting' | 'held' | 'unreachable';
 
@@ -224,14 +224,12 @@ export class Permits {
     // After a rejection, the failed checks are those of the candidate.
     const hasFailedCheck = this.#outage?.failure !== undefined && change.from.every(({ rollout }) => rollout === undefined);
     const isFailing = permit === null ? this.#outage?.status === 'failing' || hasFailedCheck : permit.target.condition === 'failing';
-    const changed = changedRevisions({ ...change, from: permit?.origin ?? change.from });
     return {
       values: digestOf(change),
       namespaces: [...parts.values()].slice(0, SWITCH_NAMESPACES_MAX),
       condition: isFailing ? 'failing' : change.onFallback === true ? 'fallback' : undefined,
       subject: { to: change.to, uses: change.uses, lacks: change.lacks },
-      // A rollback under the candidate's own permit ends where that began, and still changes its keys.
-      changed: changed.length === 0 && change.from.some(({ rollout }) => rollout !== undefined) ? changedRevisions(change) : changed,
+      changed: changedSince(permit?.origin ?? change.from, change, permit?.target.wasHeld === true),
       wasHeld: (this.#delay ?? permit?.target)?.wasHeld === true,
     };
   }

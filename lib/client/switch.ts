@@ -134,6 +134,14 @@ export function changedRevisions({ from, to, uses }: Switch): readonly KeyRevisi
   return changes.length <= HELD_KEYS_MAX ? changes : layers.flatMap((own) => own.slice(0, Math.max(1, HELD_KEYS_MAX / layers.length)));
 }
 
+/** The keys that change under a permit. A rollback that ends where the candidate's permit began still changes the candidate's keys. */
+export function changedSince(origin: Switch['from'], change: Switch, wasHeld: boolean): readonly KeyRevision[] {
+  const changed = changedRevisions({ ...change, from: origin });
+  // After a hold, the cluster takes a return for a write.
+  if (changed.length > 0 || wasHeld) return changed;
+  return pacedParts(change).every(({ keys, candidate }) => keys === undefined && candidate === undefined) ? changedRevisions(change) : [];
+}
+
 /** Adds the revisions of the held keys to those that change. */
 export function withHeldKeys(
   changed: readonly KeyRevision[],

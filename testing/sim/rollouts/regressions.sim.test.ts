@@ -45,6 +45,7 @@ const REGRESSIONS: Readonly<Record<string, readonly number[]>> = {
   'a candidate on one instance does not cancel the healthy return of another': [5_313_057],
   'a restart for one source counts against the limit of another': [20_100_043],
   'the hold of a rollback names its keys, so that a write or a proof ends it': [100_140, 30_001_051, 31_002_291, 24_002_444],
+  'a return to the fallback is not held as a write': [25_003_407],
   'repeated advances do not keep a blocked rollout from pausing': [30_000_011],
 };
 /** The alarms of these seeds were faults of the checks, not of the product. */
