@@ -18,7 +18,7 @@ import { confmanStores, consulStore, followerOf } from './workload/stores.ts';
 const ROOT = join(import.meta.dirname, '..');
 const CLI = join(ROOT, 'dist', 'cli.mjs');
 const [KEYS, CONNECTIONS, ROUNDS, SECONDS, WARM_UP_SECONDS] = [1000, 64, 7, 1, 2];
-/** V8 returns the garbage of the start only once the process has been idle. */
+/** Time for the memory to settle after the start. */
 const SETTLE_MS = 30_000;
 
 const print = (text: string): void => void process.stdout.write(`${text}\n`);
