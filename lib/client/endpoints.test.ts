@@ -27,7 +27,7 @@ test('calls and streams return to the first endpoint once it is ready, and no ca
   requested.length = 0;
   aheadMs += 31_000;
   expect([await endpoint(), await endpoint()]).toEqual([far, far]);
-  expect(requested.filter((url) => url.startsWith('near'))).toEqual(['near/health/ready']);
+  await expect.poll(() => requested.filter((url) => url.startsWith('near'))).toEqual(['near/health/ready']);
 
   isDown = false;
   aheadMs += 31_000;
