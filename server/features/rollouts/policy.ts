@@ -96,6 +96,11 @@ export function allowsMoreUnavailable(
   return after !== 1 && (typeof before !== typeof after || unavailableLimit(after, 100) > unavailableLimit(before, 100));
 }
 
+/** The metrics that a later plan no longer enforces with the same query, and the same limit or a lower one. */
+export function lostMetrics({ metrics = [] }: Pick<Plan, 'metrics'>, after: Pick<Plan, 'metrics'>): readonly Metric[] {
+  return metrics.filter(({ query, max }) => after.metrics?.some((one) => one.query === query && one.max <= max) !== true);
+}
+
 export function weakenedRollout(
   where: string,
   { rollout: before = {} }: PolicyContent,
@@ -103,7 +108,6 @@ export function weakenedRollout(
 ): readonly string[] {
   const isLost = (field: 'required' | 'requireHealthCheck' | 'paceWrites'): boolean => before[field] === true && after[field] !== true;
   const staysSet = (field: 'required' | 'paceWrites'): boolean => before[field] === true && after[field] === true;
-  const isKept = ({ query, max }: Metric): boolean => after.metrics?.some((one) => one.query === query && one.max <= max) === true;
   const { minInstances = 1 } = before;
   const findings = {
     [`changes in ${where} no longer need a rollout`]: isLost('required'),
@@ -111,7 +115,7 @@ export function weakenedRollout(
       staysSet('required') && !isSamePlan(completePlan(before), completePlan({ ...after, metrics: before.metrics })),
     [`rollouts in ${where} no longer need health checks`]: isLost('requireHealthCheck'),
     [`rollouts in ${where} no longer need ${minInstances} instances`]: (after.minInstances ?? 1) < minInstances,
-    [`a metric of rollouts in ${where} is removed or changed`]: !(before.metrics ?? []).every(isKept),
+    [`a metric of rollouts in ${where} is removed or changed`]: lostMetrics(before, after).length > 0,
     [`direct writes in ${where} are no longer paced`]: isLost('paceWrites'),
     [`more instances may restart at once after a direct write in ${where}`]:
       staysSet('paceWrites') && allowsMoreUnavailable(before.maxUnavailable, after.maxUnavailable),

@@ -4,6 +4,7 @@ import { type Metric, completePlan, includesMetric, metricText, planMs, rolloutI
 import type { Call } from '../../../services/call.ts';
 import { ServiceError } from '../../../services/errors.ts';
 import { policyName } from '../../../services/rules/policy-names.ts';
+import { lostMetrics } from '../policy.ts';
 import type { RolloutServices } from '../runtime.ts';
 import { readMetric } from './prometheus.ts';
 import { windowMsOf } from './query.ts';
@@ -14,8 +15,7 @@ const TIMEOUT_MS = 3_000;
 export function displacedMetrics({ rules }: RolloutServices, path: string, policyOf: PolicyOf): readonly string[] {
   const below = rules.paths().filter((one) => one !== path && rules.policyOf(one)?.rollout?.metrics !== undefined);
   return [...(rules.policyOf(path)?.rollout === undefined ? [path] : []), ...below].flatMap((where) => {
-    const kept = new Set(rolloutInForce(where, policyOf).plan.metrics?.map(({ name }) => name));
-    const lost = (rules.rollout(where).plan.metrics ?? []).flatMap(({ name }) => (kept.has(name) ? [] : name));
+    const lost = lostMetrics(rules.rollout(where).plan, rolloutInForce(where, policyOf).plan).map(({ name }) => name);
     return lost.length === 0 ? [] : `rollouts in ${where} would not be judged by ${lost.join(', ')} any more: this plan replaces the other`;
   });
 }

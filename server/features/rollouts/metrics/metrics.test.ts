@@ -174,7 +174,7 @@ test('a plan above or below that displaces a metric weakens the policy', async (
   const warning: unknown = expect.stringContaining('would not be judged by errors');
   expect((await save(env, { rollout: { paceWrites: true } }, `${env.ns.name}/a`)).json['weaker']).toContainEqual(warning);
   await save(env, { rollout: RULE }, `${env.ns.name}/b`);
-  expect((await save(env, { rollout: { required: true } })).json['weaker']).toContainEqual(warning);
+  expect((await save(env, { rollout: { required: true, metrics: [{ ...METRIC, max: 1 }] } })).json['weaker']).toContainEqual(warning);
 });
 
 test('a manual bake lasts for the window of its query, however early it is advanced', async () => {
