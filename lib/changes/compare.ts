@@ -1,16 +1,10 @@
 /** Compares the entries of two namespaces. */
-import type { Entry, EntryType } from '../contract/model.ts';
+import type { Entry } from '../contract/model.ts';
 import { type Withheld, haveSameSource, withheldOf } from '../contract/restricted.ts';
 
 /** The entry of a key in one of the two namespaces. */
-export interface ComparedSide extends Withheld {
+export interface ComparedSide extends Withheld, Pick<Entry, 'type' | 'version' | 'revision' | 'updatedAt' | 'updatedBy' | 'description'> {
   readonly value: string;
-  readonly type: EntryType;
-  readonly version: string;
-  readonly revision: number;
-  readonly updatedAt: string;
-  readonly updatedBy: string;
-  readonly description?: string | undefined;
   /** The source, if the value is inherited. Version and revision are then those of its entry. */
   readonly origin?: string | undefined;
   /** Whether that source masks the value. */

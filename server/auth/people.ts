@@ -1,6 +1,7 @@
 /** Looks people up in the replicated table. Results are cached until the table may have changed. */
 import type { WallMs } from '../clock/clock.ts';
 import type { Engine } from '../engine/types.ts';
+import type { PersonRow } from '../state/identity/types.ts';
 import type { Claims } from './access-rules.ts';
 
 const GROUP = 'default';
@@ -8,15 +9,8 @@ const CACHED_MAX = 1_000;
 /** Time without a sign-in after which a person's keys are suspended: somebody who has left the company cannot sign in any more. */
 const SUSPEND_KEYS_AFTER_MS = 30 * 24 * 3_600_000;
 
-export interface PersonRecord {
-  readonly id: string;
-  readonly name: string;
-  readonly email: string | null;
-  readonly issuer: string;
+export interface PersonRecord extends Omit<PersonRow, 'subject' | 'signedInIndex' | 'claims'> {
   readonly claims: Claims;
-  readonly signedInMs: number;
-  /** Log index. Sessions that began before it are over. */
-  readonly sessionsSince: number;
 }
 
 export class People {

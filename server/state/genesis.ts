@@ -14,10 +14,7 @@ import type { StateIdentity } from './types.ts';
 export const FIRST_CHANGE = 2;
 
 /** Contents of a new state. */
-export interface Genesis {
-  readonly identity: StateIdentity;
-  readonly confState: ConfState;
-  readonly members: readonly MemberInfo[];
+export interface Genesis extends ClusterRecord {
   /** Position at which the group's log begins; 0:0 by default. */
   readonly position?: LogPosition | undefined;
   /** Command level of the cluster; 1 by default. */

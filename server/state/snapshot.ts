@@ -5,24 +5,18 @@
 import { closeSync, existsSync, fsyncSync, openSync, rmSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { LogPosition } from '../../lib/contract/model.ts';
-import type { ConfState } from '../raft/types.ts';
 import { type KnownEpochs, readKnownEpochs } from './shards/group-discrepancies.ts';
 import { CONTENT_HASH_SCHEME, contentHash, verifyValues } from './content-hash.ts';
 import { type Connection, connectCopier } from './database.ts';
 import { checkFormat } from './ddl.ts';
 import { type KeyUse, readKeyUse } from './encryption/key-ids.ts';
 import { StateFormatError, withStateErrors } from './errors.ts';
-import { readApplied, readCluster } from './genesis.ts';
+import { readApplied, readCluster, type ClusterRecord } from './genesis.ts';
 import { checkStructure } from './sqlite-state-machine.ts';
-import type { MemberInfo } from './member-info.ts';
-import type { StateIdentity } from './types.ts';
 
 /** Facts about a copy. */
-export interface SnapshotSummary {
+export interface SnapshotSummary extends ClusterRecord {
   readonly applied: LogPosition;
-  readonly confState: ConfState;
-  readonly members: readonly MemberInfo[];
-  readonly identity: StateIdentity;
   readonly sizeBytes: number;
 }
 

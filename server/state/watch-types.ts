@@ -1,19 +1,10 @@
 /** Changes as watches see them, as plain data. */
-import type { EntryType, LogPosition } from '../../lib/contract/model.ts';
+import type { LogPosition } from '../../lib/contract/model.ts';
+import type { WatchChange as ApiWatchChange } from '../../lib/contract/schemas/audit.ts';
 
 /** One change of a command. `rollback` changes no entry: it ends the rollout of the namespace. */
-export interface WatchChange {
+export interface WatchChange extends Readonly<Omit<ApiWatchChange, 'op'>> {
   readonly op: 'put' | 'delete' | 'delete-namespace' | 'rollback';
-  readonly namespace: string;
-  readonly key: string | null;
-  readonly type: EntryType | null;
-  readonly value?: string | null | undefined;
-  /** Whether the value is left out because it is restricted. */
-  readonly restricted?: boolean | undefined;
-  readonly revision: number | null;
-  readonly previousRevision: number | null;
-  /** For the deletion of a namespace, the number of its entries. */
-  readonly count?: number | undefined;
 }
 
 /** All changes of one applied command. */

@@ -8,18 +8,15 @@ import { type FanOutResult, mergeReadFacts } from '../../services/lists/fan-out.
 import { fanOutPage } from '../../services/lists/fan-out-page.ts';
 import { groupsOfNamespace } from '../../services/lists/needed-groups.ts';
 import { type GroupCursor, decodeGroupCursor, encodeGroupCursor, withCursorVersions } from '../../services/lists/group-cursor.ts';
+import type { EventFilter } from '../../state/search-index/event-filter.ts';
 import { disambiguateActors } from './disambiguate-actors.ts';
 import { requireNamespace, requireRight } from '../../services/guards.ts';
 import type { MergedPage } from '../../services/lists/merge-pages.ts';
 import { timeOf } from '../../services/rows.ts';
 
-export interface AuditFilter {
-  readonly namespace: string | null;
+export interface AuditFilter extends EventFilter {
   /** Whether namespaces below `namespace` count as well. */
   readonly subtree: boolean;
-  readonly key: string | null;
-  readonly actor: string | null;
-  readonly action: string | null;
   /** Text that an event has to contain. */
   readonly search: string | null;
   readonly fromMs: number | null;

@@ -3,7 +3,7 @@
  * get the reader thread in between. Only the group that is furthest behind is read, so a page discards at most one slice of each group.
  */
 import { must } from '../../../lib/kernel/assert.ts';
-import type { EntryName } from '../../state/search-index/candidate-entries.ts';
+import type { EntryName } from '../../../lib/contract/paths.ts';
 import type { QueryResult, EntryRow } from '../../state/types.ts';
 import type { MergedPage, MergeOrder } from '../../services/lists/merge-pages.ts';
 

@@ -1,6 +1,6 @@
 /** Validates values before they are proposed: applying a command never parses a value. */
 import type { EntryType } from '../../../lib/contract/model.ts';
-import type { Precondition, PutOperation } from '../../state/types.ts';
+import type { PutOperation } from '../../state/types.ts';
 import { linearizableFallback } from '../../services/routing/linearizable.ts';
 import type { WriteCall } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
@@ -8,12 +8,7 @@ import { ServiceError } from '../../services/errors.ts';
 import type { ValueViolation } from '../../../lib/values/violation.ts';
 
 /** A put as the caller sent it. Its value has not been validated yet. */
-export interface PutInput extends Precondition {
-  readonly key: string;
-  readonly value: string;
-  readonly type: EntryType | null;
-  readonly description?: string | undefined;
-}
+export type PutInput = Omit<PutOperation, 'op' | 'envelope' | 'validFor'>;
 
 /** JSON Pointer to the value in the request body. */
 export type ValuePointer = string;

@@ -1,19 +1,13 @@
 /** Applies one command: looks up the record of an idempotent request, runs the command, and stores the result. */
 import { REVIEW_LEVEL, SUBJECTS_LEVEL } from '../../../lib/contract/command-levels.ts';
-import type { LogPosition } from '../../../lib/contract/model.ts';
 import { COMMANDS } from '../commands/table.ts';
-import type { Command, CommandBody, CommandResult } from '../types.ts';
+import type { Command, CommandBody, CommandResult, Applied } from '../types.ts';
 import type { ApplyContext } from './context.ts';
 import { rollBackIfInvalid } from '../rollouts/apply.ts';
 import { parseRequestHash } from '../../libraries/encryption/envelope.ts';
 
-export interface Outcome {
+export interface Outcome extends Omit<Applied, 'position' | 'stamp'> {
   readonly result: CommandResult;
-  readonly replayed: boolean;
-  /** Position of the command that `result` belongs to. */
-  readonly resultPosition: LogPosition;
-  readonly resultGroup?: string | undefined;
-  readonly firstRequest?: string | undefined;
 }
 
 function applyBody<T extends CommandBody['type']>(context: ApplyContext, type: T, body: Extract<CommandBody, { type: T }>): CommandResult {

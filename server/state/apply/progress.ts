@@ -6,23 +6,9 @@ import type { Stamp } from '../types.ts';
  * The row of `meta` in memory. It is read when the state is opened, and written at the end of each `apply`. Fields are named after the
  * columns, so `guard` is the rules epoch.
  */
-export interface Progress {
-  appliedTerm: number;
-  appliedIndex: number;
+export interface Progress extends Omit<typeof meta.$inferSelect, 'id' | 'stampMs' | 'stampCounter' | 'stampNode'> {
   /** Greatest applied stamp; null before the first command. */
   stamp: Stamp | null;
-  level: number;
-  auditFloorIndex: number;
-  historyFloorIndex: number;
-  expiredRevisionId: number;
-  ownershipIndex: number;
-  guard: number;
-  lastChange: number;
-  changeFloor: number;
-  deletionsIndex: number;
-  undatedRevisionId: number;
-  lastRowId: number;
-  readGuard: number;
 }
 
 /** Makes the progress of a state from its row in `meta`. */

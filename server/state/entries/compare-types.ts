@@ -1,5 +1,5 @@
 /** Queries that compare namespaces, or read them at an earlier time. They are part of the contract in `../types.ts`. */
-import type { EntryState, RevisionRow } from './types.ts';
+import type { EntryState, RevisionRow, EntryQueries } from './types.ts';
 
 /** An entry with a hash of its value, so that equal values have equal fingerprints. */
 export interface FingerprintRow extends EntryState {
@@ -20,21 +20,8 @@ export interface CompareQueries {
    * the values that are read.
    */
   prints: {
-    readonly q: {
-      readonly namespace: string;
-      readonly prefix: string;
-      readonly after: string | null;
-      readonly asOf: number | null;
-      readonly rowsMax: number;
-      readonly bytesMax: number;
-      readonly previews?: boolean | undefined;
-    };
-    readonly a: {
-      readonly rows: readonly FingerprintRow[];
-      readonly more: boolean;
-      readonly asOfGone: boolean;
-      readonly namespaceExists: boolean;
-    };
+    readonly q: Omit<EntryQueries['entries']['q'], 'values'> & { readonly previews?: boolean | undefined };
+    readonly a: Omit<EntryQueries['entries']['a'], 'rows'> & { readonly rows: readonly FingerprintRow[] };
   };
   /** Deleted ones among these keys, each as the revision that deleted it. */
   lastDeletions: {

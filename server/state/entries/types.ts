@@ -1,5 +1,5 @@
 /** Commands, results and queries about entries and namespaces. They are part of the contract in `../types.ts`. */
-import type { EntryType, LogPosition } from '../../../lib/contract/model.ts';
+import type { EntryType, LogPosition, Revision } from '../../../lib/contract/model.ts';
 import type { PublishBody } from '../change-requests/types.ts';
 import type { Restriction } from '../../../lib/contract/restricted.ts';
 import type { Scope } from '../identity/key-types.ts';
@@ -120,22 +120,11 @@ export interface EntryRow extends EntryState {
   readonly description?: string | undefined;
 }
 
-export interface RevisionRow {
-  readonly namespace: string;
-  readonly key: string;
-  readonly revision: number;
-  readonly value: string | null;
-  /** Whether the value is left out because it is restricted. */
-  readonly restricted?: boolean | undefined;
-  readonly type: EntryType;
+export interface RevisionRow extends Omit<Revision, 'version' | 'time'> {
   readonly position: LogPosition;
   /** Group in whose log `position` is, as in `EntryState`. */
   readonly group?: string | undefined;
-  readonly author: string;
-  readonly message: string;
   readonly timeMs: number;
-  readonly deleted: boolean;
-  readonly purged?: boolean | undefined;
 }
 
 export interface NamespaceRow {

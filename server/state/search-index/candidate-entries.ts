@@ -2,12 +2,8 @@
 import type { NameRange } from '../access.ts';
 import type { Connection } from '../database.ts';
 import type { Query } from '../types.ts';
+import type { EntryName } from '../../../lib/contract/paths.ts';
 import type { DisposableIndex } from './disposable-index.ts';
-
-export interface EntryName {
-  readonly namespace: string;
-  readonly key: string;
-}
 
 export interface CandidateFinder {
   /**
