@@ -29,13 +29,11 @@ export interface LogRegression {
   readonly head: LogPosition;
 }
 
-export interface StoreReaderOptions {
+/** Parts of a replica that its reader and its writer both use. */
+export interface ReplicaParts {
   readonly runtime: Runtime;
-  readonly store: Pick<ExternalLog, 'head' | 'append' | 'read'>;
   readonly log: FetchedLog;
   readonly machine: StateMachine;
-  /** Read index requests. One poll of the end of the log serves all that were waiting when it began. */
-  readonly reads: ReadIndexQueue;
   readonly logger: Logger;
   /** Runs work that may find damage or throw. The node handles both. */
   readonly guard: (run: () => void) => void;
@@ -43,6 +41,12 @@ export interface StoreReaderOptions {
   /** Returns the highest position that any reachable node has read; null if none can be reached. */
   readonly furthestPeer: () => Promise<LogPosition | null>;
   readonly wake: () => void;
+}
+
+export interface StoreReaderOptions extends ReplicaParts {
+  readonly store: Pick<ExternalLog, 'head' | 'append' | 'read'>;
+  /** Read index requests. One poll of the end of the log serves all that were waiting when it began. */
+  readonly reads: ReadIndexQueue;
   /** Called with each record that was read. @returns whether this node had sent the record */
   readonly taken: (record: LogRecord) => boolean;
   /** Called when the store ends exactly where this replica has read to. */

@@ -3,12 +3,9 @@ import type { LogPosition } from '../../lib/contract/model.ts';
 import type { ProposeOutcome } from '../engine/types.ts';
 import { admitProposals } from '../node/admission.ts';
 import type { Proposal, ProposalQueue } from '../node/proposal-queue.ts';
-import type { Logger, Runtime } from '../node/runtime.ts';
 import type { Stamper } from '../node/stamper.ts';
-import type { StateMachine } from '../state/types.ts';
 import { encodeRecord, RECORD_OVERHEAD_BYTES } from './record.ts';
-import type { StoreReader } from './store-reader.ts';
-import type { FetchedLog } from './fetched-log.ts';
+import type { StoreReader, ReplicaParts } from './store-reader.ts';
 import type { AppendResult, LogRecord, ExternalLog } from './types.ts';
 import { nextWriterState, isSameRecord, type WriterEvent, type WriterState } from './writer.ts';
 
@@ -28,24 +25,15 @@ export const COMMAND_BYTES = 512 * 1024;
 const TERM_STEP = 2 ** 20;
 const EMPTY_ENTRY = new Uint8Array(0);
 
-export interface StoreWriterOptions {
+export interface StoreWriterOptions extends ReplicaParts {
   readonly self: string;
-  readonly runtime: Runtime;
   readonly store: Pick<ExternalLog, 'append' | 'recordBytesMax'>;
-  readonly log: FetchedLog;
-  readonly machine: StateMachine;
   readonly proposals: ProposalQueue;
   readonly reader: () => StoreReader;
   readonly stamper: Stamper;
   readonly storageFull: () => boolean;
-  readonly logger: Logger;
-  readonly guard: (run: () => void) => void;
-  readonly isServing: () => boolean;
-  readonly wake: () => void;
   readonly roleChanged: () => void;
   readonly appended: (position: LogPosition) => void;
-  /** Returns the highest position that any reachable node has read; null if none can be reached. */
-  readonly furthestPeer: () => Promise<LogPosition | null>;
 }
 
 export class StoreWriter {

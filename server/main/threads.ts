@@ -2,7 +2,6 @@
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
-import type { NodeSettings } from '../libraries/config/node-settings.ts';
 import type { EngineClientInit } from '../node/threads/protocol.ts';
 // Threads inherit the driver that is loaded when they start. Without one, each would choose its own.
 import '../libraries/sqlite/driver.ts';
@@ -10,15 +9,11 @@ import type { ConsensusThreadData, ReaderThreadData, FromConsensus, ToConsensus,
 import type { Keyring } from '../libraries/encryption/keyring.ts';
 import { readKeyFile } from '../libraries/encryption/key-file.ts';
 
-export interface ThreadsOptions extends NodeEvents {
-  readonly settings: NodeSettings;
+export interface ThreadsOptions extends NodeEvents, Pick<ConsensusThreadData, 'settings' | 'secret' | 'seedKeyHash' | 'version'> {
   /**
    * The keyring outlives a restart within the process, because it may hold the last copy of a key. If it is empty, the key file is loaded.
    */
   readonly keyring: Keyring;
-  readonly secret: string;
-  readonly seedKeyHash: string;
-  readonly version: string;
   readonly onLog: (message: Extract<FromConsensus, { type: 'log' }>) => void;
 }
 

@@ -5,7 +5,7 @@
  * sent, because entries follow directly after `prevIndex`. Decoded messages own their memory.
  */
 import { assert, unreachable } from '../../lib/kernel/assert.ts';
-import type { ConfState, Entry, EntryId, EntryType, Message, MessageType, PeerId, SnapshotMetadata } from '../raft/types.ts';
+import type { ConfState, Entry, EntryId, EntryType, Message, MessageType, PeerId, SnapshotMetadata, Envelope } from '../raft/types.ts';
 import { ByteReader, type ByteWriter, str8Bytes, WireError } from './bytes.ts';
 
 /** Tags of the messages. They are part of the format, and no number is ever given to another message. */
@@ -278,12 +278,6 @@ function readSnapshot(reader: ByteReader): SnapshotMetadata {
     autoLeave,
   };
   return { index, term, confState };
-}
-
-interface Envelope {
-  readonly from: PeerId;
-  readonly to: PeerId;
-  readonly term: number;
 }
 
 function readPosition(reader: ByteReader): { readonly commit?: EntryId } {

@@ -74,7 +74,7 @@ export type Role = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
 // ---------------------------------------------------------------------------------------------------------------------
 
 /** Fields of every message. `term` is the sender's term, unless a message says otherwise. */
-interface Envelope {
+export interface Envelope {
   readonly from: PeerId;
   readonly to: PeerId;
   readonly term: number;

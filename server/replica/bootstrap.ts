@@ -1,24 +1,14 @@
 /** Brings a new node into a cluster, by forming one with others or joining an existing one. */
-import type { PeerTransport } from '../peers/types.ts';
-import { Formation, type InitialMember } from './cluster/formation.ts';
-import type { IdentityStore, NodeIdentity } from './loop/identity.ts';
+import { Formation, type InitialMember, type FormationOptions } from './cluster/formation.ts';
+import type { NodeIdentity } from './loop/identity.ts';
 import { loadOrCreateClaim, type FindPeers, Joining } from './cluster/joining.ts';
-import type { Logger } from '../node/runtime.ts';
 import type { NodePhase } from './unformed.ts';
 
-export interface BootstrapOptions {
-  readonly self: { readonly name: string; readonly peer: string; readonly url: string };
-  readonly clusterName: string;
+export interface BootstrapOptions extends Omit<FormationOptions, 'list'> {
   /** Members that form the cluster, this node included. */
   readonly initialMembers: readonly InitialMember[];
   /** Finds the cluster to join; null if this node forms one. */
   readonly join: FindPeers | null;
-  readonly store: IdentityStore;
-  readonly transport: PeerTransport;
-  readonly logger: Logger;
-  readonly drawId: () => string;
-  readonly pause: (ms: number) => Promise<void>;
-  readonly signal: AbortSignal;
   /** Called when phase, detail or hello have changed. */
   readonly onChange: () => void;
 }

@@ -33,11 +33,7 @@ export interface EtcdLogOptions extends EtcdOptions {
 }
 
 /** Head of a record: a line of JSON before the body. */
-interface RecordHead {
-  readonly first: number;
-  readonly last: number;
-  readonly term: number;
-  readonly writer: string;
+interface RecordHead extends Omit<LogRecord, 'body'> {
   /** Total size of all bodies up to this record, trimmed ones included. */
   readonly total: number;
 }

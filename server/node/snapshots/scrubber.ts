@@ -7,9 +7,8 @@ import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
 import type { NodeEncryption } from '../../../lib/contract/schemas/encryption.ts';
 import { StateCorruptionError } from '../../state/errors.ts';
 import type { NodeGroups } from '../node-groups.ts';
-import type { Logger, Runtime } from '../runtime.ts';
-import type { FileStateStorage, StateSwitch } from './file-state-storage.ts';
-import { Shrinker } from './shrinker.ts';
+import type { FileStateStorage } from './file-state-storage.ts';
+import { Shrinker, type ShrinkerOptions } from './shrinker.ts';
 
 /** A log from which entries can be removed for good. */
 export interface ScrubbedLog {
@@ -19,7 +18,7 @@ export interface ScrubbedLog {
   erase(): Promise<void>;
 }
 
-export interface ScrubberOptions extends StateSwitch {
+export interface ScrubberOptions extends ShrinkerOptions {
   readonly self: string;
   /** Null while the node is no member of a cluster. */
   readonly node: () => {
@@ -28,11 +27,6 @@ export interface ScrubberOptions extends StateSwitch {
   } | null;
   readonly storage: Pick<FileStateStorage, 'switchToFreshCopy' | 'removeStale' | 'scrubbedIndex' | 'markScrubbed'>;
   readonly status: () => Promise<ClusterStatus>;
-  readonly freeBytes: () => number;
-  readonly reserveBytes: number;
-  readonly runtime: Pick<Runtime, 'after'>;
-  readonly logger: Logger;
-  readonly signal: AbortSignal;
 }
 
 interface DueScrub {

@@ -14,14 +14,9 @@ import type { ClientMessage, EngineClientInit, GroupOpened, HostMessage, NodeAdd
 import type { OpenedState } from '../snapshots/state-storage.ts';
 
 /** Services of the engine that the host needs. The engine may still be forming a cluster. */
-export interface EngineHostOptions {
-  readonly nodeId: string;
+export interface EngineHostOptions extends Omit<EngineClientInit, 'client' | 'sharedStatus'> {
   readonly runtime: Runtime;
   readonly logger: Logger;
-  readonly hasOneGroup: boolean;
-  readonly lab: boolean;
-  readonly staleAfterMs: number;
-  readonly waitersMax: number;
   readonly services: NodeServices;
   readonly journal: (group: string, index: number | null) => ReplicaJournal | null;
   readonly backups: Backups;

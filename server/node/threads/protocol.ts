@@ -2,7 +2,6 @@
  * Messages between the consensus thread and the engine clients of other threads: plain data over a MessagePort, many in one post. Ids match
  * responses with their requests. Each client keeps its own deadlines, and drops responses that come too late.
  */
-import type { ClockValue } from '../../clock/hlc.ts';
 import type {
   HealthCheck,
   LabState,
@@ -14,6 +13,7 @@ import type {
   RelayResponse,
   RelayOutcome,
   RelayRequest,
+  ProposeOptions,
 } from '../../engine/types.ts';
 import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
 import type { ReplicaJournal } from '../../../lib/contract/schemas/journal.ts';
@@ -24,14 +24,7 @@ import type { ChangeAuthor } from '../node-services.ts';
 /** Request and response types by operation. */
 export interface Operations {
   propose: {
-    readonly request: {
-      readonly group: string;
-      readonly command: Uint8Array;
-      readonly forward: 'always' | 'never';
-      readonly frees: boolean;
-      readonly after: ClockValue | null;
-      readonly timeoutMs: number;
-    };
+    readonly request: Omit<ProposeOptions, 'signal'> & { readonly group: string; readonly command: Uint8Array };
     readonly response: ProposeOutcome;
   };
   readIndex: { readonly request: { readonly group: string; readonly timeoutMs: number }; readonly response: ReadIndexOutcome };

@@ -8,11 +8,9 @@
  *
  * Until then the node repeats its request and reports what it waits for. It does not vote and has no data.
  */
-import type { PeerTransport } from '../../peers/types.ts';
 import { packEnvelope, unpackEnvelope } from '../../node/envelope.ts';
-import type { InitialMember } from './formation.ts';
+import type { InitialMember, FormationOptions } from './formation.ts';
 import type { IdentityStore, NodeIdentity } from '../loop/identity.ts';
-import type { Logger } from '../../node/runtime.ts';
 import type { MemberInfo } from '../../state/member-info.ts';
 
 export const METHOD_JOIN = 'join';
@@ -41,16 +39,8 @@ export type JoinReply =
 /** Finds the peer ports of the cluster. Rejects with a reason for people to read. */
 export type FindPeers = (signal: AbortSignal) => Promise<readonly InitialMember[]>;
 
-export interface JoiningOptions {
-  readonly self: { readonly name: string; readonly peer: string; readonly url: string };
+export interface JoiningOptions extends Omit<FormationOptions, 'clusterName' | 'list'> {
   readonly find: FindPeers;
-  readonly store: IdentityStore;
-  readonly transport: PeerTransport;
-  readonly logger: Logger;
-  /** Returns 8 random hexadecimal digits. */
-  readonly drawId: () => string;
-  readonly pause: (ms: number) => Promise<void>;
-  readonly signal: AbortSignal;
   /** Called whenever the reason for waiting changes. */
   readonly onWaiting: (detail: string) => void;
 }

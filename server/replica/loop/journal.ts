@@ -4,7 +4,7 @@
  * the host, which is when a step becomes visible to others.
  */
 import type { EntrySteps, JournalEvent, ReplicaJournal } from '../../../lib/contract/schemas/journal.ts';
-import type { ConfState, PeerId, Role } from '../../raft/types.ts';
+import type { PeerId, Status } from '../../raft/types.ts';
 import { nameOfPeer } from '../../node/peer-name.ts';
 import type { Runtime } from '../../node/runtime.ts';
 
@@ -22,13 +22,7 @@ const NEVER = 0;
 type StoredEvent = Omit<JournalEvent, 'ageMs'> & { readonly atMs: number };
 
 /** Role, term and leader of a replica, as its core reports them. */
-export interface RaftSummary {
-  readonly role: Role;
-  readonly term: number;
-  readonly leader: PeerId | null;
-  readonly commit: number;
-  readonly confState: ConfState;
-}
+export type RaftSummary = Pick<Status, 'role' | 'term' | 'leader' | 'commit' | 'confState'>;
 
 export class Journal {
   readonly #node: string;

@@ -17,11 +17,15 @@ import type { ReadGate, ValueQueryName } from './read-gate.ts';
 
 export interface ReadDependencies {
   readonly engine: Engine;
+  /** Registry of groups and routes, as this node has applied it. */
   readonly map: ShardMap;
   readonly placements: PlacementResolver;
+  /** Reads of the replicas of this node. */
   readonly replicas: ReplicaReads;
+  /** Reads and proposals for groups that have a replica on other nodes only. */
   readonly remote: RemoteGroups;
   readonly waits: Waits;
+  /** Enforces restricted values. Only values that do not come from `Reads` have to be passed through it. */
   readonly gate: ReadGate;
 }
 

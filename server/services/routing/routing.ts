@@ -6,32 +6,21 @@ import { EngineGroupClient } from './group-client.ts';
 import type { ServiceSettings } from '../settings.ts';
 import { Lag } from './lag.ts';
 import { PlacementResolver } from './placement.ts';
-import { Reads } from './read.ts';
+import { Reads, type ReadDependencies } from './read.ts';
 import { RemoteGroups } from './remote.ts';
 import { ReplicaReads } from './replica-reads.ts';
 import { ShardMap } from './shard-map.ts';
 import { Waits } from './waits.ts';
 import { Rules } from '../rules/rules.ts';
-import { type GateFactory, type ReadGate, waitForRules } from './read-gate.ts';
+import { type GateFactory, waitForRules } from './read-gate.ts';
 
-export interface Routing {
-  readonly engine: Engine;
-  readonly waits: Waits;
+export interface Routing extends ReadDependencies {
   readonly lag: Lag;
-  /** Registry of groups and routes, as this node has applied it. */
-  readonly map: ShardMap;
-  readonly placements: PlacementResolver;
   /** Reads of namespaces and groups, on whichever node their replicas are. */
   readonly reads: Reads;
-  /** Reads of the replicas of this node. */
-  readonly replicas: ReplicaReads;
-  /** Reads and proposals for groups that have a replica on other nodes only. */
-  readonly remote: RemoteGroups;
   /** Returns a client that reads and proposes as the node itself, without access checks, until `stopping` aborts. */
   readonly groupClient: (stopping: AbortSignal) => GroupClient;
   readonly rules: Rules;
-  /** Enforces restricted values. Only values that do not come from `reads` have to be passed through it. */
-  readonly gate: ReadGate;
   readonly staleMsMax: ServiceSettings['staleMsMax'];
 }
 
