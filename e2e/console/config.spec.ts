@@ -77,7 +77,7 @@ test('scrolls the list of namespaces, never the page', async ({ as, api, namespa
   const page = await as('admin');
   const config = new ConfigPages(page);
   await config.open(`${namespace}/a10`);
-  await expect(config.tree.getByRole('link', { name: /a10/ })).toBeInViewport();
+  await expect(config.tree.getByRole('link', { name: 'a10', exact: true })).toBeInViewport();
   expect(await page.evaluate(() => document.documentElement.scrollHeight - window.innerHeight)).toBe(0);
 });
 
