@@ -3,8 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { casesOf } from '../../scripts/suites.mjs';
 import { WebhookReceiver } from '../../server/features/webhooks/testing/webhook-receiver.ts';
-import { createLog } from '../../server/main/offline/create-log.ts';
-import { STORE_PASSWORD } from '../../server/external-log/testing/credentials.ts';
+import { ensureLog } from '../../server/external-log/testing/ensure-log.ts';
 import { confman } from '../cluster/cli.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { accepted } from '../cluster/http.ts';
@@ -25,7 +24,7 @@ async function killWhileDelivering(
   store?: Store,
 ): Promise<{ cluster: RealCluster; other: NodeProcess; delivered: () => readonly unknown[] }> {
   onTestFinished(() => store?.remove());
-  if (store !== undefined) await createLog({ log: [store.url], logPassword: STORE_PASSWORD, clusterName: 'confman' }, () => 'c0c0c0c0');
+  if (store !== undefined) await ensureLog([store.url]);
   const cluster = await RealCluster.start({ nodes: store === undefined ? 3 : 2, log: store?.url, compares: false, env });
   onTestFinished(() => cluster.stop());
   const receiver = await WebhookReceiver.start();

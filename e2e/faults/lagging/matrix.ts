@@ -1,10 +1,9 @@
 /** Every route on a node that applies nothing: a write succeeds, a read shows what its token names or fails, and a revocation holds. */
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
-import { STORE_PASSWORD } from '../../../server/external-log/testing/credentials.ts';
 import { PostgresServer } from '../../../server/external-log/testing/postgres-server.ts';
 import { WebhookReceiver } from '../../../server/features/webhooks/testing/webhook-receiver.ts';
-import { createLog } from '../../../server/main/offline/create-log.ts';
+import { ensureLog } from '../../../server/external-log/testing/ensure-log.ts';
 import { until } from '../../../testing/harness/until.ts';
 import { RealCluster } from '../../cluster/cluster.ts';
 import { writeKeyFile } from '../../cluster/key-file.ts';
@@ -23,7 +22,7 @@ type Role = 'follower' | 'read replica' | 'follower on PostgreSQL';
 async function start(role: Role, stops: (() => Promise<void>)[]): Promise<readonly [Stage, NodeProcess]> {
   const store = role === 'follower on PostgreSQL' ? await PostgresServer.start() : undefined;
   stops.push(async () => store?.remove());
-  if (store !== undefined) await createLog({ log: [store.url], logPassword: STORE_PASSWORD, clusterName: 'confman' }, () => 'c0c0c0c0');
+  if (store !== undefined) await ensureLog([store.url]);
   const [founders, joining] = [store === undefined ? 3 : 2, role === 'read replica' ? 1 : 0];
   const cluster = await RealCluster.prepare({ nodes: founders + joining, joining, log: store?.url, compares: false });
   const receiver = await WebhookReceiver.start();

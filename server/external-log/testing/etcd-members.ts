@@ -1,6 +1,5 @@
 import { until } from '../../../testing/harness/until.ts';
-import { createLog } from '../../main/offline/create-log.ts';
-import { STORE_PASSWORD } from './credentials.ts';
+import { ensureLog } from './ensure-log.ts';
 import { EtcdServer } from './etcd-server.ts';
 import type { StandbyStore } from './standby-store.ts';
 
@@ -19,7 +18,10 @@ export class EtcdMembers implements StandbyStore {
     const flags = { 'auto-compaction-mode': 'periodic', 'auto-compaction-retention': '10m' };
     const members = new EtcdMembers(await EtcdServer.startCluster(3, { flags }));
     try {
-      await createLog({ log: members.#servers.map(({ url }) => url), logPassword: STORE_PASSWORD, clusterName }, () => 'c0c0c0c0');
+      await ensureLog(
+        members.#servers.map(({ url }) => url),
+        clusterName,
+      );
       return members;
     } catch (error) {
       await members.remove();

@@ -1,4 +1,4 @@
-import { createLog } from '../../main/offline/create-log.ts';
+import { ensureLog } from './ensure-log.ts';
 import { until } from '../../../testing/harness/until.ts';
 import { PostgresServer } from './postgres-server.ts';
 import type { StandbyStore } from './standby-store.ts';
@@ -29,7 +29,7 @@ export class PostgresPair implements StandbyStore {
     const primary = await PostgresServer.start({ settings: [...settings, 'wal_keep_size=128MB'] });
     try {
       const pair = new PostgresPair(primary, await PostgresServer.start({ follows: primary }));
-      await createLog({ log: [primary.url], logPassword: null, clusterName }, () => 'c0c0c0c0');
+      await ensureLog([primary.url], clusterName);
       return pair;
     } catch (error) {
       await primary.remove();
