@@ -1,6 +1,6 @@
 /** The form in which a feature declares its commands, in `commands/FEATURE/commands.ts`. */
 import type { Command, Option } from 'commander';
-import type { Flags } from './connect.ts';
+import type { Connection, Flags } from './connect.ts';
 import type { CommandKind } from './help/global-options.ts';
 import type { Section } from './help/sections.ts';
 import type { Io } from './io.ts';
@@ -15,6 +15,8 @@ export interface Run {
   readonly options: Readonly<Record<string, string | boolean | readonly string[] | undefined>>;
   /** Whether an option was given explicitly, not by its default. */
   readonly explicit: (option: string) => boolean;
+  /** Connects with the fields of this object, which may be a changed copy. The connection is closed when the command ends or fails. */
+  connect(this: Run): Promise<Connection>;
 }
 
 /** Runs a command. @returns the exit code; undefined means 0 */

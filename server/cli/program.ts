@@ -21,7 +21,7 @@ import { addHelp } from './help/add-help.ts';
 import { type CommandInfo, listCommands } from './help/list-commands.ts';
 import { unescapeValue } from './hidden-values.ts';
 import { commaSeparated, optionText } from './shared-options.ts';
-import type { Flags } from './connect.ts';
+import type { Connection, Flags } from './connect.ts';
 import type { CommandDeclaration, Declaration, GroupDeclaration, Run } from './declaration.ts';
 import type { Io } from './io.ts';
 
@@ -73,18 +73,25 @@ export function createProgram(io: Io, outcome: Outcome): Command {
       const args = subcommand.args.map(unescapeValue);
       if (args.length > subcommand.registeredArguments.length && subcommand.registeredArguments.at(-1)?.variadic !== true)
         throw new UsageError('too many arguments');
-      const run = await load(program);
-      outcome.exitCode =
-        (await run(
-          {
-            io,
-            flags: flagsOf(program),
-            kind,
-            options: unhideOptions(subcommand.opts()),
-            explicit: (option) => subcommand.getOptionValueSource(option) === 'cli',
-          },
-          args,
-        )) ?? 0;
+      const action = await load(program);
+      const connections: Connection[] = [];
+      const run: Run = {
+        io,
+        flags: flagsOf(program),
+        kind,
+        options: unhideOptions(subcommand.opts()),
+        explicit: (option) => subcommand.getOptionValueSource(option) === 'cli',
+        async connect() {
+          const connection = await (await import('./connect.ts')).connect(this);
+          connections.push(connection);
+          return connection;
+        },
+      };
+      try {
+        outcome.exitCode = (await action(run, args)) ?? 0;
+      } finally {
+        for (const connection of connections) await connection.close();
+      }
     });
   };
 

@@ -1,4 +1,4 @@
-/** Runs a command with a client, and afterwards saves the versions that it has seen, even if it failed. */
+/** Runs one step of a command with a client, and afterwards saves the versions that it has seen, even if it failed. */
 import { type Connection, connect } from './connect.ts';
 import type { Run } from './declaration.ts';
 

@@ -3,7 +3,6 @@ import { flagOption, keyArgument, namespaceArgument, textOption } from '../../ar
 import { UsageError } from '../../exit.ts';
 import { printList } from '../../print-list.ts';
 import { preview } from '../../text-table.ts';
-import { withClient } from '../../with-client.ts';
 import type { AuditAction } from '../../../../lib/contract/model.ts';
 import type { Run } from '../../declaration.ts';
 
@@ -11,32 +10,31 @@ export async function audit(run: Run, [namespaceText, keyText]: readonly string[
   const namespace = namespaceText === undefined ? undefined : namespaceArgument(namespaceText);
   const key = keyText === undefined ? undefined : keyArgument(keyText);
   const action = auditAction(textOption(run, 'action'));
-  await withClient(run, async ({ client, read, output }) => {
-    const filters = {
-      namespace,
-      subtree: flagOption(run, 'subtree'),
-      key,
-      action,
-      actor: textOption(run, 'actor'),
-      from: textOption(run, 'from'),
-      to: textOption(run, 'to'),
-      search: textOption(run, 'search'),
-    };
-    await printList(run, output, {
-      open: (limit) => client.audit({ ...read, ...filters, limit }),
-      onTerminal: 100,
-      header: ['TIME', 'ACTOR', 'ACTION', 'NAMESPACE', 'KEY', 'REVISION', 'VERSION', 'MESSAGE'],
-      row: (event) => [
-        event.time,
-        event.actorEmail === undefined ? event.actor : `${event.actor} (${event.actorEmail})`,
-        event.action,
-        event.namespace ?? '-',
-        event.key ?? '-',
-        event.newRevision === null ? '-' : String(event.newRevision),
-        event.version,
-        preview(event.message, 60),
-      ],
-    });
+  const { client, read, output } = await run.connect();
+  const filters = {
+    namespace,
+    subtree: flagOption(run, 'subtree'),
+    key,
+    action,
+    actor: textOption(run, 'actor'),
+    from: textOption(run, 'from'),
+    to: textOption(run, 'to'),
+    search: textOption(run, 'search'),
+  };
+  await printList(run, output, {
+    open: (limit) => client.audit({ ...read, ...filters, limit }),
+    onTerminal: 100,
+    header: ['TIME', 'ACTOR', 'ACTION', 'NAMESPACE', 'KEY', 'REVISION', 'VERSION', 'MESSAGE'],
+    row: (event) => [
+      event.time,
+      event.actorEmail === undefined ? event.actor : `${event.actor} (${event.actorEmail})`,
+      event.action,
+      event.namespace ?? '-',
+      event.key ?? '-',
+      event.newRevision === null ? '-' : String(event.newRevision),
+      event.version,
+      preview(event.message, 60),
+    ],
   });
 }
 

@@ -5,7 +5,6 @@ import { isActive } from '../../../../lib/contract/rollouts.ts';
 import type { ChangeRequest, RequestEdit } from '../../../../lib/contract/schemas/change-requests.ts';
 import { flagOption, keyArgument, numberArgument, readValueFile, refuseOptions, textOption } from '../../arguments.ts';
 import { editValue } from '../../editor.ts';
-import { withClient } from '../../with-client.ts';
 import type { Connection } from '../../connect.ts';
 import { CommandError, EXIT, UsageError, exitCodeOf, explain } from '../../exit.ts';
 import { confirm, print } from '../../print.ts';
@@ -59,7 +58,8 @@ export async function edit(run: Run, args: readonly string[]): Promise<undefined
   if (keyText === undefined) {
     refuseOptions(run, ['file', 'type', 'delete', 'drop', 'revision'], 'needs a key');
     if (Object.values(fields).every((field) => field === undefined)) throw new UsageError('give a key, --title, --description or --ready');
-    await withClient(run, async (connection) => save(run, connection, await readRequest(connection, name), fields));
+    const connection = await run.connect();
+    await save(run, connection, await readRequest(connection, name), fields);
     return;
   }
   if (valueText !== undefined) refuseOptions(run, ['file', 'delete', 'drop'], 'cannot be combined with a value');
@@ -68,20 +68,19 @@ export async function edit(run: Run, args: readonly string[]): Promise<undefined
   const revision = revisionText === undefined ? undefined : numberArgument(revisionText, '--revision', 0);
   const file = valueText === '-' ? '-' : textOption(run, 'file');
   const newValue = file === undefined ? valueText : await readValueFile(run.io, file);
-  await withClient(run, async (connection) => {
-    const request = await readRequest(connection, name);
-    const change = async (operation: Operation): Promise<void> => save(run, connection, request, { ...fields, operations: [operation] });
-    const description = request.changes.find((one) => one.key === key)?.description ?? undefined;
-    const put = async (value: string): Promise<void> => change({ op: 'put', key, value, type, description, revision });
-    if (flagOption(run, 'drop')) return change({ op: 'drop', key });
-    if (flagOption(run, 'delete')) return change({ op: 'delete', key, revision });
-    if (newValue !== undefined) return put(newValue);
-    const proposed = (await revealChanges(connection, request, [key])).find((one) => one.key === key);
-    if (typeof proposed?.value !== 'string') throw new UsageError(`${nameOf(name)} proposes no value for ${key}: give one, or --file`);
-    return editValue(run, key, { value: proposed.value, type: proposed.type ?? undefined }, async (value) => {
-      const isSame = value === proposed.value && [type, revision, ...Object.values(fields)].every((field) => field === undefined);
-      return isSame ? run.io.stderr.write('confman: nothing was changed\n') : put(value);
-    });
+  const connection = await run.connect();
+  const request = await readRequest(connection, name);
+  const change = async (operation: Operation): Promise<void> => save(run, connection, request, { ...fields, operations: [operation] });
+  const description = request.changes.find((one) => one.key === key)?.description ?? undefined;
+  const put = async (value: string): Promise<void> => change({ op: 'put', key, value, type, description, revision });
+  if (flagOption(run, 'drop')) return change({ op: 'drop', key });
+  if (flagOption(run, 'delete')) return change({ op: 'delete', key, revision });
+  if (newValue !== undefined) return put(newValue);
+  const proposed = (await revealChanges(connection, request, [key])).find((one) => one.key === key);
+  if (typeof proposed?.value !== 'string') throw new UsageError(`${nameOf(name)} proposes no value for ${key}: give one, or --file`);
+  return editValue(run, key, { value: proposed.value, type: proposed.type ?? undefined }, async (value) => {
+    const isSame = value === proposed.value && [type, revision, ...Object.values(fields)].every((field) => field === undefined);
+    return isSame ? run.io.stderr.write('confman: nothing was changed\n') : put(value);
   });
 }
 
@@ -101,26 +100,25 @@ function rebaseChange(namespace: string, { op, key, type, value, description }: 
 export async function update(run: Run, args: readonly string[]): Promise<undefined> {
   const name = requestArguments(args);
   const { namespace } = name;
-  await withClient(run, async (connection) => {
-    const request = await readRequest(connection, name);
-    const { number, iteration, state, outOfDate } = request;
-    if (state !== 'open' && state !== 'draft') throw new CommandError(`${nameOf(name)} is ${state}`, EXIT.conflict);
-    if (outOfDate.length === 0)
-      return print(run.io, connection.output, { namespace, number, iteration, state }, () => `${nameOf(name)}: already up to date\n`);
-    const outdated = (await revealChanges(connection, request, outOfDate)).filter(({ key }) => outOfDate.includes(key));
-    const current = await readNamespace(connection, namespace, 'omit');
-    const changes = outdated.flatMap((change) => rebaseChange(namespace, change, current.get(change.key) ?? null) ?? []);
-    const droppedKeys = outOfDate.filter((key) => !changes.some(({ operation }) => operation.key === key));
-    if (droppedKeys.length === request.changes.length)
-      throw new CommandError(`all its changes are in effect already: confman requests close ${namespace} ${number}`, EXIT.conflict);
-    const notes = droppedKeys.map((path) => ({ path, text: 'nothing is left to change, so it is dropped from the request' }));
-    const desired = new Map([...request.changes, ...outdated].map(({ key, value }) => [key, { key, value: value ?? undefined }]));
-    const namespaces = new Map([[namespace, { current, desired, hasSource: true, demands: () => false }]]);
-    const plan = { namespaces, changes, equal: request.changes.length - outdated.length, refused: [], notes };
-    await run.io.stderr.write(planText(plan, await readSecrecy(connection, plan)));
-    if (!flagOption(run, 'yes') && !(await confirm(run.io, 'Base the request on these entries? It then needs new approvals.')))
-      throw new CommandError(`the request was not updated${run.io.stdin.isTerminal ? '' : ': without a terminal, add --yes'}`);
-    const operations = changes.map(({ operation, now }): Operation => ({ ...operation, revision: now?.revision ?? 0 }));
-    return save(run, connection, request, { operations: [...operations, ...droppedKeys.map((key) => ({ op: 'drop' as const, key }))] });
-  });
+  const connection = await run.connect();
+  const request = await readRequest(connection, name);
+  const { number, iteration, state, outOfDate } = request;
+  if (state !== 'open' && state !== 'draft') throw new CommandError(`${nameOf(name)} is ${state}`, EXIT.conflict);
+  if (outOfDate.length === 0)
+    return print(run.io, connection.output, { namespace, number, iteration, state }, () => `${nameOf(name)}: already up to date\n`);
+  const outdated = (await revealChanges(connection, request, outOfDate)).filter(({ key }) => outOfDate.includes(key));
+  const current = await readNamespace(connection, namespace, 'omit');
+  const changes = outdated.flatMap((change) => rebaseChange(namespace, change, current.get(change.key) ?? null) ?? []);
+  const droppedKeys = outOfDate.filter((key) => !changes.some(({ operation }) => operation.key === key));
+  if (droppedKeys.length === request.changes.length)
+    throw new CommandError(`all its changes are in effect already: confman requests close ${namespace} ${number}`, EXIT.conflict);
+  const notes = droppedKeys.map((path) => ({ path, text: 'nothing is left to change, so it is dropped from the request' }));
+  const desired = new Map([...request.changes, ...outdated].map(({ key, value }) => [key, { key, value: value ?? undefined }]));
+  const namespaces = new Map([[namespace, { current, desired, hasSource: true, demands: () => false }]]);
+  const plan = { namespaces, changes, equal: request.changes.length - outdated.length, refused: [], notes };
+  await run.io.stderr.write(planText(plan, await readSecrecy(connection, plan)));
+  if (!flagOption(run, 'yes') && !(await confirm(run.io, 'Base the request on these entries? It then needs new approvals.')))
+    throw new CommandError(`the request was not updated${run.io.stdin.isTerminal ? '' : ': without a terminal, add --yes'}`);
+  const operations = changes.map(({ operation, now }): Operation => ({ ...operation, revision: now?.revision ?? 0 }));
+  return save(run, connection, request, { operations: [...operations, ...droppedKeys.map((key) => ({ op: 'drop' as const, key }))] });
 }

@@ -6,7 +6,6 @@ import type { Answer } from '../../../../lib/client/types.ts';
 import type { RequestState } from '../../../../lib/contract/change-requests.ts';
 import type { ChangeRequest, RequestReceipt, RequestReview } from '../../../../lib/contract/schemas/change-requests.ts';
 import { confirmOption, flagOption, namespaceArgument, numberArgument, textOption } from '../../arguments.ts';
-import { withClient } from '../../with-client.ts';
 import type { Connection } from '../../connect.ts';
 import { CommandError, EXIT } from '../../exit.ts';
 import { printList } from '../../print-list.ts';
@@ -35,13 +34,12 @@ export async function list(run: Run, [namespaceText]: readonly string[]): Promis
   const waitingFor = flagOption(run, 'waiting') ? 'me' : undefined;
   // The parser has checked the state. An unacknowledged emergency waits although it is published.
   const state = (textOption(run, 'state') ?? (waitingFor === undefined ? 'open' : 'all')) as RequestState | 'all';
-  await withClient(run, async ({ client, read, output }) =>
-    printList(run, output, {
-      open: (limit) => client.changeRequests.list({ ...read, namespace, state: state === 'all' ? undefined : state, waitingFor, limit }),
-      header: ['NAMESPACE', 'NUMBER', 'TITLE', 'AUTHOR', 'STATUS'],
-      row: (one) => [one.namespace, String(one.number), preview(one.title, 50), one.author.name, one.status],
-    }),
-  );
+  const { client, read, output } = await run.connect();
+  await printList(run, output, {
+    open: (limit) => client.changeRequests.list({ ...read, namespace, state: state === 'all' ? undefined : state, waitingFor, limit }),
+    header: ['NAMESPACE', 'NUMBER', 'TITLE', 'AUTHOR', 'STATUS'],
+    row: (one) => [one.namespace, String(one.number), preview(one.title, 50), one.author.name, one.status],
+  });
 }
 
 export async function readRequest({ client, write }: Connection, name: RequestName): Promise<ChangeRequest> {
@@ -56,10 +54,9 @@ async function send(
   step: (connection: Connection, request: ChangeRequest) => Promise<Answer<RequestReceipt>>,
 ): Promise<undefined> {
   const name = requestArguments(args);
-  await withClient(run, async (connection) => {
-    const { data } = await step(connection, await readRequest(connection, name));
-    await print(run.io, connection.output, data, () => (resultText === null ? receiptText(run, data) : `${nameOf(data)}: ${resultText}\n`));
-  });
+  const connection = await run.connect();
+  const { data } = await step(connection, await readRequest(connection, name));
+  await print(run.io, connection.output, data, () => (resultText === null ? receiptText(run, data) : `${nameOf(data)}: ${resultText}\n`));
 }
 
 /**
@@ -105,18 +102,17 @@ export function act(action: 'close' | 'reopen' | 'acknowledge'): Action {
 /** Opens the request that reverts a published one, and names the command that makes it take effect. */
 export async function revert(run: Run, args: readonly string[]): Promise<undefined> {
   const name = requestArguments(args);
-  await withClient(run, async (connection) => {
-    const { client, write, output } = connection;
-    const { required } = (await client.changeRequests.previewRollout(name.namespace, write)).data;
-    const { data } = await client.changeRequests.revert(name, {}, write);
-    const opened = `${data.namespace} ${data.number}`;
-    const { approved: isApproved = false, outOfDate = [] } = (await readRequest(connection, data).catch(() => null)) ?? {};
-    const conflict = `${outOfDate.join(', ')} changed since, so the revert cannot be published: see confman requests show ${opened}`;
-    if (outOfDate.length > 0) throw new CommandError(conflict, EXIT.conflict);
-    const next = required ? `rollout start ${opened}` : `requests publish ${opened}${isApproved ? '' : ' --when-approved'}`;
-    const effect = `the values of #${name.number} stay in effect until it is published: confman ${next}\n`;
-    await print(run.io, output, data, () => receiptText(run, data) + effect);
-  });
+  const connection = await run.connect();
+  const { client, write, output } = connection;
+  const { required } = (await client.changeRequests.previewRollout(name.namespace, write)).data;
+  const { data } = await client.changeRequests.revert(name, {}, write);
+  const opened = `${data.namespace} ${data.number}`;
+  const { approved: isApproved = false, outOfDate = [] } = (await readRequest(connection, data).catch(() => null)) ?? {};
+  const conflict = `${outOfDate.join(', ')} changed since, so the revert cannot be published: see confman requests show ${opened}`;
+  if (outOfDate.length > 0) throw new CommandError(conflict, EXIT.conflict);
+  const next = required ? `rollout start ${opened}` : `requests publish ${opened}${isApproved ? '' : ' --when-approved'}`;
+  const effect = `the values of #${name.number} stay in effect until it is published: confman ${next}\n`;
+  await print(run.io, output, data, () => receiptText(run, data) + effect);
 }
 
 export async function comment(run: Run, args: readonly string[]): Promise<undefined> {

@@ -5,7 +5,6 @@ import { masksAmong, secrecyOf } from '../../../../lib/contract/secrets.ts';
 import { type MaskedPair, maskFields } from '../../../../lib/values/mask-fields.ts';
 import type { ChangeRequest } from '../../../../lib/contract/schemas/change-requests.ts';
 import { flagOption } from '../../arguments.ts';
-import { withClient } from '../../with-client.ts';
 import { unifiedDiff } from '../../line-diff.ts';
 import { print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
@@ -96,25 +95,24 @@ async function previewOf(connection: Connection, policyOf: PolicyOf, request: Ch
 
 export async function show(run: Run, args: readonly string[]): Promise<undefined> {
   const name = requestArguments(args);
-  await withClient(run, async (connection) => {
-    const { client, read, output } = connection;
-    const restricted = flagOption(run, 'reveal') ? undefined : 'omit';
-    const [{ data }, policyOf, stored] = await Promise.all([
-      client.changeRequests.get(name, { ...read, restricted }),
-      readPolicies(client, read),
-      readNamespace({ ...connection, read: { ...read, consistency: read.consistency ?? 'eventual' } }, name.namespace, 'omit'),
-    ]);
-    const bases = data.changes.map(({ key, base }) => ({ key, value: base?.value }));
-    const masks = masksAmong(policyInForce(name.namespace, policyOf), [...stored.values(), ...data.changes, ...bases]);
-    const mask = (change: Change): Change => {
-      const { key, type, value, base } = change;
-      const secrecy = secrecyOf(masks, key, value, base?.value);
-      if (secrecy === 'none') return change;
-      const maskedFields = secrecy === 'fields' ? maskFields(base, type === null ? null : { type, value }) : null;
-      return { ...change, value: null, base: null, masked: true, maskedFields: maskedFields ?? undefined };
-    };
-    const shown = flagOption(run, 'reveal') ? data : { ...data, changes: data.changes.map(mask) };
-    const preview = await previewOf(connection, policyOf, data);
-    await print(run.io, output, { ...shown, resolved: resolvedData(preview.rows) }, () => requestText(shown, previewLines(preview)));
-  });
+  const connection = await run.connect();
+  const { client, read, output } = connection;
+  const restricted = flagOption(run, 'reveal') ? undefined : 'omit';
+  const [{ data }, policyOf, stored] = await Promise.all([
+    client.changeRequests.get(name, { ...read, restricted }),
+    readPolicies(client, read),
+    readNamespace({ ...connection, read: { ...read, consistency: read.consistency ?? 'eventual' } }, name.namespace, 'omit'),
+  ]);
+  const bases = data.changes.map(({ key, base }) => ({ key, value: base?.value }));
+  const masks = masksAmong(policyInForce(name.namespace, policyOf), [...stored.values(), ...data.changes, ...bases]);
+  const mask = (change: Change): Change => {
+    const { key, type, value, base } = change;
+    const secrecy = secrecyOf(masks, key, value, base?.value);
+    if (secrecy === 'none') return change;
+    const maskedFields = secrecy === 'fields' ? maskFields(base, type === null ? null : { type, value }) : null;
+    return { ...change, value: null, base: null, masked: true, maskedFields: maskedFields ?? undefined };
+  };
+  const shown = flagOption(run, 'reveal') ? data : { ...data, changes: data.changes.map(mask) };
+  const preview = await previewOf(connection, policyOf, data);
+  await print(run.io, output, { ...shown, resolved: resolvedData(preview.rows) }, () => requestText(shown, previewLines(preview)));
 }

@@ -7,17 +7,15 @@ import { flagOption, textOption } from '../../arguments.ts';
 import { CommandError, UsageError } from '../../exit.ts';
 import { type Table, confirm, print } from '../../print.ts';
 import { ageText, readStatusWithOptions, readStatus } from './status.ts';
-import { withClient } from '../../with-client.ts';
 import type { ClusterStatus, NodeRow } from '../../../../lib/contract/cluster.ts';
 import type { AddMemberRequest, MemberRole } from '../../../../lib/contract/schemas/cluster.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
 
 export async function listMembers(run: Run): Promise<undefined> {
-  await withClient(run, async (connection) => {
-    const data = await readStatusWithOptions(run, connection);
-    await print(run.io, connection.output, data.nodes, () => memberTable(data));
-  });
+  const connection = await run.connect();
+  const data = await readStatusWithOptions(run, connection);
+  await print(run.io, connection.output, data.nodes, () => memberTable(data));
 }
 
 function memberTable(data: ClusterStatus): Table {
@@ -59,30 +57,28 @@ function lagText({ groups }: ClusterStatus, { id }: NodeRow): string {
 
 export async function addMember(run: Run, [id = '']: readonly string[]): Promise<undefined> {
   const [peer = '', url = ''] = [textOption(run, 'peer'), textOption(run, 'url')];
-  await withClient(run, async (connection) => {
-    const readReplica = flagOption(run, 'readReplica') || undefined;
-    await add(run, connection, { id: nodeArgument(id), peer, url: plainUrl(url), replaces: textOption(run, 'replaces'), readReplica });
-  });
+  const connection = await run.connect();
+  const readReplica = flagOption(run, 'readReplica') || undefined;
+  await add(run, connection, { id: nodeArgument(id), peer, url: plainUrl(url), replaces: textOption(run, 'replaces'), readReplica });
 }
 
 export async function replaceMember(run: Run, [id = '']: readonly string[]): Promise<undefined> {
   const name = nodeArgument(id);
   const replacement = textOption(run, 'by') ?? name;
-  await withClient(run, async (connection) => {
-    const { nodes } = await readStatus(connection);
-    const old = nodes.find((node) => node.id === name);
-    if (old === undefined) throw new CommandError(`there is no member ${name}`);
-    const peer = textOption(run, 'peer') ?? (replacement === name ? old.peer : undefined);
-    const url = textOption(run, 'url') ?? (replacement === name ? old.url : undefined);
-    if (peer === undefined || url === undefined) throw new UsageError(`where is ${replacement}? Give --peer and --url`);
-    const prompt =
-      replacement === name
-        ? `Replace ${name}? The disk it had must never be started again.`
-        : `Let ${replacement} take the place of ${name}, which is removed once ${replacement} has caught up?`;
-    if (!flagOption(run, 'yes') && run.io.stdin.isTerminal && !(await confirm(run.io, prompt)))
-      throw new CommandError('nothing was replaced');
-    await add(run, connection, { id: nodeArgument(replacement), peer, url: plainUrl(url), replaces: name });
-  });
+  const connection = await run.connect();
+  const { nodes } = await readStatus(connection);
+  const old = nodes.find((node) => node.id === name);
+  if (old === undefined) throw new CommandError(`there is no member ${name}`);
+  const peer = textOption(run, 'peer') ?? (replacement === name ? old.peer : undefined);
+  const url = textOption(run, 'url') ?? (replacement === name ? old.url : undefined);
+  if (peer === undefined || url === undefined) throw new UsageError(`where is ${replacement}? Give --peer and --url`);
+  const prompt =
+    replacement === name
+      ? `Replace ${name}? The disk it had must never be started again.`
+      : `Let ${replacement} take the place of ${name}, which is removed once ${replacement} has caught up?`;
+  if (!flagOption(run, 'yes') && run.io.stdin.isTerminal && !(await confirm(run.io, prompt)))
+    throw new CommandError('nothing was replaced');
+  await add(run, connection, { id: nodeArgument(replacement), peer, url: plainUrl(url), replaces: name });
 }
 
 async function add(run: Run, connection: Connection, body: AddMemberRequest): Promise<void> {
@@ -113,10 +109,9 @@ export async function removeMember(run: Run, [id = '']: readonly string[]): Prom
   const name = nodeArgument(id);
   if (!flagOption(run, 'yes') && run.io.stdin.isTerminal && !(await confirm(run.io, `Remove ${name} permanently?`)))
     throw new CommandError('nothing was removed');
-  await withClient(run, async ({ client, write, output }) => {
-    const { data } = await client.cluster.removeMember(name, write);
-    await print(run.io, output, data, () => `${data.id}: removed, version ${data.version}; its process stops by itself\n`);
-  });
+  const { client, write, output } = await run.connect();
+  const { data } = await client.cluster.removeMember(name, write);
+  await print(run.io, output, data, () => `${data.id}: removed, version ${data.version}; its process stops by itself\n`);
 }
 
 export async function promoteMember(run: Run, [id = '']: readonly string[]): Promise<undefined> {
@@ -129,20 +124,18 @@ export async function demoteMember(run: Run, [id = '']: readonly string[]): Prom
 
 async function setRole(run: Run, id: string, role: MemberRole['role'], resultText: string, unchangedText: string): Promise<void> {
   const name = nodeArgument(id);
-  await withClient(run, async ({ client, write, output }) => {
-    const { data } = await client.cluster.setMemberRole(name, role, write);
-    await print(run.io, output, data, () =>
-      data.changed ? `${name}: ${resultText}, version ${data.version}\n` : `${name} ${unchangedText}: nothing was changed\n`,
-    );
-  });
+  const { client, write, output } = await run.connect();
+  const { data } = await client.cluster.setMemberRole(name, role, write);
+  await print(run.io, output, data, () =>
+    data.changed ? `${name}: ${resultText}, version ${data.version}\n` : `${name} ${unchangedText}: nothing was changed\n`,
+  );
 }
 
 export async function transferLeader(run: Run, [id = '']: readonly string[]): Promise<undefined> {
   const name = nodeArgument(id);
-  await withClient(run, async ({ client, write, output }) => {
-    const { data } = await client.cluster.transferLeader(textOption(run, 'group') ?? DEFAULT_GROUP, name, write);
-    await print(run.io, output, data, () => `${data.leader} is the leader of ${data.group}\n`);
-  });
+  const { client, write, output } = await run.connect();
+  const { data } = await client.cluster.transferLeader(textOption(run, 'group') ?? DEFAULT_GROUP, name, write);
+  await print(run.io, output, data, () => `${data.leader} is the leader of ${data.group}\n`);
 }
 
 function nodeArgument(text: string): string {

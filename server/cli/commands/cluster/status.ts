@@ -3,7 +3,6 @@ import { flagOption } from '../../arguments.ts';
 import { EXIT } from '../../exit.ts';
 import { type Table, print } from '../../print.ts';
 import { sizeText, textTable } from '../../text-table.ts';
-import { withClient } from '../../with-client.ts';
 import { linesText } from '../rollouts/coverage.ts';
 import { restartLines, restartsOf } from '../rollouts/restarts.ts';
 import type { ClusterStatus, GroupStatus, LogStore } from '../../../../lib/contract/cluster.ts';
@@ -31,25 +30,18 @@ export async function readStatusWithOptions({ flags }: Run, connection: Connecti
 const CHECK_EXIT = { healthy: EXIT.ok, degraded: EXIT.other, unavailable: EXIT.unavailable } as const;
 
 export async function status(run: Run): Promise<number> {
-  return withClient(run, async (connection) => {
-    const data = await readStatusWithOptions(run, connection);
-    const restarts = data.cluster.verdict === 'unavailable' ? undefined : await restartsOf(connection);
-    const lines = restartLines(restarts, true);
-    await print(
-      run.io,
-      connection.output,
-      { ...data, restarts },
-      () => describe(data) + (lines.length === 0 ? '' : `\n${linesText(lines)}`),
-    );
-    return flagOption(run, 'check') ? CHECK_EXIT[data.cluster.verdict] : EXIT.ok;
-  });
+  const connection = await run.connect();
+  const data = await readStatusWithOptions(run, connection);
+  const restarts = data.cluster.verdict === 'unavailable' ? undefined : await restartsOf(connection);
+  const lines = restartLines(restarts, true);
+  await print(run.io, connection.output, { ...data, restarts }, () => describe(data) + (lines.length === 0 ? '' : `\n${linesText(lines)}`));
+  return flagOption(run, 'check') ? CHECK_EXIT[data.cluster.verdict] : EXIT.ok;
 }
 
 export async function groups(run: Run): Promise<undefined> {
-  await withClient(run, async (connection) => {
-    const data = await readStatusWithOptions(run, connection);
-    await print(run.io, connection.output, data.groups, () => groupTable(data.groups));
-  });
+  const connection = await run.connect();
+  const data = await readStatusWithOptions(run, connection);
+  await print(run.io, connection.output, data.groups, () => groupTable(data.groups));
 }
 
 function describe(data: ClusterStatus): string {

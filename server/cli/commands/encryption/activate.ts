@@ -6,7 +6,6 @@ import type { WriteOptions } from '../../../../lib/client/types.ts';
 import { ActivateKeyRequest, type KeyActivated } from '../../../../lib/contract/schemas/encryption.ts';
 import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { flagOption } from '../../arguments.ts';
-import { withClient } from '../../with-client.ts';
 import { CommandError, UsageError } from '../../exit.ts';
 import { confirm, print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
@@ -32,19 +31,18 @@ export async function activate(run: Run, [keyId = '']: readonly string[]): Promi
   const { io } = run;
   const issue = ActivateKeyRequest.safeParse({ keyId }).error?.issues[0];
   if (issue !== undefined) throw new UsageError(issue.message);
-  await withClient(run, async (connection) => {
-    const { client, write, output } = connection;
-    const { activeKeyId, keys } = (await client.cluster.encryption(write)).data;
-    const needsConfirmation = activeKeyId === null && !flagOption(run, 'yes');
-    if (needsConfirmation && !(await confirm(io, 'Encryption cannot be turned off, and the values are lost if the key is. Enable it?')))
-      throw new CommandError(io.stdin.isTerminal ? 'nothing was changed' : 'without a terminal, enabling encryption needs --yes');
-    const activated = await activateKey(client, keyId, keys.length === 0 ? 0 : RELOAD_MS, write);
-    await print(io, output, activated, () => `the key ${keyId} is active, version ${activated.version}\n`);
-    if (activated.pending.length > 0)
-      await io.stderr.write(`confman: these groups have not confirmed, and are retried: ${activated.pending.join(', ')}\n`);
-    if (flagOption(run, 'wait')) {
-      const idle = await waitUntilIdle(io, connection);
-      await io.stderr.write(`Done: the stored values are encrypted with the key ${idle.activeKeyId}\n`);
-    } else await io.stderr.write(`confman: stored values are rewritten in the background; see ${COMMAND} encryption status --wait\n`);
-  });
+  const connection = await run.connect();
+  const { client, write, output } = connection;
+  const { activeKeyId, keys } = (await client.cluster.encryption(write)).data;
+  const needsConfirmation = activeKeyId === null && !flagOption(run, 'yes');
+  if (needsConfirmation && !(await confirm(io, 'Encryption cannot be turned off, and the values are lost if the key is. Enable it?')))
+    throw new CommandError(io.stdin.isTerminal ? 'nothing was changed' : 'without a terminal, enabling encryption needs --yes');
+  const activated = await activateKey(client, keyId, keys.length === 0 ? 0 : RELOAD_MS, write);
+  await print(io, output, activated, () => `the key ${keyId} is active, version ${activated.version}\n`);
+  if (activated.pending.length > 0)
+    await io.stderr.write(`confman: these groups have not confirmed, and are retried: ${activated.pending.join(', ')}\n`);
+  if (flagOption(run, 'wait')) {
+    const idle = await waitUntilIdle(io, connection);
+    await io.stderr.write(`Done: the stored values are encrypted with the key ${idle.activeKeyId}\n`);
+  } else await io.stderr.write(`confman: stored values are rewritten in the background; see ${COMMAND} encryption status --wait\n`);
 }

@@ -2,7 +2,6 @@
 import type { PurgeDryRun } from '../../../../lib/contract/schemas/encryption.ts';
 import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { flagOption, keyArgument, namespaceArgument, numberArgument, textOption } from '../../arguments.ts';
-import { withClient } from '../../with-client.ts';
 import { CommandError, UsageError } from '../../exit.ts';
 import { confirm, print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
@@ -38,19 +37,18 @@ export async function purge(run: Run, [namespaceText, keyText, ...revisionTexts]
   if (flagOption(run, 'requestsOnly') === revisions.length > 0)
     throw new UsageError(`either name the revisions to purge, which ${COMMAND} history lists, or use --requests-only`);
   const body = { revisions, discardDrafts: flagOption(run, 'discardDrafts') || undefined, message: textOption(run, 'message') };
-  await withClient(run, async ({ client, write, output }) => {
-    const { data: plan } = await client.config.dryRunPurge(namespace, key, body, write);
-    const preview = textOf(`${namespace} ${key}: would purge`, plan);
-    if (flagOption(run, 'dryRun')) return print(io, output, plan, () => preview);
-    if (!flagOption(run, 'yes') && !(await confirm(io, `${preview}This cannot be undone. Purge?`)))
-      throw new CommandError(io.stdin.isTerminal ? 'nothing was purged' : 'without a terminal, a purge needs --yes');
-    const { data } = await client.config.purge(namespace, key, body, { ...write, confirm: namespace });
-    const pending = data.pending.map((group) => `Pending: group ${group} has not confirmed, and is retried\n`).join('');
-    await print(io, output, data, () => textOf(`${namespace} ${key}: purged, version ${data.version}`, { ...plan, ...data }) + pending);
-    return io.stderr.write(
-      'confman: if the value is a credential, change it: clients and older backups still have it\n' +
-        `confman: messages and comments stay; if one has the value, see ${COMMAND} redact\n` +
-        `confman: the nodes scrub their files in the background; see ${COMMAND} encryption status --wait\n`,
-    );
-  });
+  const { client, write, output } = await run.connect();
+  const { data: plan } = await client.config.dryRunPurge(namespace, key, body, write);
+  const preview = textOf(`${namespace} ${key}: would purge`, plan);
+  if (flagOption(run, 'dryRun')) return print(io, output, plan, () => preview);
+  if (!flagOption(run, 'yes') && !(await confirm(io, `${preview}This cannot be undone. Purge?`)))
+    throw new CommandError(io.stdin.isTerminal ? 'nothing was purged' : 'without a terminal, a purge needs --yes');
+  const { data } = await client.config.purge(namespace, key, body, { ...write, confirm: namespace });
+  const pending = data.pending.map((group) => `Pending: group ${group} has not confirmed, and is retried\n`).join('');
+  await print(io, output, data, () => textOf(`${namespace} ${key}: purged, version ${data.version}`, { ...plan, ...data }) + pending);
+  return io.stderr.write(
+    'confman: if the value is a credential, change it: clients and older backups still have it\n' +
+      `confman: messages and comments stay; if one has the value, see ${COMMAND} redact\n` +
+      `confman: the nodes scrub their files in the background; see ${COMMAND} encryption status --wait\n`,
+  );
 }

@@ -4,7 +4,6 @@ import { isConfmanError } from '../../../../lib/client/errors.ts';
 import { encryptionWarnings, missingText } from '../../../../lib/contract/encryption-warnings.ts';
 import type { EncryptionStatus } from '../../../../lib/contract/schemas/encryption.ts';
 import { flagOption } from '../../arguments.ts';
-import { withClient } from '../../with-client.ts';
 import type { Connection } from '../../connect.ts';
 import type { Io } from '../../io.ts';
 import { hasColor, print } from '../../print.ts';
@@ -60,9 +59,8 @@ export async function waitUntilIdle(io: Io, { client, read }: Connection): Promi
 }
 
 export async function status(run: Run): Promise<undefined> {
-  await withClient(run, async (connection) => {
-    const { client, read, output } = connection;
-    const state = flagOption(run, 'wait') ? await waitUntilIdle(run.io, connection) : (await client.cluster.encryption(read)).data;
-    await print(run.io, output, state, () => textOf(state, hasColor(run.io)));
-  });
+  const connection = await run.connect();
+  const { client, read, output } = connection;
+  const state = flagOption(run, 'wait') ? await waitUntilIdle(run.io, connection) : (await client.cluster.encryption(read)).data;
+  await print(run.io, output, state, () => textOf(state, hasColor(run.io)));
 }

@@ -23,7 +23,6 @@ import { CommandError, EXIT, UsageError } from '../../exit.ts';
 import { type Table, confirm, print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { preview, printable } from '../../text-table.ts';
-import { withClient } from '../../with-client.ts';
 import { awaitDryRun, isProposing, propose } from '../change-requests/propose.ts';
 import { readPolicies } from '../../read-policies.ts';
 import { RESTRICTED } from '../../restricted.ts';
@@ -79,12 +78,11 @@ async function withComparison<T>(
   const [from, to] = [namespaceArgument(fromText), namespaceArgument(toText)];
   const keys = keyTexts.map(keyArgument);
   if (from === to) throw new UsageError('name two different namespaces');
-  return withClient(run, async (connection) => {
-    const rows = await compare(connection, from, to, flagOption(run, 'own'));
-    const unknown = keys.find((key) => !rows.some((row) => row.key === key));
-    if (unknown !== undefined) throw new CommandError(`neither ${from} nor ${to} has the key ${unknown}`, EXIT.notFound);
-    return work(connection, from, to, keys.length === 0 ? rows : rows.filter(({ key }) => keys.includes(key)));
-  });
+  const connection = await run.connect();
+  const rows = await compare(connection, from, to, flagOption(run, 'own'));
+  const unknown = keys.find((key) => !rows.some((row) => row.key === key));
+  if (unknown !== undefined) throw new CommandError(`neither ${from} nor ${to} has the key ${unknown}`, EXIT.notFound);
+  return work(connection, from, to, keys.length === 0 ? rows : rows.filter(({ key }) => keys.includes(key)));
 }
 
 function tableOf(from: string, to: string, rows: readonly ComparedRow[]): Table {

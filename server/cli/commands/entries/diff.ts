@@ -3,7 +3,6 @@ import { CommandError, EXIT, UsageError } from '../../exit.ts';
 import { unifiedDiff } from '../../line-diff.ts';
 import { MASK, maskSecrets } from '../../masking.ts';
 import { hasColor } from '../../print.ts';
-import { withClient } from '../../with-client.ts';
 import type { Revision } from '../../../../lib/contract/schemas/entries.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
@@ -14,39 +13,38 @@ export async function diff(run: Run, [namespaceText, keyText, fromText, toText]:
   const file = textOption(run, 'file');
   if (file !== undefined && toText !== undefined) throw new UsageError('--file takes the place of the second revision');
   const [from, to] = [fromText, toText].map((text) => (text === undefined ? undefined : numberArgument(text, 'a revision', 1)));
-  await withClient(run, async (connection) => {
-    const printDiff = async (beforeName: string, before: string, afterName: string, after: string): Promise<void> => {
-      const text = unifiedDiff(before, after);
-      if (text === '') return;
-      const sides = await maskSecrets(
-        run,
-        connection,
-        [before, after].map((value) => ({ namespace, key, value })),
-      );
-      const shown = sides.some((side) => side.masked === true) ? `-${MASK}\n+${MASK}\n` : text;
-      await run.io.stdout.write(colorize(`--- ${beforeName}\n+++ ${afterName}\n${shown}`, hasColor(run.io)));
-    };
-    if (file === undefined) {
-      const [before, after] = await twoRevisions(connection, namespace, key, from, to);
-      await printDiff(
-        `revision ${before.revision}`,
-        before.value ?? '',
-        after.deleted ? '(deleted)' : `revision ${after.revision}`,
-        after.value ?? '',
-      );
-      return;
-    }
-    const stored =
-      from === undefined
-        ? (await connection.client.config.get(namespace, key, connection.read)).data
-        : (await connection.client.config.getRevision(namespace, key, from, connection.read)).data;
-    await printDiff(
-      `revision ${stored.revision}`,
-      stored.value ?? '',
-      file === '-' ? 'standard input' : file,
-      await readValueFile(run.io, file),
+  const connection = await run.connect();
+  const printDiff = async (beforeName: string, before: string, afterName: string, after: string): Promise<void> => {
+    const text = unifiedDiff(before, after);
+    if (text === '') return;
+    const sides = await maskSecrets(
+      run,
+      connection,
+      [before, after].map((value) => ({ namespace, key, value })),
     );
-  });
+    const shown = sides.some((side) => side.masked === true) ? `-${MASK}\n+${MASK}\n` : text;
+    await run.io.stdout.write(colorize(`--- ${beforeName}\n+++ ${afterName}\n${shown}`, hasColor(run.io)));
+  };
+  if (file === undefined) {
+    const [before, after] = await twoRevisions(connection, namespace, key, from, to);
+    await printDiff(
+      `revision ${before.revision}`,
+      before.value ?? '',
+      after.deleted ? '(deleted)' : `revision ${after.revision}`,
+      after.value ?? '',
+    );
+    return;
+  }
+  const stored =
+    from === undefined
+      ? (await connection.client.config.get(namespace, key, connection.read)).data
+      : (await connection.client.config.getRevision(namespace, key, from, connection.read)).data;
+  await printDiff(
+    `revision ${stored.revision}`,
+    stored.value ?? '',
+    file === '-' ? 'standard input' : file,
+    await readValueFile(run.io, file),
+  );
 }
 
 async function twoRevisions(

@@ -3,7 +3,6 @@ import { keyArgument, namespaceArgument, textOption } from '../../arguments.ts';
 import { editorOf, editValue } from '../../editor.ts';
 import { print } from '../../print.ts';
 import { warnOfAmbiguity } from './warn-of-ambiguity.ts';
-import { withClient } from '../../with-client.ts';
 import { resolvedEntry } from '../../inherited.ts';
 import type { Entry, EntryType } from '../../../../lib/contract/model.ts';
 import type { Connection } from '../../connect.ts';
@@ -14,12 +13,11 @@ import { isProposing, propose } from '../change-requests/propose.ts';
 export async function edit(run: Run, [namespaceText, keyText]: readonly string[]): Promise<undefined> {
   const [namespace, key] = [namespaceArgument(namespaceText), keyArgument(keyText)];
   editorOf(run);
-  await withClient(run, async (connection) => {
-    const entry = await readEntry(connection, namespace, key);
-    await editValue(run, key, { value: entry?.value ?? '', type: entry?.type }, async (value) =>
-      store(run, connection, namespace, key, entry, value),
-    );
-  });
+  const connection = await run.connect();
+  const entry = await readEntry(connection, namespace, key);
+  await editValue(run, key, { value: entry?.value ?? '', type: entry?.type }, async (value) =>
+    store(run, connection, namespace, key, entry, value),
+  );
 }
 
 /** The own entry, or else the inherited one. */

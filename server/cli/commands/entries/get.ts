@@ -4,7 +4,6 @@ import { resolvedEntry } from '../../inherited.ts';
 import { flagOption, keyArgument, namespaceArgument, numberArgument, textOption } from '../../arguments.ts';
 import { CommandError, EXIT } from '../../exit.ts';
 import { print } from '../../print.ts';
-import { withClient } from '../../with-client.ts';
 import type { Io } from '../../io.ts';
 import type { Run } from '../../declaration.ts';
 
@@ -12,22 +11,21 @@ import type { Run } from '../../declaration.ts';
 export async function get(run: Run, [namespaceText, keyText]: readonly string[]): Promise<undefined> {
   const [namespace, key] = [namespaceArgument(namespaceText), keyArgument(keyText)];
   const revisionText = textOption(run, 'revision');
-  await withClient(run, async ({ client, read, output }) => {
-    const fallBackToInherited = async (error: unknown): Promise<{ readonly data: Entry }> => {
-      const mayInherit = isConfmanError(error, 'entry-not-found') && !flagOption(run, 'own');
-      const entry = mayInherit ? await resolvedEntry(client, namespace, key, read) : undefined;
-      if (entry === undefined) throw error;
-      return { data: entry };
-    };
-    const { data } =
-      revisionText === undefined
-        ? await client.config.get(namespace, key, read).catch(fallBackToInherited)
-        : await client.config.getRevision(namespace, key, numberArgument(revisionText, '--revision', 1), read);
-    if (output === 'json' || output === 'yaml') await print(run.io, output, data, () => '');
-    else if (flagOption(run, 'description')) await printValue(run.io, 'description' in data ? (data.description ?? '') : '');
-    else if (data.value === null) throw new CommandError(`revision ${data.revision} deleted the entry: it has no value`, EXIT.notFound);
-    else await printValue(run.io, data.value ?? '');
-  });
+  const { client, read, output } = await run.connect();
+  const fallBackToInherited = async (error: unknown): Promise<{ readonly data: Entry }> => {
+    const mayInherit = isConfmanError(error, 'entry-not-found') && !flagOption(run, 'own');
+    const entry = mayInherit ? await resolvedEntry(client, namespace, key, read) : undefined;
+    if (entry === undefined) throw error;
+    return { data: entry };
+  };
+  const { data } =
+    revisionText === undefined
+      ? await client.config.get(namespace, key, read).catch(fallBackToInherited)
+      : await client.config.getRevision(namespace, key, numberArgument(revisionText, '--revision', 1), read);
+  if (output === 'json' || output === 'yaml') await print(run.io, output, data, () => '');
+  else if (flagOption(run, 'description')) await printValue(run.io, 'description' in data ? (data.description ?? '') : '');
+  else if (data.value === null) throw new CommandError(`revision ${data.revision} deleted the entry: it has no value`, EXIT.notFound);
+  else await printValue(run.io, data.value ?? '');
 }
 
 /** Prints a value. Only on a terminal, a missing line end is added. */

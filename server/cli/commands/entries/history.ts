@@ -4,7 +4,6 @@ import { MASK, type Masked, maskSecrets } from '../../masking.ts';
 import { printList } from '../../print-list.ts';
 import { print } from '../../print.ts';
 import { preview } from '../../text-table.ts';
-import { withClient } from '../../with-client.ts';
 import type { Run } from '../../declaration.ts';
 import { isProposing, propose } from '../change-requests/propose.ts';
 import { CommandError, EXIT } from '../../exit.ts';
@@ -21,47 +20,45 @@ function valueCell({ deleted, purged, restricted, value, masked: isMasked }: Mas
 export async function history(run: Run, [namespaceText, keyText]: readonly string[]): Promise<undefined> {
   if (keyText === undefined) return (await import('./timeline.ts')).timeline(run, namespaceArgument(namespaceText));
   const [namespace, key] = [namespaceArgument(namespaceText), keyArgument(keyText)];
-  await withClient(run, async (connection) => {
-    const { client, read, output } = connection;
-    await printList<Masked<Revision>>(run, output, {
-      open: (limit) => client.config.history(namespace, key, { ...read, restricted: 'omit', limit }),
-      prepare: async (items) => maskSecrets(run, connection, items),
-      header: ['REVISION', 'VERSION', 'TIME', 'BY', 'TYPE', 'VALUE', 'MESSAGE'],
-      row: (revision) => [
-        String(revision.revision),
-        revision.version,
-        revision.time,
-        revision.author,
-        revision.type,
-        valueCell(revision),
-        preview(revision.message, 60),
-      ],
-    }).catch(async (error: unknown) => failWithSource(connection, namespace, [key], error));
-  });
+  const connection = await run.connect();
+  const { client, read, output } = connection;
+  await printList<Masked<Revision>>(run, output, {
+    open: (limit) => client.config.history(namespace, key, { ...read, restricted: 'omit', limit }),
+    prepare: async (items) => maskSecrets(run, connection, items),
+    header: ['REVISION', 'VERSION', 'TIME', 'BY', 'TYPE', 'VALUE', 'MESSAGE'],
+    row: (revision) => [
+      String(revision.revision),
+      revision.version,
+      revision.time,
+      revision.author,
+      revision.type,
+      valueCell(revision),
+      preview(revision.message, 60),
+    ],
+  }).catch(async (error: unknown) => failWithSource(connection, namespace, [key], error));
 }
 
 export async function restore(run: Run, [namespaceText, keyText, revisionText]: readonly string[]): Promise<undefined> {
   const [namespace, key] = [namespaceArgument(namespaceText), keyArgument(keyText)];
   const revision = numberArgument(revisionText ?? '', 'the revision', 1);
-  await withClient(run, async (connection) => {
-    const { client, write, output } = connection;
-    if (isProposing(run)) {
-      const { value, type } = (await client.config.getRevision(namespace, key, revision, { ...write, consistency: 'linearizable' })).data;
-      if (value === null) throw new CommandError(`revision ${revision} deleted the entry: it has no value`, EXIT.notFound);
-      const operation = { op: 'put', key, value, type, ifMatch: versionOption(run, 'ifMatch') } as const;
-      return propose(run, connection, namespace, [operation], `Restore revision ${revision} of ${key}`);
-    }
-    const { data } = await client.config.restore(
-      namespace,
-      key,
-      { revision, message: textOption(run, 'message') },
-      { ...write, ifMatch: versionOption(run, 'ifMatch') },
-    );
-    await print(
-      run.io,
-      output,
-      data,
-      () => `${namespace} ${key}: revision ${revision} restored as revision ${data.revision}, version ${data.version}\n`,
-    );
-  });
+  const connection = await run.connect();
+  const { client, write, output } = connection;
+  if (isProposing(run)) {
+    const { value, type } = (await client.config.getRevision(namespace, key, revision, { ...write, consistency: 'linearizable' })).data;
+    if (value === null) throw new CommandError(`revision ${revision} deleted the entry: it has no value`, EXIT.notFound);
+    const operation = { op: 'put', key, value, type, ifMatch: versionOption(run, 'ifMatch') } as const;
+    return propose(run, connection, namespace, [operation], `Restore revision ${revision} of ${key}`);
+  }
+  const { data } = await client.config.restore(
+    namespace,
+    key,
+    { revision, message: textOption(run, 'message') },
+    { ...write, ifMatch: versionOption(run, 'ifMatch') },
+  );
+  await print(
+    run.io,
+    output,
+    data,
+    () => `${namespace} ${key}: revision ${revision} restored as revision ${data.revision}, version ${data.version}\n`,
+  );
 }

@@ -7,7 +7,6 @@ import { hasSources, readLayers } from '../../inherited.ts';
 import { flagOption, namespaceArgument, textOption, warnOfOptions } from '../../arguments.ts';
 import { printList } from '../../print-list.ts';
 import { ago, preview } from '../../text-table.ts';
-import { withClient } from '../../with-client.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
 import { RESTRICTED } from '../../restricted.ts';
@@ -17,10 +16,9 @@ const NAMED_MAX = 5;
 export async function ls(run: Run, [namespaceText]: readonly string[]): Promise<undefined> {
   const namespace = namespaceText === undefined ? null : namespaceArgument(namespaceText);
   if (namespace === null) await warnOfOptions(run, ['values', 'own'], 'without a namespace');
-  await withClient(run, async (connection) => {
-    if (namespace === null) await listNamespaces(run, connection);
-    else await listEntries(run, connection, namespace).catch(async (error: unknown) => failWithChildren(connection, namespace, error));
-  });
+  const connection = await run.connect();
+  if (namespace === null) await listNamespaces(run, connection);
+  else await listEntries(run, connection, namespace).catch(async (error: unknown) => failWithChildren(connection, namespace, error));
 }
 
 /** Throws an error, with the namespaces below a path that is not one itself. */

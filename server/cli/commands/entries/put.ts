@@ -5,7 +5,6 @@ import { inheritedOrigins } from '../../inherited.ts';
 import { dryRunPreview } from '../../plan/dry-run.ts';
 import { print } from '../../print.ts';
 import { warnOfAmbiguity } from './warn-of-ambiguity.ts';
-import { withClient } from '../../with-client.ts';
 import type { EntryType } from '../../../../lib/contract/model.ts';
 import type { PutEntryRequest } from '../../../../lib/contract/schemas/entries.ts';
 import type { FullEntry } from '../../../../lib/client/resources/config.ts';
@@ -27,29 +26,27 @@ export async function put(run: Run, [namespaceText, keyText, valueText]: readonl
   if (create && ifMatch !== undefined) throw new UsageError('--create and --if-match cannot be used together');
   // The parser has checked that the option is a type.
   const body = { value, type: textOption(run, 'type') as EntryType | undefined, description, message: textOption(run, 'message') };
-  await withClient(run, async (connection) => {
-    const options = { ...connection.write, ifMatch, ifNoneMatch: create ? ('*' as const) : undefined };
-    const target = { run, connection, namespace, key, options };
-    if (file === undefined) await store(target, body);
-    else await storeFileValue(target, body);
-  });
+  const connection = await run.connect();
+  const options = { ...connection.write, ifMatch, ifNoneMatch: create ? ('*' as const) : undefined };
+  const target = { run, connection, namespace, key, options };
+  if (file === undefined) await store(target, body);
+  else await storeFileValue(target, body);
 }
 
 /** Changes only the description of an entry. */
 async function setDescription(run: Run, namespace: string, key: string, description: string): Promise<undefined> {
   refuseOptions(run, ['type', 'create'], 'needs a value');
   const operations = [{ op: 'describe' as const, key, description, ifMatch: versionOption(run, 'ifMatch') }];
-  await withClient(run, async (connection) => {
-    if (isProposing(run)) return propose(run, connection, namespace, operations);
-    const { client, write, output } = connection;
-    const dryRun = flagOption(run, 'dryRun');
-    const { data } = await client.config[dryRun ? 'dryRunBatch' : 'batch'](
-      namespace,
-      { operations, message: textOption(run, 'message') },
-      write,
-    );
-    return print(run.io, output, data, () => `${namespace} ${key}: description ${dryRun ? 'would be ' : ''}changed\n`);
-  });
+  const connection = await run.connect();
+  if (isProposing(run)) return propose(run, connection, namespace, operations);
+  const { client, write, output } = connection;
+  const dryRun = flagOption(run, 'dryRun');
+  const { data } = await client.config[dryRun ? 'dryRunBatch' : 'batch'](
+    namespace,
+    { operations, message: textOption(run, 'message') },
+    write,
+  );
+  return print(run.io, output, data, () => `${namespace} ${key}: description ${dryRun ? 'would be ' : ''}changed\n`);
 }
 
 interface Target {

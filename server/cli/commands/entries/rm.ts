@@ -2,7 +2,6 @@ import { confirmOption, flagOption, keyArgument, namespaceArgument, textOption, 
 import { CommandError, UsageError } from '../../exit.ts';
 import { failWithSource, inheritedOrigins } from '../../inherited.ts';
 import { confirm, print } from '../../print.ts';
-import { withClient } from '../../with-client.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
 import { isProposing, propose, proposeAll } from '../change-requests/propose.ts';
@@ -15,12 +14,11 @@ export async function rm(run: Run, [namespaceText, ...keyTexts]: readonly string
     throw new UsageError('name the keys to delete, or use --recursive to delete the namespace with all its entries');
   if (keys.length !== 1 && versionOption(run, 'ifMatch') !== undefined) throw new UsageError('--if-match works only with a single key');
   if (recursive && !isProposing(run)) await warnOfOptions(run, ['message'], 'with --recursive');
-  await withClient(run, async (connection) => {
-    if (recursive) return removeNamespace(run, connection, namespace);
-    const operations = keys.map((key) => ({ op: 'delete' as const, key, ifMatch: versionOption(run, 'ifMatch') }));
-    const removal = isProposing(run) ? propose(run, connection, namespace, operations) : removeKeys(run, connection, namespace, keys);
-    await removal.catch(async (error: unknown) => failWithSource(connection, namespace, keys, error));
-  });
+  const connection = await run.connect();
+  if (recursive) return removeNamespace(run, connection, namespace);
+  const operations = keys.map((key) => ({ op: 'delete' as const, key, ifMatch: versionOption(run, 'ifMatch') }));
+  const removal = isProposing(run) ? propose(run, connection, namespace, operations) : removeKeys(run, connection, namespace, keys);
+  await removal.catch(async (error: unknown) => failWithSource(connection, namespace, keys, error));
 }
 
 async function removeNamespace(run: Run, connection: Connection, namespace: string): Promise<void> {

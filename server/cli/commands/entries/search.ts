@@ -3,7 +3,6 @@ import { UsageError } from '../../exit.ts';
 import { MASK, type Masked, maskSecrets } from '../../masking.ts';
 import { printList } from '../../print-list.ts';
 import { preview } from '../../text-table.ts';
-import { withClient } from '../../with-client.ts';
 import type { Run } from '../../declaration.ts';
 import { RESTRICTED } from '../../restricted.ts';
 import type { Output } from '../../io.ts';
@@ -15,24 +14,23 @@ const CLEAR_LINE = '\r\u001B[K';
 
 export async function search(run: Run, [text = '']: readonly string[]): Promise<undefined> {
   const fields = parseSearchFields(textOption(run, 'in'));
-  await withClient(run, async (connection) => {
-    const { client, read, output } = connection;
-    await printList<Masked<Entry>>(run, output, {
-      open: (limit) =>
-        withProgress(
-          run.io.stderr,
-          client.search({ ...read, restricted: 'omit', search: text, in: fields, prefix: textOption(run, 'prefix'), limit }),
-        ),
-      onTerminal: 100,
-      prepare: async (items) => maskSecrets(run, connection, items),
-      header: ['NAMESPACE', 'KEY', 'TYPE', 'VALUE'],
-      row: ({ namespace, key, type, value, restricted, masked: isMasked }) => [
-        namespace,
-        key,
-        type,
-        restricted === true ? RESTRICTED : isMasked === true ? MASK : excerpt(value ?? '', text),
-      ],
-    });
+  const connection = await run.connect();
+  const { client, read, output } = connection;
+  await printList<Masked<Entry>>(run, output, {
+    open: (limit) =>
+      withProgress(
+        run.io.stderr,
+        client.search({ ...read, restricted: 'omit', search: text, in: fields, prefix: textOption(run, 'prefix'), limit }),
+      ),
+    onTerminal: 100,
+    prepare: async (items) => maskSecrets(run, connection, items),
+    header: ['NAMESPACE', 'KEY', 'TYPE', 'VALUE'],
+    row: ({ namespace, key, type, value, restricted, masked: isMasked }) => [
+      namespace,
+      key,
+      type,
+      restricted === true ? RESTRICTED : isMasked === true ? MASK : excerpt(value ?? '', text),
+    ],
   });
 }
 

@@ -4,7 +4,6 @@ import { joinTruncated } from '../../../../lib/kernel/truncate.ts';
 import type { Run } from '../../declaration.ts';
 import { printList } from '../../print-list.ts';
 import { preview } from '../../text-table.ts';
-import { withClient } from '../../with-client.ts';
 
 function changedIn({ kind, keys, links }: TimelinePart): readonly string[] {
   if (links !== null) return [`(sources: ${links.before.join(', ') || 'none'} -> ${links.after.join(', ') || 'none'})`];
@@ -23,19 +22,18 @@ function rowOf({ version, time, author, message, parts }: TimelineChange): reado
 
 export async function timeline(run: Run, namespace: string): Promise<undefined> {
   const notes = new Set<string>();
-  await withClient(run, async ({ client, read, output }) => {
-    async function* open(limit: number): AsyncGenerator<TimelineChange> {
-      for await (const { data } of client.timeline(namespace, { ...read, limit }).pages()) {
-        for (const { namespace: source, lastChanged } of data.hiddenSources) {
-          const state = lastChanged === null ? 'it is no longer a source' : `its values last changed at ${lastChanged}`;
-          notes.add(`changes of ${source} are left out, because you may not read its history; ${state}`);
-        }
-        yield* data.items;
-        if (data.nextCursor === null && data.oldestKept !== null) notes.add(`changes before ${data.oldestKept} have expired`);
+  const { client, read, output } = await run.connect();
+  async function* open(limit: number): AsyncGenerator<TimelineChange> {
+    for await (const { data } of client.timeline(namespace, { ...read, limit }).pages()) {
+      for (const { namespace: source, lastChanged } of data.hiddenSources) {
+        const state = lastChanged === null ? 'it is no longer a source' : `its values last changed at ${lastChanged}`;
+        notes.add(`changes of ${source} are left out, because you may not read its history; ${state}`);
       }
+      yield* data.items;
+      if (data.nextCursor === null && data.oldestKept !== null) notes.add(`changes before ${data.oldestKept} have expired`);
     }
-    const header = ['VERSION', 'TIME', 'BY', 'NAMESPACE', 'KEYS', 'REQUEST', 'MESSAGE'];
-    await printList(run, output, { open, header, row: rowOf, onTerminal: 20 });
-  });
+  }
+  const header = ['VERSION', 'TIME', 'BY', 'NAMESPACE', 'KEYS', 'REQUEST', 'MESSAGE'];
+  await printList(run, output, { open, header, row: rowOf, onTerminal: 20 });
   for (const note of notes) await run.io.stderr.write(`confman: ${note}\n`);
 }

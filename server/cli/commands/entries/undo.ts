@@ -13,7 +13,6 @@ import { type Plan, readLinked, readNamespace } from '../../plan/plan.ts';
 import { planData, planText, readSecrecy } from '../../plan/show-plan.ts';
 import { print } from '../../print.ts';
 import { preview, printable } from '../../text-table.ts';
-import { withClient } from '../../with-client.ts';
 import { batchesOf, isProposing, proposeAll, requireEnforcedOrder } from '../change-requests/propose.ts';
 import { operationsOf } from '../import-export/apply-plan.ts';
 import { confirmPlan, failOnErrors, writePlan } from '../import-export/apply.ts';
@@ -121,16 +120,15 @@ export async function revert(run: Run, [namespaceText, wanted]: readonly string[
   const path = namespaceArgument(namespaceText);
   if (wanted === undefined && !flagOption(run, 'dryRun'))
     refuseOptions(run, ['yes'], `needs the version, so that a second run does not undo the undo: see ${COMMAND} history ${path}`);
-  await withClient(run, async (connection) => {
-    const { version, time, author, message, parts } = await findChange(connection, path, wanted);
-    const own = parts.filter(({ kind, inherited }) => !inherited && (kind === 'entries' || kind === 'namespace-deleted'));
-    const advice = await Promise.all(parts.filter((part) => !own.includes(part)).map(async (part) => adviceFor(connection, part)));
-    const title = message === '' ? version : `${version} "${preview(message, 100)}"`;
-    await run.io.stderr.write(`${[`Change ${title} by ${author}, ${time}`, ...advice].map(printable).join('\n')}\n`);
-    if (own.length === 0) throw new CommandError(`nothing was written: ${version} changed no entry of ${path} itself`);
-    const writes = own.map((part) => ({ namespace: part.namespace, version: part.version }));
-    await undo(run, connection, { writes }, path, `Revert ${title}`, `revert ${path} ${version}`);
-  });
+  const connection = await run.connect();
+  const { version, time, author, message, parts } = await findChange(connection, path, wanted);
+  const own = parts.filter(({ kind, inherited }) => !inherited && (kind === 'entries' || kind === 'namespace-deleted'));
+  const advice = await Promise.all(parts.filter((part) => !own.includes(part)).map(async (part) => adviceFor(connection, part)));
+  const title = message === '' ? version : `${version} "${preview(message, 100)}"`;
+  await run.io.stderr.write(`${[`Change ${title} by ${author}, ${time}`, ...advice].map(printable).join('\n')}\n`);
+  if (own.length === 0) throw new CommandError(`nothing was written: ${version} changed no entry of ${path} itself`);
+  const writes = own.map((part) => ({ namespace: part.namespace, version: part.version }));
+  await undo(run, connection, { writes }, path, `Revert ${title}`, `revert ${path} ${version}`);
 }
 
 export async function restore(run: Run, args: readonly string[]): Promise<undefined> {
@@ -145,6 +143,7 @@ export async function restore(run: Run, args: readonly string[]): Promise<undefi
   }
   refuseOptions(run, ['ifMatch'], 'works only with a key');
   const command = `restore ${namespace} --to ${to}`;
-  await withClient(run, async (connection) => undo(run, connection, { namespace, to }, namespace, `Restore to ${to}`, command));
+  const connection = await run.connect();
+  await undo(run, connection, { namespace, to }, namespace, `Restore to ${to}`, command);
   return undefined;
 }

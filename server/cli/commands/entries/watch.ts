@@ -3,7 +3,6 @@ import { flagOption, namespaceArgument, textOption, versionOption } from '../../
 import { CommandError, EXIT } from '../../exit.ts';
 import { streamClient } from '../../named-node.ts';
 import { preview } from '../../text-table.ts';
-import { withClient } from '../../with-client.ts';
 import type { WatchChange, WatchEvent } from '../../../../lib/contract/schemas/audit.ts';
 import type { OutputFormat } from '../../../libraries/config/client-table.ts';
 import type { Run } from '../../declaration.ts';
@@ -11,27 +10,26 @@ import type { Run } from '../../declaration.ts';
 /** Prints one line per change, or one JSON document per line, until interrupted. */
 export async function watch(run: Run, [namespaceText]: readonly string[]): Promise<undefined> {
   const namespace = namespaceText === undefined ? undefined : namespaceArgument(namespaceText);
-  await withClient(run, async (connection) => {
-    const { read, output } = connection;
-    try {
-      const client = await streamClient(run, connection);
-      for await (const item of client.watch({
-        ...read,
-        restricted: 'omit',
-        namespace,
-        subtree: flagOption(run, 'subtree'),
-        prefix: textOption(run, 'prefix'),
-        since: versionOption(run, 'since'),
-        values: flagOption(run, 'values'),
-      })) {
-        if (item.type === 'compacted') throw new CommandError(`${item.message}; list again and watch from there`, EXIT.conflict);
-        if (item.type === 'change') await run.io.stdout.write(await render(item.change, item.token, output));
-      }
-    } catch (error) {
-      // An interruption is the normal end of a watch.
-      if (!isConfmanError(error, 'aborted')) throw error;
+  const connection = await run.connect();
+  const { read, output } = connection;
+  try {
+    const client = await streamClient(run, connection);
+    for await (const item of client.watch({
+      ...read,
+      restricted: 'omit',
+      namespace,
+      subtree: flagOption(run, 'subtree'),
+      prefix: textOption(run, 'prefix'),
+      since: versionOption(run, 'since'),
+      values: flagOption(run, 'values'),
+    })) {
+      if (item.type === 'compacted') throw new CommandError(`${item.message}; list again and watch from there`, EXIT.conflict);
+      if (item.type === 'change') await run.io.stdout.write(await render(item.change, item.token, output));
     }
-  });
+  } catch (error) {
+    // An interruption is the normal end of a watch.
+    if (!isConfmanError(error, 'aborted')) throw error;
+  }
 }
 
 async function render(change: WatchEvent, token: string, output: OutputFormat | null): Promise<string> {

@@ -9,7 +9,6 @@ import { flagOption, textOption } from '../../arguments.ts';
 import { CommandError, UsageError } from '../../exit.ts';
 import type { Run } from '../../declaration.ts';
 import { confirm, print } from '../../print.ts';
-import { withClient } from '../../with-client.ts';
 
 /** Maximum number of attempts at changing a rule that others keep changing. */
 const ATTEMPTS_MAX = 5;
@@ -22,20 +21,19 @@ export function grantsText(grants: Readonly<LocalUser['grants']>): string {
 }
 
 export async function listRules(run: Run): Promise<undefined> {
-  await withClient(run, async ({ client, read, output }) => {
-    const { items } = (await client.accessRules.list(read)).data;
-    await print(run.io, output, items, () => ({
-      header: ['NAME', 'ISSUER', 'WHEN', 'ROLE', 'NAMESPACES', 'REVISION'],
-      rows: items.map(({ name, rule, revision, removedUser }) => [
-        name,
-        rule.issuer,
-        `${rule.when.map(conditionText).join('; ')}${removedUser === undefined ? '' : ' (removed user: grants nothing)'}`,
-        `${rule.role}${rule.reveal === true ? '+reveal' : ''}${rule.manageRules === true ? '+manage-rules' : ''}`,
-        rule.namespaces?.join(',') ?? 'all',
-        String(revision),
-      ]),
-    }));
-  });
+  const { client, read, output } = await run.connect();
+  const { items } = (await client.accessRules.list(read)).data;
+  await print(run.io, output, items, () => ({
+    header: ['NAME', 'ISSUER', 'WHEN', 'ROLE', 'NAMESPACES', 'REVISION'],
+    rows: items.map(({ name, rule, revision, removedUser }) => [
+      name,
+      rule.issuer,
+      `${rule.when.map(conditionText).join('; ')}${removedUser === undefined ? '' : ' (removed user: grants nothing)'}`,
+      `${rule.role}${rule.reveal === true ? '+reveal' : ''}${rule.manageRules === true ? '+manage-rules' : ''}`,
+      rule.namespaces?.join(',') ?? 'all',
+      String(revision),
+    ]),
+  }));
 }
 
 /** The settings of a rule that the options name. One that is present but undefined is cleared. */
@@ -97,22 +95,20 @@ async function mergeRule(run: Run, connection: Connection, name: string, setting
 
 export async function putRule(run: Run, [name = '']: readonly string[]): Promise<undefined> {
   const settings = settingsOf(run);
-  await withClient(run, async (connection) => {
-    for (let attempt = 1; ; attempt += 1) {
-      try {
-        return await mergeRule(run, connection, name, settings);
-      } catch (error) {
-        if (!isConfmanError(error, 'version-conflict') || attempt === ATTEMPTS_MAX) throw error;
-      }
+  const connection = await run.connect();
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return await mergeRule(run, connection, name, settings);
+    } catch (error) {
+      if (!isConfmanError(error, 'version-conflict') || attempt === ATTEMPTS_MAX) throw error;
     }
-  });
+  }
 }
 
 export async function deleteRule(run: Run, [name = '']: readonly string[]): Promise<undefined> {
-  await withClient(run, async ({ client, write, output }) => {
-    const data = await sendWithConfirmation(run, async (yes) => client.accessRules.delete(name, { ...write, confirm: yes }));
-    await print(run.io, output, data, () => `${changeText(data)}  deleted\n`);
-  });
+  const { client, write, output } = await run.connect();
+  const data = await sendWithConfirmation(run, async (yes) => client.accessRules.delete(name, { ...write, confirm: yes }));
+  await print(run.io, output, data, () => `${changeText(data)}  deleted\n`);
 }
 
 function changeText({ name, revision, version, pending }: AccessRuleChange): string {
@@ -133,18 +129,16 @@ async function sendWithConfirmation(
 }
 
 export async function listPeople(run: Run): Promise<undefined> {
-  await withClient(run, async ({ client, read, output }) => {
-    const people = await client.people.list({ ...read, limit: 1000 }).all();
-    await print(run.io, output, people, () => ({
-      header: ['ID', 'NAME', 'EMAIL', 'PERMISSIONS', 'SIGNED IN'],
-      rows: people.map(({ id, name, email, grants, signedInAt }) => [id, name, email ?? '-', grantsText(grants), signedInAt]),
-    }));
-  });
+  const { client, read, output } = await run.connect();
+  const people = await client.people.list({ ...read, limit: 1000 }).all();
+  await print(run.io, output, people, () => ({
+    header: ['ID', 'NAME', 'EMAIL', 'PERMISSIONS', 'SIGNED IN'],
+    rows: people.map(({ id, name, email, grants, signedInAt }) => [id, name, email ?? '-', grantsText(grants), signedInAt]),
+  }));
 }
 
 export async function endSessions(run: Run, [id = '']: readonly string[]): Promise<undefined> {
-  await withClient(run, async ({ client, write, output }) => {
-    const { data } = await client.people.endSessions(id, write);
-    await print(run.io, output, data, () => `${id}: all sessions have ended\n`);
-  });
+  const { client, write, output } = await run.connect();
+  const { data } = await client.people.endSessions(id, write);
+  await print(run.io, output, data, () => `${id}: all sessions have ended\n`);
 }

@@ -4,28 +4,26 @@ import { pendingNodesText } from '../../../../lib/contract/pending-nodes.ts';
 import { flagOption, textOption } from '../../arguments.ts';
 import { CommandError, EXIT, UsageError } from '../../exit.ts';
 import { confirm, print } from '../../print.ts';
-import { withClient } from '../../with-client.ts';
 import type { Role } from '../../../../lib/contract/model.ts';
 import type { Run } from '../../declaration.ts';
 
 export async function listKeys(run: Run): Promise<undefined> {
-  await withClient(run, async ({ client, read, output }) => {
-    const keys = await client.keys.list({ ...read, limit: 1000 }).all();
-    await print(run.io, output, keys, () => ({
-      header: ['ID', 'NAME', 'ROLE', 'SCOPE', 'CREATED', 'EXPIRES', 'LAST USED', 'REVOKED', 'CREATED BY'],
-      rows: keys.map((key) => [
-        key.id,
-        key.owner === undefined ? key.name : `${key.name} (personal token of ${key.owner.name})`,
-        key.backupOnly === true ? 'backup-only' : `${key.role}${key.reveal === true ? '+reveal' : ''}`,
-        key.scope === null ? 'all' : key.scope.join(',') || '-',
-        key.createdAt,
-        key.expiresAt ?? 'never',
-        key.lastUsedAt ?? 'never',
-        key.revokedAt ?? '-',
-        key.createdBy,
-      ]),
-    }));
-  });
+  const { client, read, output } = await run.connect();
+  const keys = await client.keys.list({ ...read, limit: 1000 }).all();
+  await print(run.io, output, keys, () => ({
+    header: ['ID', 'NAME', 'ROLE', 'SCOPE', 'CREATED', 'EXPIRES', 'LAST USED', 'REVOKED', 'CREATED BY'],
+    rows: keys.map((key) => [
+      key.id,
+      key.owner === undefined ? key.name : `${key.name} (personal token of ${key.owner.name})`,
+      key.backupOnly === true ? 'backup-only' : `${key.role}${key.reveal === true ? '+reveal' : ''}`,
+      key.scope === null ? 'all' : key.scope.join(',') || '-',
+      key.createdAt,
+      key.expiresAt ?? 'never',
+      key.lastUsedAt ?? 'never',
+      key.revokedAt ?? '-',
+      key.createdBy,
+    ]),
+  }));
 }
 
 export async function createKey(run: Run, [name = '']: readonly string[]): Promise<undefined> {
@@ -44,35 +42,33 @@ export async function createKey(run: Run, [name = '']: readonly string[]): Promi
     reveal: flagOption(run, 'reveal') || undefined,
     ...(backupOnly ? { backupOnly } : {}),
   };
-  await withClient(run, async ({ client, write, output }) => {
-    const { data } = await client.keys.create(body, write);
-    if (data.secret === null)
-      throw new CommandError(`the key ${data.id} was created, but the response with its secret was lost: revoke it and create another`);
-    const { secret } = data;
-    await print(run.io, output, data, () => `${secret}\n`);
-    if (output === null || output === 'table')
-      await run.io.stderr.write(
-        `confman: key ${data.id} (${data.name}, ${backupOnly ? 'backup-only' : data.role}); its secret is shown only this once\n`,
-      );
-  });
+  const { client, write, output } = await run.connect();
+  const { data } = await client.keys.create(body, write);
+  if (data.secret === null)
+    throw new CommandError(`the key ${data.id} was created, but the response with its secret was lost: revoke it and create another`);
+  const { secret } = data;
+  await print(run.io, output, data, () => `${secret}\n`);
+  if (output === null || output === 'table')
+    await run.io.stderr.write(
+      `confman: key ${data.id} (${data.name}, ${backupOnly ? 'backup-only' : data.role}); its secret is shown only this once\n`,
+    );
 }
 
 export async function revokeKey(run: Run, [id = '']: readonly string[]): Promise<undefined> {
   if (!flagOption(run, 'yes') && run.io.stdin.isTerminal && !(await confirm(run.io, `Revoke the key ${id}?`)))
     throw new CommandError('nothing was revoked');
-  await withClient(run, async ({ client, read, write, output }) => {
-    const { data } = await client.keys.revoke(id, write).catch(async (error: unknown) => {
-      if (!isNotFound(error)) throw error;
-      const named = (await client.keys.list({ ...read, limit: 1000 }).all()).filter((key) => key.name === id && key.revokedAt === null);
-      if (named.length === 0) throw error;
-      throw new CommandError(
-        `keys are revoked by their id, because names may be used twice: ${named.map((key) => `${COMMAND} keys revoke ${key.id}`).join(' or ')}`,
-        EXIT.notFound,
-        { cause: error },
-      );
-    });
-    await print(run.io, output, data, () => `${data.id}: revoked, version ${data.version}\n`);
-    const warning = pendingNodesText(data);
-    if (warning !== null) await run.io.stderr.write(`confman: ${warning}\n`);
+  const { client, read, write, output } = await run.connect();
+  const { data } = await client.keys.revoke(id, write).catch(async (error: unknown) => {
+    if (!isNotFound(error)) throw error;
+    const named = (await client.keys.list({ ...read, limit: 1000 }).all()).filter((key) => key.name === id && key.revokedAt === null);
+    if (named.length === 0) throw error;
+    throw new CommandError(
+      `keys are revoked by their id, because names may be used twice: ${named.map((key) => `${COMMAND} keys revoke ${key.id}`).join(' or ')}`,
+      EXIT.notFound,
+      { cause: error },
+    );
   });
+  await print(run.io, output, data, () => `${data.id}: revoked, version ${data.version}\n`);
+  const warning = pendingNodesText(data);
+  if (warning !== null) await run.io.stderr.write(`confman: ${warning}\n`);
 }

@@ -9,7 +9,6 @@ import type { Connection } from '../../connect.ts';
 import { CommandError, UsageError } from '../../exit.ts';
 import { confirm, print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
-import { withClient } from '../../with-client.ts';
 
 type Kinds = readonly Leftover['kind'][];
 type Outcome = Leftover & { readonly revoked: boolean; readonly error?: string | undefined };
@@ -70,11 +69,10 @@ export async function handleLeftovers(
 
 export async function showLeftovers(run: Run, [user = '']: readonly string[]): Promise<undefined> {
   const kinds = revokeOption(run) ?? [];
-  await withClient(run, async (connection) => {
-    const { data: leftovers } = await connection.client.users.leftovers(user, connection.write);
-    await handleLeftovers(run, connection, { user, leftovers, kinds }, (data) => ({
-      data,
-      heading: `${user}: ${data.items.length === 0 ? 'nothing' : data.items.length} found`,
-    }));
-  });
+  const connection = await run.connect();
+  const { data: leftovers } = await connection.client.users.leftovers(user, connection.write);
+  await handleLeftovers(run, connection, { user, leftovers, kinds }, (data) => ({
+    data,
+    heading: `${user}: ${data.items.length === 0 ? 'nothing' : data.items.length} found`,
+  }));
 }

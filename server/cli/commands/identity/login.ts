@@ -70,25 +70,23 @@ export async function login(run: Run, [user = '']: readonly string[]): Promise<u
 }
 
 export async function logout(run: Run): Promise<undefined> {
-  await withClient(run, async ({ endpoints }) => {
-    const text = deleteLogin(run.io.env, endpoints) ? 'deleted the saved session for' : 'no session was saved for';
-    await run.io.stdout.write(`${text} ${endpoints.join(', ')}\n`);
-  });
+  const { endpoints } = await run.connect();
+  const text = deleteLogin(run.io.env, endpoints) ? 'deleted the saved session for' : 'no session was saved for';
+  await run.io.stdout.write(`${text} ${endpoints.join(', ')}\n`);
 }
 
 export async function changePassword(run: Run): Promise<undefined> {
   const { io } = run;
-  await withClient(run, async (connection) => {
-    const { client, write, output, endpoints } = connection;
-    const [password = '', newPassword = ''] = await readPasswords(io, [CURRENT_PROMPT, NEW_PROMPT]);
-    const usesLogin = connection.jar.cookie !== null && connection.jar.cookie === savedLogin(io.env, endpoints);
-    const { data } = await client.users.changePassword({ password, newPassword }, write);
-    if (usesLogin) saveSession(io, connection);
-    await print(
-      io,
-      output,
-      data,
-      () => `${data.actor.name}: password changed; other sessions have ended, personal access tokens stay valid\n`,
-    );
-  });
+  const connection = await run.connect();
+  const { client, write, output, endpoints } = connection;
+  const [password = '', newPassword = ''] = await readPasswords(io, [CURRENT_PROMPT, NEW_PROMPT]);
+  const usesLogin = connection.jar.cookie !== null && connection.jar.cookie === savedLogin(io.env, endpoints);
+  const { data } = await client.users.changePassword({ password, newPassword }, write);
+  if (usesLogin) saveSession(io, connection);
+  await print(
+    io,
+    output,
+    data,
+    () => `${data.actor.name}: password changed; other sessions have ended, personal access tokens stay valid\n`,
+  );
 }

@@ -8,7 +8,6 @@ import { textOption } from '../../arguments.ts';
 import { UsageError } from '../../exit.ts';
 import { print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
-import { withClient } from '../../with-client.ts';
 
 /**
  * Creates a new administrator key. The secret stays here: the cluster gets its hash, and a proof that the sender knows the cluster secret.
@@ -21,11 +20,10 @@ export async function recoverKey(run: Run, [name = '']: readonly string[]): Prom
     throw new UsageError('the secret of the nodes is needed: give --cluster-secret-file, or CONFMAN_CLUSTER_SECRET');
   const secret = mintSecret(randomBytes);
   const secretHash = hashSecret(secret);
-  await withClient(run, async ({ client, write, output }) => {
-    const proof = recoveryProof(joinKey(clusterSecret), { name, secretHash });
-    const { data } = await client.keys.recover({ name, secretHash, proof }, write);
-    await print(io, output, { ...data, secret }, () => `${secret}\n`);
-    if (output === null || output === 'table')
-      await io.stderr.write(`confman: key ${data.id} (${data.name}, ${data.role}); its secret is shown only this once\n`);
-  });
+  const { client, write, output } = await run.connect();
+  const proof = recoveryProof(joinKey(clusterSecret), { name, secretHash });
+  const { data } = await client.keys.recover({ name, secretHash, proof }, write);
+  await print(io, output, { ...data, secret }, () => `${secret}\n`);
+  if (output === null || output === 'table')
+    await io.stderr.write(`confman: key ${data.id} (${data.name}, ${data.role}); its secret is shown only this once\n`);
 }

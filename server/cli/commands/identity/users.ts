@@ -9,7 +9,6 @@ import { confirm, print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { grantsText } from './access.ts';
 import { revokeOption, handleLeftovers } from './leftovers.ts';
-import { withClient } from '../../with-client.ts';
 
 const listOf = (run: Run, name: string): string[] | undefined =>
   textOption(run, name)
@@ -46,31 +45,29 @@ async function remove(
 ): Promise<void> {
   const kinds = revokeOption(run);
   await requireConsent(run, prompt);
-  await withClient(run, async (connection) => {
-    const { data } = await send(connection);
-    const warning = pendingNodesText(data);
-    if (warning !== null) await run.io.stderr.write(`confman: ${warning}\n`);
-    // A node of an earlier version names only the rules.
-    const rules =
-      data.leftovers === undefined && data.remainingRules.length > 0
-        ? `; these access rules still name the user: ${data.remainingRules.join(', ')}`
-        : '';
-    const heading = `${user}: removed, with their sessions and personal access tokens${rules}`;
-    await handleLeftovers(run, connection, { user, leftovers: data.leftovers, kinds }, (leftovers) => ({
-      data: { ...data, leftovers },
-      heading,
-    }));
-  });
+  const connection = await run.connect();
+  const { data } = await send(connection);
+  const warning = pendingNodesText(data);
+  if (warning !== null) await run.io.stderr.write(`confman: ${warning}\n`);
+  // A node of an earlier version names only the rules.
+  const rules =
+    data.leftovers === undefined && data.remainingRules.length > 0
+      ? `; these access rules still name the user: ${data.remainingRules.join(', ')}`
+      : '';
+  const heading = `${user}: removed, with their sessions and personal access tokens${rules}`;
+  await handleLeftovers(run, connection, { user, leftovers: data.leftovers, kinds }, (leftovers) => ({
+    data: { ...data, leftovers },
+    heading,
+  }));
 }
 
 export async function listUsers(run: Run): Promise<undefined> {
-  await withClient(run, async ({ client, read, output }) => {
-    const { items } = (await client.users.list(read)).data;
-    await print(run.io, output, items, () => ({
-      header: ['USERNAME', 'NAME', 'GROUPS', 'STATE', 'PERMISSIONS'],
-      rows: items.map(({ username, name, groups, state, grants }) => [username, name, groups.join(',') || '-', state, grantsText(grants)]),
-    }));
-  });
+  const { client, read, output } = await run.connect();
+  const { items } = (await client.users.list(read)).data;
+  await print(run.io, output, items, () => ({
+    header: ['USERNAME', 'NAME', 'GROUPS', 'STATE', 'PERMISSIONS'],
+    rows: items.map(({ username, name, groups, state, grants }) => [username, name, groups.join(',') || '-', state, grantsText(grants)]),
+  }));
 }
 
 export async function addUser(run: Run, [username = '']: readonly string[]): Promise<undefined> {
@@ -78,26 +75,23 @@ export async function addUser(run: Run, [username = '']: readonly string[]): Pro
   if (role === undefined && namespaces !== undefined) throw new UsageError('--namespace needs a --role');
   const reveal = flagOption(run, 'reveal') || undefined;
   if (role === undefined && reveal) throw new UsageError('--reveal needs a --role');
-  await withClient(run, async ({ client, write, output }) => {
-    await printInvitation(run, output, (await client.users.invite({ username, ...profileOf(run), role, namespaces, reveal }, write)).data);
-  });
+  const { client, write, output } = await run.connect();
+  await printInvitation(run, output, (await client.users.invite({ username, ...profileOf(run), role, namespaces, reveal }, write)).data);
 }
 
 export async function resetUser(run: Run, [username = '']: readonly string[]): Promise<undefined> {
   await requireConsent(run, `Reset the password of ${username}, and revoke their sessions and tokens?`);
-  await withClient(run, async ({ client, write, output }) => {
-    await printInvitation(run, output, (await client.users.reset(username, profileOf(run), write)).data);
-  });
+  const { client, write, output } = await run.connect();
+  await printInvitation(run, output, (await client.users.reset(username, profileOf(run), write)).data);
 }
 
 export async function setUser(run: Run, [username = '']: readonly string[]): Promise<undefined> {
   const profile = profileOf(run);
   if (profile.name === undefined && profile.groups === undefined) throw new UsageError('give --name or --group');
-  await withClient(run, async ({ client, write, output }) => {
-    const { data } = await client.users.update(username, profile, write);
-    const groups = data.groups.length === 0 ? 'no groups' : `groups ${data.groups.join(',')}`;
-    await print(run.io, output, data, () => `${data.name}: ${groups}; ${grantsText(data.grants)}\n`);
-  });
+  const { client, write, output } = await run.connect();
+  const { data } = await client.users.update(username, profile, write);
+  const groups = data.groups.length === 0 ? 'no groups' : `groups ${data.groups.join(',')}`;
+  await print(run.io, output, data, () => `${data.name}: ${groups}; ${grantsText(data.grants)}\n`);
 }
 
 export async function removeUser(run: Run, [username = '']: readonly string[]): Promise<undefined> {

@@ -23,7 +23,6 @@ import {
 } from './saved-plan.ts';
 import { countsOf, errorLines, failureCode, planData, planText, readSecrecy } from '../../plan/show-plan.ts';
 import { warnOfPruneOptions } from '../../plan/prune.ts';
-import { withClient } from '../../with-client.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
 import { batchesOf, isProposing, proposeAll, requireEnforcedOrder } from '../change-requests/propose.ts';
@@ -99,36 +98,34 @@ export async function showPlan(run: Run, [path = '']: readonly string[]): Promis
   await warnOfPruneOptions(run, 'prune');
   const out = textOption(run, 'out');
   if (out === '-') throw new UsageError('--out takes a file, because a saved plan contains secrets; --output json prints a masked plan');
-  return withClient(run, async (connection) => {
-    const { plan, open, published } = await makeValidatedPlan(run, connection, planner, true, []);
-    const secrecy = await readSecrecy(connection, plan);
-    const openRequests = open.map(({ request: { namespace, number }, covered, isReplaced }) => ({
-      namespace,
-      number,
-      keys: covered,
-      supersedes: isReplaced,
-    }));
-    await print(run.io, connection.output, { ...planData(plan, secrecy), openRequests }, () => planText(plan, secrecy));
-    await failOnErrors(run, plan, out === undefined ? 'the plan has errors' : 'the plan has errors, and was not saved');
-    if (out !== undefined)
-      await savePlan(
-        connection,
-        plan,
-        [...open, ...published].map(({ request }) => request),
-        resolve(run.io.cwd, out),
-      );
-    return flagOption(run, 'exitCode') && plan.changes.length > 0 ? EXIT.drift : EXIT.ok;
-  });
+  const connection = await run.connect();
+  const { plan, open, published } = await makeValidatedPlan(run, connection, planner, true, []);
+  const secrecy = await readSecrecy(connection, plan);
+  const openRequests = open.map(({ request: { namespace, number }, covered, isReplaced }) => ({
+    namespace,
+    number,
+    keys: covered,
+    supersedes: isReplaced,
+  }));
+  await print(run.io, connection.output, { ...planData(plan, secrecy), openRequests }, () => planText(plan, secrecy));
+  await failOnErrors(run, plan, out === undefined ? 'the plan has errors' : 'the plan has errors, and was not saved');
+  if (out !== undefined)
+    await savePlan(
+      connection,
+      plan,
+      [...open, ...published].map(({ request }) => request),
+      resolve(run.io.cwd, out),
+    );
+  return flagOption(run, 'exitCode') && plan.changes.length > 0 ? EXIT.drift : EXIT.ok;
 }
 
 export async function apply(run: Run, [path = '']: readonly string[]): Promise<undefined> {
   const planner = plannerOf(run, path);
   await warnOfPruneOptions(run, 'prune');
-  await withClient(run, async (connection) => {
-    const { plan, ...earlier } = await prepare(run, connection, planner);
-    if (isProposing(run)) return proposeAll(run, connection, operationsOf(plan), { earlier, plan });
-    return writePlan(run, connection, plan, flagOption(run, 'allowSplit'), earlier.superseded);
-  });
+  const connection = await run.connect();
+  const { plan, ...earlier } = await prepare(run, connection, planner);
+  if (isProposing(run)) return proposeAll(run, connection, operationsOf(plan), { earlier, plan });
+  return writePlan(run, connection, plan, flagOption(run, 'allowSplit'), earlier.superseded);
 }
 
 /** Writes a confirmed plan, and prints the result. */

@@ -15,7 +15,6 @@ import { printable } from '../../text-table.ts';
 import { readSecretTest, warnOfSecretFiles } from './secret-files.ts';
 import { shapeOption } from './shape-options.ts';
 import { writeWholeFile } from './write-file.ts';
-import { withClient } from '../../with-client.ts';
 import type { Entry } from '../../../../lib/contract/model.ts';
 import { RETYPE_MARK, planImport } from '../../../../lib/changes/plan-import.ts';
 import type { Connection } from '../../connect.ts';
@@ -36,9 +35,8 @@ export async function exportDocument(run: Run, format: ImportFormat, path: strin
   if (path === '-' && (run.flags['output'] ?? format) !== format) throw new UsageError('--output contradicts --format');
   const [file, overwrite] = [resolve(run.io.cwd, path), flagOption(run, 'force')];
   if (path !== '-' && !overwrite && existsSync(file)) throw new UsageError(`${path} exists: name a new file, or use --force`);
-  await withClient(run, (connection) =>
-    writeDocuments(run, connection, format, { root: path === '-' ? null : file, paths: [[namespace, '']] }),
-  );
+  const connection = await run.connect();
+  await writeDocuments(run, connection, format, { root: path === '-' ? null : file, paths: [[namespace, '']] });
 }
 
 async function readEntries(run: Run, { client, read }: Connection, format: ImportFormat, namespace: string): Promise<readonly Entry[]> {

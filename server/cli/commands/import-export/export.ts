@@ -8,7 +8,6 @@ import { Progress } from '../../progress.ts';
 import { noteInherited } from './left-out.ts';
 import { readSecretTest, warnOfSecretFiles } from './secret-files.ts';
 import { TreeWriter } from './write-tree.ts';
-import { withClient } from '../../with-client.ts';
 import type { Namespace } from '../../../../lib/contract/model.ts';
 import type { Entry } from '../../../../lib/contract/schemas/entries.ts';
 import type { ImportFormat } from '../../../../lib/values/documents.ts';
@@ -33,45 +32,44 @@ export async function exportTree(run: Run, [directory]: readonly string[]): Prom
   const namespace = namespaceOption(run, 'namespace') ?? undefined;
   const prefix = namespaceOption(run, 'prefix') ?? undefined;
   if (namespace !== undefined && prefix !== undefined) throw new UsageError('--namespace and --prefix cannot be used together');
-  return withClient(run, async (connection) => {
-    const namespaces = await findNamespaces(connection, namespace, prefix);
-    const names = namespaces.map((one) => one.namespace);
-    if (asDocuments) {
-      const paths = names
-        .filter((name) => name !== prefix)
-        .map((name) => [name, `${folderOf(namespaceArgument(name), undefined, prefix)}.${format ?? 'yaml'}`] as const);
-      if (namespaces.some((one) => one.namespace === prefix && one.entries > 0))
-        await run.io.stderr.write(`confman: left out ${prefix} itself, which has no file below its prefix; export it with --namespace\n`);
-      return (await import('./export-document.ts')).writeDocuments(run, connection, format ?? 'yaml', { root, paths });
-    }
-    const isSecret = await readSecretTest(connection);
-    const progress = new Progress(
-      run.io,
-      'exporting',
-      namespaces.reduce((sum, { entries }) => sum + entries, 0),
-    );
-    const writer = new TreeWriter(root, {
-      overwrite: force,
-      scope: namespace === undefined ? (prefix === undefined ? 'all' : `prefix ${prefix}`) : `namespace ${namespace}`,
-      folders: namespaces.filter(({ entries }) => entries > 0).map((one) => folderOf(one.namespace, namespace, prefix) ?? ''),
-    });
-    for await (const entry of entriesOf(run, connection, namespace)) {
-      const folder = folderOf(entry.namespace, namespace, prefix);
-      if (folder !== null && entry.restricted === true && flagOption(run, 'skipRestricted'))
-        writer.skipped.push({ namespace: entry.namespace, key: entry.key, folder });
-      else if (folder !== null) {
-        const fullEntry = entry.restricted === true ? await reveal(connection, entry) : entry;
-        if (fullEntry !== null) writer.write(fullEntry, folder, isSecret(fullEntry));
-      }
-      progress.advance(1);
-    }
-    writer.finish();
-    await progress.end();
-    await noteInherited(run, connection, names);
-    await warnOfSecretFiles(run, writer.secretFiles);
-    await report(run, connection, writer, root);
-    return writer.refused.length === 0 ? EXIT.ok : EXIT.other;
+  const connection = await run.connect();
+  const namespaces = await findNamespaces(connection, namespace, prefix);
+  const names = namespaces.map((one) => one.namespace);
+  if (asDocuments) {
+    const paths = names
+      .filter((name) => name !== prefix)
+      .map((name) => [name, `${folderOf(namespaceArgument(name), undefined, prefix)}.${format ?? 'yaml'}`] as const);
+    if (namespaces.some((one) => one.namespace === prefix && one.entries > 0))
+      await run.io.stderr.write(`confman: left out ${prefix} itself, which has no file below its prefix; export it with --namespace\n`);
+    return (await import('./export-document.ts')).writeDocuments(run, connection, format ?? 'yaml', { root, paths });
+  }
+  const isSecret = await readSecretTest(connection);
+  const progress = new Progress(
+    run.io,
+    'exporting',
+    namespaces.reduce((sum, { entries }) => sum + entries, 0),
+  );
+  const writer = new TreeWriter(root, {
+    overwrite: force,
+    scope: namespace === undefined ? (prefix === undefined ? 'all' : `prefix ${prefix}`) : `namespace ${namespace}`,
+    folders: namespaces.filter(({ entries }) => entries > 0).map((one) => folderOf(one.namespace, namespace, prefix) ?? ''),
   });
+  for await (const entry of entriesOf(run, connection, namespace)) {
+    const folder = folderOf(entry.namespace, namespace, prefix);
+    if (folder !== null && entry.restricted === true && flagOption(run, 'skipRestricted'))
+      writer.skipped.push({ namespace: entry.namespace, key: entry.key, folder });
+    else if (folder !== null) {
+      const fullEntry = entry.restricted === true ? await reveal(connection, entry) : entry;
+      if (fullEntry !== null) writer.write(fullEntry, folder, isSecret(fullEntry));
+    }
+    progress.advance(1);
+  }
+  writer.finish();
+  await progress.end();
+  await noteInherited(run, connection, names);
+  await warnOfSecretFiles(run, writer.secretFiles);
+  await report(run, connection, writer, root);
+  return writer.refused.length === 0 ? EXIT.ok : EXIT.other;
 }
 
 async function findNamespaces(

@@ -11,7 +11,6 @@ import { type Change, type Plan, actionOf, keepsValue, makePlan, valueOptions } 
 import { countsOf, errorLines, failureCode, typeText } from '../../plan/show-plan.ts';
 import { resolvedBlocks, resolvedData } from '../../plan/show-preview.ts';
 import { warnOfPruneOptions } from '../../plan/prune.ts';
-import { withClient } from '../../with-client.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
 import type { Origin } from '../../plan/source.ts';
@@ -31,31 +30,30 @@ export async function importPath(run: Run, [path = '']: readonly string[]): Prom
   const allowsPartial = !shouldDelete && (flagOption(run, 'skipRefused') || (isFolder && !flagOption(run, 'documents')));
   const source = openSource(run, path);
   await warnOfPruneOptions(run, 'delete');
-  return withClient(run, async (connection) => {
-    const draft = await makePlan(connection, source, {
-      ...valueOptions(run),
-      strict: false,
-      deletes: shouldDelete ? 'namespaces' : 'none',
-    });
-    if (dryRun && (await connection.client.signIn.whoAmI({ ...connection.read, session: false })).data.role === 'viewer') {
-      draft.notes.push({ path, text: 'you may not write, so the changes were validated only against the policies' });
-      return report(run, connection, await checkPlan(run, connection, draft, 'local'));
-    }
-    // A partial import without a preview meets the same refusals when it writes.
-    const hasPreview = dryRun || (run.io.stdin.isTerminal && !flagOption(run, 'yes'));
-    const plan = await checkPlan(run, connection, draft, isProposing(run) ? 'propose' : hasPreview || !allowsPartial ? 'server' : 'none');
-    if (dryRun) return report(run, connection, plan);
-    if (plan.refused.some(({ isHazard }) => !allowsPartial || isHazard === true)) throw refusalError(plan, shouldDelete);
-    await requireEnforcedOrder(run, connection, plan.after);
-    await confirmImport(run, connection, plan);
-    if (isProposing(run)) {
-      await proposeAll(run, connection, operationsOf(plan), { plan });
-      if (plan.refused.length > 0)
-        throw new CommandError(`${plan.refused.length} refused, and not proposed\n${truncateLines(errorLines(plan))}`);
-      return EXIT.ok;
-    }
-    return report(run, connection, await applyPlan(run, connection, plan, { atomic: !allowsPartial, split: true }));
+  const connection = await run.connect();
+  const draft = await makePlan(connection, source, {
+    ...valueOptions(run),
+    strict: false,
+    deletes: shouldDelete ? 'namespaces' : 'none',
   });
+  if (dryRun && (await connection.client.signIn.whoAmI({ ...connection.read, session: false })).data.role === 'viewer') {
+    draft.notes.push({ path, text: 'you may not write, so the changes were validated only against the policies' });
+    return report(run, connection, await checkPlan(run, connection, draft, 'local'));
+  }
+  // A partial import without a preview meets the same refusals when it writes.
+  const hasPreview = dryRun || (run.io.stdin.isTerminal && !flagOption(run, 'yes'));
+  const plan = await checkPlan(run, connection, draft, isProposing(run) ? 'propose' : hasPreview || !allowsPartial ? 'server' : 'none');
+  if (dryRun) return report(run, connection, plan);
+  if (plan.refused.some(({ isHazard }) => !allowsPartial || isHazard === true)) throw refusalError(plan, shouldDelete);
+  await requireEnforcedOrder(run, connection, plan.after);
+  await confirmImport(run, connection, plan);
+  if (isProposing(run)) {
+    await proposeAll(run, connection, operationsOf(plan), { plan });
+    if (plan.refused.length > 0)
+      throw new CommandError(`${plan.refused.length} refused, and not proposed\n${truncateLines(errorLines(plan))}`);
+    return EXIT.ok;
+  }
+  return report(run, connection, await applyPlan(run, connection, plan, { atomic: !allowsPartial, split: true }));
 }
 
 function refusalError(plan: Plan, shouldDelete: boolean): CommandError {

@@ -10,7 +10,6 @@ import { print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { readPolicies } from '../../read-policies.ts';
 import { mapConcurrently } from '../../../../lib/kernel/concurrently.ts';
-import { withClient } from '../../with-client.ts';
 
 /** A node validates on up to four threads. */
 const NAMESPACES_AT_ONCE = 4;
@@ -52,31 +51,28 @@ async function namespacesBelow({ client, read }: Connection, path: string): Prom
 export async function check(run: Run, [pathText]: readonly string[]): Promise<undefined> {
   const recursive = flagOption(run, 'recursive');
   const path = recursive && pathText === '/' ? '' : namespaceArgument(pathText);
-  await withClient(run, async (connection) => {
-    const policyOf = await readPolicies(connection.client, connection.read);
-    const namespaces = recursive ? await namespacesBelow(connection, path) : [path];
-    const results = await mapConcurrently(namespaces, NAMESPACES_AT_ONCE, async (one) => checkNamespace(connection, one, policyOf));
-    const items = results.flatMap((result) => result.items);
-    const total = (name: 'checked' | 'skipped'): number => results.reduce((sum, one) => sum + one[name], 0);
-    const [checked, skipped] = [total('checked'), total('skipped')];
-    if (skipped > 0) await run.io.stderr.write(`confman: restricted values not checked, for lack of the reveal permission: ${skipped}\n`);
-    const rows = items.flatMap(({ namespace, key, errors, requiredBy }) => [
-      ...(requiredBy === undefined ? [] : [[namespace, key, '', 'is required, and missing', requiredBy || '(cluster)']]),
-      ...errors.map(({ line, column, valuePointer, detail, policy }) => [
-        namespace,
-        key,
-        `${line}:${column}`,
-        `${valuePointer} ${detail}`.trim(),
-        policy || '(cluster)',
-      ]),
-    ]);
-    const [header = [], ...shownRows] = [['NAMESPACE', 'KEY', 'LINE', 'ERROR', 'POLICY'], ...rows].map((row) =>
-      row.slice(recursive ? 0 : 1),
-    );
-    const missingCount = items.filter(({ requiredBy }) => requiredBy !== undefined).length;
-    const missingSuffix = missingCount === 0 ? '' : `; required keys missing: ${missingCount}`;
-    const summary = `${path || '/'}: ${checked - items.length + missingCount} of ${checked} entries with a schema match it${missingSuffix}`;
-    await print(run.io, connection.output, items, () => (rows.length === 0 ? `${summary}\n` : { header, rows: shownRows }));
-    if (items.length > 0) throw new CommandError(summary);
-  });
+  const connection = await run.connect();
+  const policyOf = await readPolicies(connection.client, connection.read);
+  const namespaces = recursive ? await namespacesBelow(connection, path) : [path];
+  const results = await mapConcurrently(namespaces, NAMESPACES_AT_ONCE, async (one) => checkNamespace(connection, one, policyOf));
+  const items = results.flatMap((result) => result.items);
+  const total = (name: 'checked' | 'skipped'): number => results.reduce((sum, one) => sum + one[name], 0);
+  const [checked, skipped] = [total('checked'), total('skipped')];
+  if (skipped > 0) await run.io.stderr.write(`confman: restricted values not checked, for lack of the reveal permission: ${skipped}\n`);
+  const rows = items.flatMap(({ namespace, key, errors, requiredBy }) => [
+    ...(requiredBy === undefined ? [] : [[namespace, key, '', 'is required, and missing', requiredBy || '(cluster)']]),
+    ...errors.map(({ line, column, valuePointer, detail, policy }) => [
+      namespace,
+      key,
+      `${line}:${column}`,
+      `${valuePointer} ${detail}`.trim(),
+      policy || '(cluster)',
+    ]),
+  ]);
+  const [header = [], ...shownRows] = [['NAMESPACE', 'KEY', 'LINE', 'ERROR', 'POLICY'], ...rows].map((row) => row.slice(recursive ? 0 : 1));
+  const missingCount = items.filter(({ requiredBy }) => requiredBy !== undefined).length;
+  const missingSuffix = missingCount === 0 ? '' : `; required keys missing: ${missingCount}`;
+  const summary = `${path || '/'}: ${checked - items.length + missingCount} of ${checked} entries with a schema match it${missingSuffix}`;
+  await print(run.io, connection.output, items, () => (rows.length === 0 ? `${summary}\n` : { header, rows: shownRows }));
+  if (items.length > 0) throw new CommandError(summary);
 }

@@ -22,7 +22,6 @@ import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
 import { print } from '../../print.ts';
 import { ago, printable } from '../../text-table.ts';
-import { withClient } from '../../with-client.ts';
 
 const HOLDS_SHOWN_MAX = 10;
 const NAMES_SHOWN_MAX = 3;
@@ -105,17 +104,16 @@ function releaseEffect(restarts: Restarts | null | undefined, service: string | 
 
 export async function release(run: Run, [namespaceText]: readonly string[]): Promise<undefined> {
   const [namespace, service] = [namespaceArgument(namespaceText), textOption(run, 'service')];
-  await withClient(run, async (connection) => {
-    const { client, write, output } = connection;
-    const before = await restartsOf(connection, namespace);
-    const { data } = await client.restarts.release(namespace, { ...write, service });
-    await print(run.io, output, data, () =>
-      data.released === 0
-        ? `${namespace}: nothing was released, because ${service === undefined ? 'no service is' : 'that service is not'} on hold\n`
-        : `${namespace}: released ${countOf(data.released, 'hold')}${releaseEffect(before, service)}\n`,
-    );
-    await printNotes(run, sourceLines(before));
-  });
+  const connection = await run.connect();
+  const { client, write, output } = connection;
+  const before = await restartsOf(connection, namespace);
+  const { data } = await client.restarts.release(namespace, { ...write, service });
+  await print(run.io, output, data, () =>
+    data.released === 0
+      ? `${namespace}: nothing was released, because ${service === undefined ? 'no service is' : 'that service is not'} on hold\n`
+      : `${namespace}: released ${countOf(data.released, 'hold')}${releaseEffect(before, service)}\n`,
+  );
+  await printNotes(run, sourceLines(before));
 }
 
 function statusOf(
@@ -142,24 +140,23 @@ function statusesIn(sources: readonly SourceRestarts[]): ReadonlyMap<string, str
 
 export async function clients(run: Run, [namespaceText, keyText]: readonly string[]): Promise<undefined> {
   const [namespace, key] = [namespaceArgument(namespaceText), keyText === undefined ? undefined : keyArgument(keyText)];
-  await withClient(run, async (connection) => {
-    const { client, read, output } = connection;
-    const [{ data }, restarts] = await Promise.all([client.readers.list(namespace, { ...read, key }), restartsOf(connection, namespace)]);
-    const { readers, counts, missing } = data;
-    const sourceStatuses = statusesIn(restarts?.sources ?? []);
-    const unavailable = new Map(restarts?.unavailable?.map((one) => [one.name, one]));
-    await print(run.io, output, { ...data, sources: restarts?.sources, unavailable: restarts?.unavailable }, () => ({
-      header: ['CLIENT', 'STATUS', key === undefined ? 'VERSION' : 'REVISION', 'LAST REPORT'],
-      rows: readers.map((row) => [
-        row.name,
-        statusOf(row, sourceStatuses.get(row.name), unavailable.get(row.name)),
-        key === undefined ? (row.has === null ? '-' : formatBareToken(parseToken(row.has))) : String(row.revision ?? '-'),
-        row.reportedAt === null ? '-' : ago(row.reportedAt, Date.now()),
-      ]),
-    }));
-    const unlistedCount = counts.has + counts.told + counts.behind - readers.length;
-    if (unlistedCount > 0) await run.io.stderr.write(`confman: ${unlistedCount} more are not listed\n`);
-    if (missing.length > 0) await run.io.stderr.write(`confman: clients of ${missing.join(', ')} are not listed: no response\n`);
-    await printNotes(run, sourceLines(restarts));
-  });
+  const connection = await run.connect();
+  const { client, read, output } = connection;
+  const [{ data }, restarts] = await Promise.all([client.readers.list(namespace, { ...read, key }), restartsOf(connection, namespace)]);
+  const { readers, counts, missing } = data;
+  const sourceStatuses = statusesIn(restarts?.sources ?? []);
+  const unavailable = new Map(restarts?.unavailable?.map((one) => [one.name, one]));
+  await print(run.io, output, { ...data, sources: restarts?.sources, unavailable: restarts?.unavailable }, () => ({
+    header: ['CLIENT', 'STATUS', key === undefined ? 'VERSION' : 'REVISION', 'LAST REPORT'],
+    rows: readers.map((row) => [
+      row.name,
+      statusOf(row, sourceStatuses.get(row.name), unavailable.get(row.name)),
+      key === undefined ? (row.has === null ? '-' : formatBareToken(parseToken(row.has))) : String(row.revision ?? '-'),
+      row.reportedAt === null ? '-' : ago(row.reportedAt, Date.now()),
+    ]),
+  }));
+  const unlistedCount = counts.has + counts.told + counts.behind - readers.length;
+  if (unlistedCount > 0) await run.io.stderr.write(`confman: ${unlistedCount} more are not listed\n`);
+  if (missing.length > 0) await run.io.stderr.write(`confman: clients of ${missing.join(', ')} are not listed: no response\n`);
+  await printNotes(run, sourceLines(restarts));
 }

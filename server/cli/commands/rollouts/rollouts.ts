@@ -8,7 +8,6 @@ import { type RolloutAction, isActive } from '../../../../lib/contract/rollouts.
 import type { Restarts } from '../../../../lib/contract/schemas/restarts.ts';
 import type { Rollout, RolloutInstance } from '../../../../lib/contract/schemas/rollouts.ts';
 import { confirmOption, flagOption, namespaceArgument, numberArgument, textOption } from '../../arguments.ts';
-import { withClient } from '../../with-client.ts';
 import type { Connection } from '../../connect.ts';
 import { CommandError, EXIT, UsageError, explain } from '../../exit.ts';
 import { print } from '../../print.ts';
@@ -88,12 +87,11 @@ export async function start(run: Run, args: readonly string[]): Promise<undefine
     whenApproved: true,
     rollout: planOf(run),
   };
-  await withClient(run, async (connection) => {
-    const number = givenNumber ?? (await onlyOpenRequest(connection, namespace));
-    const options = { ...connection.write, confirm: confirmOption(run, namespace) };
-    await printCoverage(run, connection, namespace);
-    await watchOrDetach(run, connection, (await connection.client.changeRequests.publish({ namespace, number }, body, options)).data);
-  });
+  const connection = await run.connect();
+  const number = givenNumber ?? (await onlyOpenRequest(connection, namespace));
+  const options = { ...connection.write, confirm: confirmOption(run, namespace) };
+  await printCoverage(run, connection, namespace);
+  await watchOrDetach(run, connection, (await connection.client.changeRequests.publish({ namespace, number }, body, options)).data);
 }
 
 function instanceLine(rollout: Rollout, instance: RolloutInstance): string {
@@ -104,38 +102,37 @@ function instanceLine(rollout: Rollout, instance: RolloutInstance): string {
 
 export async function status(run: Run, args: readonly string[]): Promise<undefined> {
   const [namespace, givenNumber] = argumentsOf(args);
-  await withClient(run, async (connection) => {
-    if (flagOption(run, 'watch')) return watchRollout(run, connection, await findRollout(run, connection, args, 'status'));
-    const { client, read, output } = connection;
-    // This read leaves a stale node, and the next ones reuse its connection.
-    const { data: preview } = await client.changeRequests.previewRollout(namespace, read);
-    await printNotes(run, await quorumLines(connection, namespace));
-    const restarts = await restartsOf(connection, namespace);
-    const instanceLines = [
-      `connected instances: ${preview.instances}, other readers: ${preview.otherReaders}`,
-      ...coverageLines(preview),
-      ...restartLines(restarts),
-    ];
-    const number = givenNumber ?? preview.latest?.number;
-    if (number === undefined)
-      return print(run.io, output, { ...preview, restarts }, () => linesText([noRolloutText(namespace, restarts), ...instanceLines]));
-    const { data } = await client.changeRequests.rollout({ namespace, number }, read);
-    const returningCount = data.state === 'rolled-back' && data.id === preview.latest?.id ? (restarts?.returning ?? 0) : 0;
-    const isHeld = restarts?.holds.every(({ kind }) => kind === 'write') === true && restarts.counts.waiting === 0;
-    const advice = data.immediate === true || isHeld ? '' : `. To return all at once: ${immediateCommand(data)}`;
-    const lines = [
-      `${namespace} #${number}: ${data.status}`,
-      ...resumeLines(data),
-      ...(returningCount === 0 ? [] : [`still on the candidate: ${countOf(returningCount, 'instance')}${advice}`]),
-      ...instanceLines,
-      ...stageLines(data),
-      ...(data.metrics ?? []).map((one) => `  ${one.status}`),
-      ...(data.services ?? []).map((service) => `service ${service.name}: ${serviceProgress(data, service)}`),
-      ...data.instances.map((instance) => instanceLine(data, instance)),
-      ...(data.nextCursor === null ? [] : ['  and more']),
-    ];
-    return print(run.io, output, { ...data, restarts }, () => linesText(lines));
-  });
+  const connection = await run.connect();
+  if (flagOption(run, 'watch')) return watchRollout(run, connection, await findRollout(run, connection, args, 'status'));
+  const { client, read, output } = connection;
+  // This read leaves a stale node, and the next ones reuse its connection.
+  const { data: preview } = await client.changeRequests.previewRollout(namespace, read);
+  await printNotes(run, await quorumLines(connection, namespace));
+  const restarts = await restartsOf(connection, namespace);
+  const instanceLines = [
+    `connected instances: ${preview.instances}, other readers: ${preview.otherReaders}`,
+    ...coverageLines(preview),
+    ...restartLines(restarts),
+  ];
+  const number = givenNumber ?? preview.latest?.number;
+  if (number === undefined)
+    return print(run.io, output, { ...preview, restarts }, () => linesText([noRolloutText(namespace, restarts), ...instanceLines]));
+  const { data } = await client.changeRequests.rollout({ namespace, number }, read);
+  const returningCount = data.state === 'rolled-back' && data.id === preview.latest?.id ? (restarts?.returning ?? 0) : 0;
+  const isHeld = restarts?.holds.every(({ kind }) => kind === 'write') === true && restarts.counts.waiting === 0;
+  const advice = data.immediate === true || isHeld ? '' : `. To return all at once: ${immediateCommand(data)}`;
+  const lines = [
+    `${namespace} #${number}: ${data.status}`,
+    ...resumeLines(data),
+    ...(returningCount === 0 ? [] : [`still on the candidate: ${countOf(returningCount, 'instance')}${advice}`]),
+    ...instanceLines,
+    ...stageLines(data),
+    ...(data.metrics ?? []).map((one) => `  ${one.status}`),
+    ...(data.services ?? []).map((service) => `service ${service.name}: ${serviceProgress(data, service)}`),
+    ...data.instances.map((instance) => instanceLine(data, instance)),
+    ...(data.nextCursor === null ? [] : ['  and more']),
+  ];
+  return print(run.io, output, { ...data, restarts }, () => linesText(lines));
 }
 
 /** Says how a rollout has ended, and which command continues from there. */
@@ -150,26 +147,25 @@ const HELD_WRITE_NOTE = 'instances that would get a held write keep the candidat
 
 export function control(action: RolloutAction): (run: Run, args: readonly string[]) => Promise<undefined> {
   return async (run, args) => {
-    await withClient(run, async (connection) => {
-      const { client, write, output } = connection;
-      const name = await findRollout(run, connection, args, action);
-      const readRollout = async (): Promise<Rollout> =>
-        (await client.changeRequests.rollout(name, { ...write, ...LATEST }).catch(rethrowWithQuorumHint)).data;
-      const { id, plan } = await readRollout();
-      // Without a limit every rollback is immediate, and the nodes may not know the field.
-      const immediate = (flagOption(run, 'immediate') && plan.maxUnavailable !== undefined) || undefined;
-      try {
-        await client.changeRequests.controlRollout(name, { id, action, immediate, emergency: textOption(run, 'emergency') }, write);
-      } catch (cause) {
-        const ended = isConfmanError(cause, 'rollout-ended') ? await readRollout() : null;
-        throw ended?.id === id ? new CommandError(`${explain(cause)}\n  ${endText(ended)}`, EXIT.conflict, { cause }) : cause;
-      }
-      const data = await readRollout();
-      const restarts = action === 'rollback' ? await restartsOf(connection, name.namespace) : undefined;
-      const holds = restarts?.holds.some(({ kind }) => kind === 'write') === true ? [HELD_WRITE_NOTE, ...holdLines(restarts)] : [];
-      await print(run.io, output, data, () =>
-        linesText([`${name.namespace} #${name.number}: ${data.status}`, ...resumeLines(data), ...returnLines(data), ...holds]),
-      );
-    });
+    const connection = await run.connect();
+    const { client, write, output } = connection;
+    const name = await findRollout(run, connection, args, action);
+    const readRollout = async (): Promise<Rollout> =>
+      (await client.changeRequests.rollout(name, { ...write, ...LATEST }).catch(rethrowWithQuorumHint)).data;
+    const { id, plan } = await readRollout();
+    // Without a limit every rollback is immediate, and the nodes may not know the field.
+    const immediate = (flagOption(run, 'immediate') && plan.maxUnavailable !== undefined) || undefined;
+    try {
+      await client.changeRequests.controlRollout(name, { id, action, immediate, emergency: textOption(run, 'emergency') }, write);
+    } catch (cause) {
+      const ended = isConfmanError(cause, 'rollout-ended') ? await readRollout() : null;
+      throw ended?.id === id ? new CommandError(`${explain(cause)}\n  ${endText(ended)}`, EXIT.conflict, { cause }) : cause;
+    }
+    const data = await readRollout();
+    const restarts = action === 'rollback' ? await restartsOf(connection, name.namespace) : undefined;
+    const holds = restarts?.holds.some(({ kind }) => kind === 'write') === true ? [HELD_WRITE_NOTE, ...holdLines(restarts)] : [];
+    await print(run.io, output, data, () =>
+      linesText([`${name.namespace} #${name.number}: ${data.status}`, ...resumeLines(data), ...returnLines(data), ...holds]),
+    );
   };
 }

@@ -4,7 +4,6 @@ import { type EntryName, candidatesOf, newEntryNameOf, pathError, readablePath }
 import { CommandError, UsageError } from '../../exit.ts';
 import { print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
-import { withClient } from '../../with-client.ts';
 
 const ABSENT_CODES = ['entry-not-found', 'namespace-not-found', 'forbidden'] as const;
 
@@ -24,19 +23,18 @@ export async function wherePath(run: Run, text: string): Promise<undefined> {
   const pathViolation = pathError(path);
   if (pathViolation !== null) throw new UsageError(pathViolation);
   const candidates = candidatesOf(path);
-  await withClient(run, async ({ client, read, output }) => {
-    const readOptions = { ...read, consistency: read.consistency ?? 'linearizable' } as const;
-    const entries: EntryName[] = [];
-    const namespaces = new Set<string>();
-    for (const { namespace, key } of candidates) {
-      if (!(await exists(client.namespaces.get(namespace, readOptions)))) continue;
-      namespaces.add(namespace);
-      if (await exists(client.config.get(namespace, key, { ...readOptions, restricted: 'omit' }))) entries.push({ namespace, key });
-    }
-    const target = entries[0] ?? newEntryNameOf(path, (namespace) => namespaces.has(namespace));
-    if (target === null) throw new CommandError(`no entry can have the path ${path}`);
-    await print(run.io, output, { path, entries, target }, () => describe(path, entries, target));
-  });
+  const { client, read, output } = await run.connect();
+  const readOptions = { ...read, consistency: read.consistency ?? 'linearizable' } as const;
+  const entries: EntryName[] = [];
+  const namespaces = new Set<string>();
+  for (const { namespace, key } of candidates) {
+    if (!(await exists(client.namespaces.get(namespace, readOptions)))) continue;
+    namespaces.add(namespace);
+    if (await exists(client.config.get(namespace, key, { ...readOptions, restricted: 'omit' }))) entries.push({ namespace, key });
+  }
+  const target = entries[0] ?? newEntryNameOf(path, (namespace) => namespaces.has(namespace));
+  if (target === null) throw new CommandError(`no entry can have the path ${path}`);
+  await print(run.io, output, { path, entries, target }, () => describe(path, entries, target));
 }
 
 function describe(path: string, [first, ...hidden]: readonly EntryName[], { namespace, key }: EntryName): string {

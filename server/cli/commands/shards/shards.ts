@@ -11,7 +11,6 @@ import { confirm, print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { textTable } from '../../text-table.ts';
 import { wherePath } from './consul-path.ts';
-import { withClient } from '../../with-client.ts';
 
 function groupArgument(text: string | undefined): string {
   if (text === undefined || !isGroupId(text)) throw new UsageError('a group is a lower-case letter, then at most 31 of a-z, 0-9 and "-"');
@@ -28,25 +27,23 @@ export async function where(run: Run, [name]: readonly string[]): Promise<undefi
   if (path !== undefined && name !== undefined) throw new UsageError('give a namespace or --path, not both');
   if (path !== undefined) return wherePath(run, path);
   const namespace = namespaceArgument(name);
-  await withClient(run, async ({ client, read, output }) => {
-    const { data } = await client.shards.placement(namespace, read);
-    await print(run.io, output, data, () => {
-      const why =
-        data.by === 'prefix'
-          ? `by the route ${data.prefix ?? ''}`
-          : data.by === 'move'
-            ? `until the move ${data.move ?? ''} is done`
-            : `by partition ${data.partition}`;
-      return `${data.namespace} is in the group ${data.group}, ${why}.\n`;
-    });
+  const { client, read, output } = await run.connect();
+  const { data } = await client.shards.placement(namespace, read);
+  await print(run.io, output, data, () => {
+    const why =
+      data.by === 'prefix'
+        ? `by the route ${data.prefix ?? ''}`
+        : data.by === 'move'
+          ? `until the move ${data.move ?? ''} is done`
+          : `by partition ${data.partition}`;
+    return `${data.namespace} is in the group ${data.group}, ${why}.\n`;
   });
 }
 
 export async function routes(run: Run): Promise<undefined> {
-  await withClient(run, async ({ client, read, output }) => {
-    const { data } = await client.shards.registry(read);
-    await print(run.io, output, data, () => registryText(data));
-  });
+  const { client, read, output } = await run.connect();
+  const { data } = await client.shards.registry(read);
+  await print(run.io, output, data, () => registryText(data));
 }
 
 function registryText({ epoch, groups, routes: prefixes, moves }: Registry): string {
@@ -89,17 +86,16 @@ type SendChange = (connection: Connection, options: ShardOptions) => Promise<Ans
 
 /** Shows the plan of a change, asks for confirmation, and makes the change. */
 async function runChange(run: Run, send: SendChange, prompt: string): Promise<undefined> {
-  await withClient(run, async (connection) => {
-    const { write, output } = connection;
-    const dryRun = flagOption(run, 'dryRun');
-    const shouldPrompt = !dryRun && !flagOption(run, 'yes') && run.io.stdin.isTerminal;
-    if (shouldPrompt) {
-      const { data: plan } = await send(connection, { ...write, dryRun: true });
-      if (!(await confirm(run.io, `${outcomeText(plan)}${prompt}?`))) throw new CommandError('nothing was changed');
-    }
-    const { data } = await send(connection, { ...write, dryRun });
-    await print(run.io, output, data, () => outcomeText(data));
-  });
+  const connection = await run.connect();
+  const { write, output } = connection;
+  const dryRun = flagOption(run, 'dryRun');
+  const shouldPrompt = !dryRun && !flagOption(run, 'yes') && run.io.stdin.isTerminal;
+  if (shouldPrompt) {
+    const { data: plan } = await send(connection, { ...write, dryRun: true });
+    if (!(await confirm(run.io, `${outcomeText(plan)}${prompt}?`))) throw new CommandError('nothing was changed');
+  }
+  const { data } = await send(connection, { ...write, dryRun });
+  await print(run.io, output, data, () => outcomeText(data));
 }
 
 function outcomeText(outcome: ShardOutcome): string {

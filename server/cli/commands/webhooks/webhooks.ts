@@ -4,48 +4,44 @@ import { readValueFile, textOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import { print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
-import { withClient } from '../../with-client.ts';
 
 const resultText = ({ ok, status, error }: WebhookDelivery): string => `${ok ? 'delivered' : 'failed'}: ${error ?? `HTTP ${status}`}`;
 
 export async function list(run: Run): Promise<undefined> {
-  await withClient(run, async ({ client, read, output }) => {
-    const { items } = (await client.webhooks.list(read)).data;
-    await print(run.io, output, items, () => ({
-      header: ['NAME', 'STATE', 'HOST', 'FORMAT', 'NAMESPACES', 'EVENTS', 'PER'],
-      rows: items.map(({ name, state, host, format, namespaces, events, batch }) => [
-        name,
-        state,
-        host,
-        format,
-        namespaces.join() || 'all',
-        events.join(),
-        batch ? 'batch' : 'key',
-      ]),
-    }));
-    for (const { name } of items.filter(({ state }) => state === 'paused-after-410'))
-      await run.io.stderr.write(
-        `confman: the receiver of ${name} responded with 410 Gone: repair it or put a new --url, then run ${COMMAND} webhooks resume ${name}\n`,
-      );
-  });
+  const { client, read, output } = await run.connect();
+  const { items } = (await client.webhooks.list(read)).data;
+  await print(run.io, output, items, () => ({
+    header: ['NAME', 'STATE', 'HOST', 'FORMAT', 'NAMESPACES', 'EVENTS', 'PER'],
+    rows: items.map(({ name, state, host, format, namespaces, events, batch }) => [
+      name,
+      state,
+      host,
+      format,
+      namespaces.join() || 'all',
+      events.join(),
+      batch ? 'batch' : 'key',
+    ]),
+  }));
+  for (const { name } of items.filter(({ state }) => state === 'paused-after-410'))
+    await run.io.stderr.write(
+      `confman: the receiver of ${name} responded with 410 Gone: repair it or put a new --url, then run ${COMMAND} webhooks resume ${name}\n`,
+    );
 }
 
 export async function deliveries(run: Run, [name = '']: readonly string[]): Promise<undefined> {
-  await withClient(run, async ({ client, read, output }) => {
-    const items = (await client.webhooks.get(name, read)).data.deliveries;
-    await print(run.io, output, items, () => ({
-      header: ['TIME', 'EVENT', 'ID', 'RESULT', 'NAMESPACE', 'KEY'],
-      rows: items.map((item) => [item.time, item.type, item.id, resultText(item), item.namespace ?? '', item.key ?? '']),
-    }));
-  });
+  const { client, read, output } = await run.connect();
+  const items = (await client.webhooks.get(name, read)).data.deliveries;
+  await print(run.io, output, items, () => ({
+    header: ['TIME', 'EVENT', 'ID', 'RESULT', 'NAMESPACE', 'KEY'],
+    rows: items.map((item) => [item.time, item.type, item.id, resultText(item), item.namespace ?? '', item.key ?? '']),
+  }));
 }
 
 export async function sendTest(run: Run, [name = '']: readonly string[]): Promise<number> {
-  return withClient(run, async ({ client, slowWrite, output }) => {
-    const { data } = await client.webhooks.test(name, slowWrite);
-    await print(run.io, output, data, () => `${resultText(data)}\n`);
-    return data.ok ? 0 : 1;
-  });
+  const { client, slowWrite, output } = await run.connect();
+  const { data } = await client.webhooks.test(name, slowWrite);
+  await print(run.io, output, data, () => `${resultText(data)}\n`);
+  return data.ok ? 0 : 1;
 }
 
 async function runChange(
@@ -53,11 +49,10 @@ async function runChange(
   doneText: string,
   send: (connection: Connection) => Promise<{ readonly data: WebhookChange }>,
 ): Promise<undefined> {
-  await withClient(run, async (connection) => {
-    const { data } = await send(connection);
-    const secret = data.secret === null ? '' : `Signing secret, shown only now: ${data.secret}\n`;
-    await print(run.io, connection.output, data, () => `${data.name}: ${doneText}\n${secret}`);
-  });
+  const connection = await run.connect();
+  const { data } = await send(connection);
+  const secret = data.secret === null ? '' : `Signing secret, shown only now: ${data.secret}\n`;
+  await print(run.io, connection.output, data, () => `${data.name}: ${doneText}\n${secret}`);
 }
 
 export async function put(run: Run, [name = '']: readonly string[]): Promise<undefined> {

@@ -53,7 +53,14 @@ async function subscribed(fallback: boolean): Promise<Instance> {
 async function supervised(fallback: boolean): Promise<Instance> {
   const { io } = captureIo('/', { env: {} });
   const options = { namespace: ['app'], state: false, fallback, healthTcp: 'node.test:1' };
-  const run: Run = { io, flags: { endpoint: 'http://node.test' }, kind: 'read', options, explicit: () => false };
+  const run: Run = {
+    io,
+    flags: { endpoint: 'http://node.test' },
+    kind: 'read',
+    options,
+    explicit: () => false,
+    connect: () => connect(run),
+  };
   const onNotice = (): void => undefined;
   const opening = { consumer: [], service: 'web', once: false, live: false, checked: true, onNotice };
   const source = await openSettings(run, opening, async () => ({ ...(await connect(run)), client: clientOf() }));
