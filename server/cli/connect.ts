@@ -13,6 +13,7 @@ import { allSettingNames } from '../libraries/config/setting-names.ts';
 import { type ResolvedSettings, resolveSettings } from '../libraries/config/sources.ts';
 import { isLoopback } from '../libraries/config/units.ts';
 import { forwardingReads } from './forward-reads.ts';
+import { type Table, print } from './print.ts';
 import { recallingVersions } from './recall-versions.ts';
 import { CookieJar, savedLogin } from './saved-logins.ts';
 import { historyOfToken, StateFile, stateFilePath } from './state-file.ts';
@@ -44,6 +45,8 @@ export interface Connection {
   /** Holds the session of `login`, if that is the credential. */
   readonly jar: CookieJar;
   readonly output: OutputFormat | null;
+  /** Prints a result in the format of `output`. `table` returns its form for people. */
+  readonly print: (data: unknown, table: () => Table | string) => Promise<void>;
   /** Options for every read, from the flags. */
   readonly read: ReadOptions;
   /** Like `read`, for what a write is based on. Only the flag weakens that, or a default of `eventual` if nothing is written. */
@@ -125,6 +128,7 @@ export async function connect(run: Caller, subscriber: Subscriber | null = null)
     },
     jar,
     output: values.output,
+    print: (data, table) => print(io, values.output, data, table),
     ...readOptions(values, run),
     write: callOptions(values, io),
     slowWrite: {

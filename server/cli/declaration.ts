@@ -20,7 +20,7 @@ export interface Run {
 }
 
 /** Runs a command. @returns the exit code; undefined means 0 */
-type Action = (run: Run, args: readonly string[]) => Promise<number | undefined>;
+type Action = (run: Run, args: readonly string[]) => Promise<number | void>;
 
 export interface DocumentedCommand {
   /** The name, followed by the arguments: `get <namespace> <key>`. */

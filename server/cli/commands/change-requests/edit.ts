@@ -7,7 +7,7 @@ import { flagOption, keyArgument, numberArgument, readValueFile, refuseOptions, 
 import { editValue } from '../../editor.ts';
 import type { Connection } from '../../connect.ts';
 import { CommandError, EXIT, UsageError, exitCodeOf, explain } from '../../exit.ts';
-import { confirm, print } from '../../print.ts';
+import { confirm } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { printable } from '../../text-table.ts';
 import { type Change, readNamespace } from '../../plan/plan.ts';
@@ -19,7 +19,7 @@ type Operation = NonNullable<RequestEdit['operations']>[number];
 type ProposedChange = ChangeRequest['changes'][number];
 
 async function save(run: Run, connection: Connection, request: ChangeRequest, body: Omit<RequestEdit, 'iteration'>): Promise<void> {
-  const { client, write, output } = connection;
+  const { client, write, print } = connection;
   const { data } = await client.changeRequests.edit(request, { ...body, iteration: iterationOf(run, request, false) }, write);
   const { length } = request.reviews;
   const effects = [
@@ -29,7 +29,7 @@ async function save(run: Run, connection: Connection, request: ChangeRequest, bo
     ...(isActive(request.rollout?.state) ? ['rollout rolled back'] : []),
   ];
   const { status } = await readRequest(connection, request);
-  await print(run.io, output, data, () => `${nameOf(data)}: ${effects.join(', ')}. ${status}\n`);
+  await print(data, () => `${nameOf(data)}: ${effects.join(', ')}. ${status}\n`);
 }
 
 /** Reads the changes of a request, with restricted values only if one of `keys` has one. */
@@ -50,7 +50,7 @@ async function revealChanges(
   }
 }
 
-export async function edit(run: Run, args: readonly string[]): Promise<undefined> {
+export async function edit(run: Run, args: readonly string[]): Promise<void> {
   const name = requestArguments(args);
   const [keyText, valueText] = args.slice(2);
   const texts = { title: textOption(run, 'title'), description: textOption(run, 'description') };
@@ -59,8 +59,7 @@ export async function edit(run: Run, args: readonly string[]): Promise<undefined
     refuseOptions(run, ['file', 'type', 'delete', 'drop', 'revision'], 'needs a key');
     if (Object.values(fields).every((field) => field === undefined)) throw new UsageError('give a key, --title, --description or --ready');
     const connection = await run.connect();
-    await save(run, connection, await readRequest(connection, name), fields);
-    return;
+    return save(run, connection, await readRequest(connection, name), fields);
   }
   if (valueText !== undefined) refuseOptions(run, ['file', 'delete', 'drop'], 'cannot be combined with a value');
   const [key, type] = [keyArgument(keyText), textOption(run, 'type') as EntryType | undefined];
@@ -97,7 +96,7 @@ function rebaseChange(namespace: string, { op, key, type, value, description }: 
 }
 
 /** Bases the outdated changes of a request on the current entries, after showing what they would then overwrite. */
-export async function update(run: Run, args: readonly string[]): Promise<undefined> {
+export async function update(run: Run, args: readonly string[]): Promise<void> {
   const name = requestArguments(args);
   const { namespace } = name;
   const connection = await run.connect();
@@ -105,7 +104,7 @@ export async function update(run: Run, args: readonly string[]): Promise<undefin
   const { number, iteration, state, outOfDate } = request;
   if (state !== 'open' && state !== 'draft') throw new CommandError(`${nameOf(name)} is ${state}`, EXIT.conflict);
   if (outOfDate.length === 0)
-    return print(run.io, connection.output, { namespace, number, iteration, state }, () => `${nameOf(name)}: already up to date\n`);
+    return connection.print({ namespace, number, iteration, state }, () => `${nameOf(name)}: already up to date\n`);
   const outdated = (await revealChanges(connection, request, outOfDate)).filter(({ key }) => outOfDate.includes(key));
   const current = await readNamespace(connection, namespace, 'omit');
   const changes = outdated.flatMap((change) => rebaseChange(namespace, change, current.get(change.key) ?? null) ?? []);

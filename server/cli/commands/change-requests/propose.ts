@@ -9,7 +9,6 @@ import { inBatches } from '../../../../lib/changes/batches.ts';
 import { confirmOption, flagOption, textOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import { CommandError, UsageError, exitCodeOf, explain } from '../../exit.ts';
-import { print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { defaultTitle, openChangeRequest, type RequestProposal } from '../../../../lib/changes/proposal.ts';
@@ -111,16 +110,16 @@ export async function propose(
   operations: readonly BatchOperation[],
   title?: string,
 ): Promise<void> {
-  const { client, write, output } = connection;
+  const { client, write, print } = connection;
   if (!flagOption(run, 'dryRun')) {
     const receipt = await openRequest(run, connection, namespace, { operations, title });
     if (flagOption(run, 'rollout')) return (await import('../rollouts/wait.ts')).watchOrDetach(run, connection, receipt);
-    return print(run.io, output, receipt, () => receiptText(run, receipt));
+    return print(receipt, () => receiptText(run, receipt));
   }
   await awaitDryRun(run, client.config.dryRunBatch(namespace, { operations: [...operations] }, write));
   await announceRollout(run, connection, namespace);
   const { data, text } = await dryRunPreview(connection, namespace, operations);
-  return print(run.io, output, { dryRun: true, namespace, ...data }, () => `${namespace}: a change request would be opened\n${text}`);
+  return print({ dryRun: true, namespace, ...data }, () => `${namespace}: a change request would be opened\n${text}`);
 }
 
 /** Awaits a dry run. It reports `review-required` only for valid values, which is no error for a command that proposes them. */
@@ -171,12 +170,7 @@ export async function proposeAll(
   const requests: OpenedRequest[] = [];
   const lastByNamespace = new Map<string, OpenedRequest>();
   const report = async (ifNone = 'No change request was opened.\n'): Promise<void> =>
-    print(
-      run.io,
-      connection.output,
-      { requests, superseded: earlier?.superseded },
-      () => requests.map((one) => receiptText(run, one)).join('') || ifNone,
-    );
+    connection.print({ requests, superseded: earlier?.superseded }, () => requests.map((one) => receiptText(run, one)).join('') || ifNone);
   try {
     for (const [namespace, batches] of batchesByNamespace) {
       const reused = reusedByNamespace.get(namespace) ?? [];

@@ -9,7 +9,6 @@ import { confirmOption, flagOption, namespaceArgument, numberArgument, textOptio
 import type { Connection } from '../../connect.ts';
 import { CommandError, EXIT } from '../../exit.ts';
 import { printList } from '../../print-list.ts';
-import { print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { preview, printable } from '../../text-table.ts';
 import { receiptText } from './propose.ts';
@@ -56,7 +55,7 @@ async function send(
   const name = requestArguments(args);
   const connection = await run.connect();
   const { data } = await step(connection, await readRequest(connection, name));
-  await print(run.io, connection.output, data, () => (resultText === null ? receiptText(run, data) : `${nameOf(data)}: ${resultText}\n`));
+  await connection.print(data, () => (resultText === null ? receiptText(run, data) : `${nameOf(data)}: ${resultText}\n`));
 }
 
 /**
@@ -103,7 +102,7 @@ export function act(action: 'close' | 'reopen' | 'acknowledge'): Action {
 export async function revert(run: Run, args: readonly string[]): Promise<undefined> {
   const name = requestArguments(args);
   const connection = await run.connect();
-  const { client, write, output } = connection;
+  const { client, write, print } = connection;
   const { required } = (await client.changeRequests.previewRollout(name.namespace, write)).data;
   const { data } = await client.changeRequests.revert(name, {}, write);
   const opened = `${data.namespace} ${data.number}`;
@@ -112,7 +111,7 @@ export async function revert(run: Run, args: readonly string[]): Promise<undefin
   if (outOfDate.length > 0) throw new CommandError(conflict, EXIT.conflict);
   const next = required ? `rollout start ${opened}` : `requests publish ${opened}${isApproved ? '' : ' --when-approved'}`;
   const effect = `the values of #${name.number} stay in effect until it is published: confman ${next}\n`;
-  await print(run.io, output, data, () => receiptText(run, data) + effect);
+  await print(data, () => receiptText(run, data) + effect);
 }
 
 export async function comment(run: Run, args: readonly string[]): Promise<undefined> {

@@ -6,7 +6,6 @@ import { type MaskedPair, maskFields } from '../../../../lib/values/mask-fields.
 import type { ChangeRequest } from '../../../../lib/contract/schemas/change-requests.ts';
 import { flagOption } from '../../arguments.ts';
 import { unifiedDiff } from '../../line-diff.ts';
-import { print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { readPolicies } from '../../read-policies.ts';
 import { printable } from '../../text-table.ts';
@@ -93,10 +92,10 @@ async function previewOf(connection: Connection, policyOf: PolicyOf, request: Ch
   return { rows, notes: dependents.length === 0 ? notes : [{ path: namespace, text }, ...notes] };
 }
 
-export async function show(run: Run, args: readonly string[]): Promise<undefined> {
+export async function show(run: Run, args: readonly string[]): Promise<void> {
   const name = requestArguments(args);
   const connection = await run.connect();
-  const { client, read, output } = connection;
+  const { client, read, print } = connection;
   const restricted = flagOption(run, 'reveal') ? undefined : 'omit';
   const [{ data }, policyOf, stored] = await Promise.all([
     client.changeRequests.get(name, { ...read, restricted }),
@@ -114,5 +113,5 @@ export async function show(run: Run, args: readonly string[]): Promise<undefined
   };
   const shown = flagOption(run, 'reveal') ? data : { ...data, changes: data.changes.map(mask) };
   const preview = await previewOf(connection, policyOf, data);
-  await print(run.io, output, { ...shown, resolved: resolvedData(preview.rows) }, () => requestText(shown, previewLines(preview)));
+  await print({ ...shown, resolved: resolvedData(preview.rows) }, () => requestText(shown, previewLines(preview)));
 }

@@ -5,7 +5,7 @@ import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { nodeIdError } from '../../../../lib/contract/names.ts';
 import { flagOption, textOption } from '../../arguments.ts';
 import { CommandError, UsageError } from '../../exit.ts';
-import { type Table, confirm, print } from '../../print.ts';
+import { type Table, confirm } from '../../print.ts';
 import { ageText, readStatusWithOptions, readStatus } from './status.ts';
 import type { ClusterStatus, NodeRow } from '../../../../lib/contract/cluster.ts';
 import type { AddMemberRequest, MemberRole } from '../../../../lib/contract/schemas/cluster.ts';
@@ -15,7 +15,7 @@ import type { Run } from '../../declaration.ts';
 export async function listMembers(run: Run): Promise<undefined> {
   const connection = await run.connect();
   const data = await readStatusWithOptions(run, connection);
-  await print(run.io, connection.output, data.nodes, () => memberTable(data));
+  await connection.print(data.nodes, () => memberTable(data));
 }
 
 function memberTable(data: ClusterStatus): Table {
@@ -59,7 +59,7 @@ export async function addMember(run: Run, [id = '']: readonly string[]): Promise
   const [peer = '', url = ''] = [textOption(run, 'peer'), textOption(run, 'url')];
   const connection = await run.connect();
   const readReplica = flagOption(run, 'readReplica') || undefined;
-  await add(run, connection, { id: nodeArgument(id), peer, url: plainUrl(url), replaces: textOption(run, 'replaces'), readReplica });
+  await add(connection, { id: nodeArgument(id), peer, url: plainUrl(url), replaces: textOption(run, 'replaces'), readReplica });
 }
 
 export async function replaceMember(run: Run, [id = '']: readonly string[]): Promise<undefined> {
@@ -78,14 +78,14 @@ export async function replaceMember(run: Run, [id = '']: readonly string[]): Pro
       : `Let ${replacement} take the place of ${name}, which is removed once ${replacement} has caught up?`;
   if (!flagOption(run, 'yes') && run.io.stdin.isTerminal && !(await confirm(run.io, prompt)))
     throw new CommandError('nothing was replaced');
-  await add(run, connection, { id: nodeArgument(replacement), peer, url: plainUrl(url), replaces: name });
+  await add(connection, { id: nodeArgument(replacement), peer, url: plainUrl(url), replaces: name });
 }
 
-async function add(run: Run, connection: Connection, body: AddMemberRequest): Promise<void> {
-  const { client, write, output, endpoints } = connection;
+async function add(connection: Connection, body: AddMemberRequest): Promise<void> {
+  const { client, write, print, endpoints } = connection;
   const status = await readStatus({ ...connection, read: { ...write, minVersion: undefined } });
   const { data } = await client.cluster.addMember(body, write);
-  await print(run.io, output, data, () => {
+  await print(data, () => {
     const role = data.role === 'learner' ? 'a learner' : 'a read replica';
     const resultText =
       data.replaces === null
@@ -109,9 +109,9 @@ export async function removeMember(run: Run, [id = '']: readonly string[]): Prom
   const name = nodeArgument(id);
   if (!flagOption(run, 'yes') && run.io.stdin.isTerminal && !(await confirm(run.io, `Remove ${name} permanently?`)))
     throw new CommandError('nothing was removed');
-  const { client, write, output } = await run.connect();
+  const { client, write, print } = await run.connect();
   const { data } = await client.cluster.removeMember(name, write);
-  await print(run.io, output, data, () => `${data.id}: removed, version ${data.version}; its process stops by itself\n`);
+  await print(data, () => `${data.id}: removed, version ${data.version}; its process stops by itself\n`);
 }
 
 export async function promoteMember(run: Run, [id = '']: readonly string[]): Promise<undefined> {
@@ -124,18 +124,18 @@ export async function demoteMember(run: Run, [id = '']: readonly string[]): Prom
 
 async function setRole(run: Run, id: string, role: MemberRole['role'], resultText: string, unchangedText: string): Promise<void> {
   const name = nodeArgument(id);
-  const { client, write, output } = await run.connect();
+  const { client, write, print } = await run.connect();
   const { data } = await client.cluster.setMemberRole(name, role, write);
-  await print(run.io, output, data, () =>
+  await print(data, () =>
     data.changed ? `${name}: ${resultText}, version ${data.version}\n` : `${name} ${unchangedText}: nothing was changed\n`,
   );
 }
 
 export async function transferLeader(run: Run, [id = '']: readonly string[]): Promise<undefined> {
   const name = nodeArgument(id);
-  const { client, write, output } = await run.connect();
+  const { client, write, print } = await run.connect();
   const { data } = await client.cluster.transferLeader(textOption(run, 'group') ?? DEFAULT_GROUP, name, write);
-  await print(run.io, output, data, () => `${data.leader} is the leader of ${data.group}\n`);
+  await print(data, () => `${data.leader} is the leader of ${data.group}\n`);
 }
 
 function nodeArgument(text: string): string {

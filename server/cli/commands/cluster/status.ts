@@ -1,7 +1,7 @@
 import { nodeFailuresText } from '../../../../lib/contract/cluster-health.ts';
 import { flagOption } from '../../arguments.ts';
 import { EXIT } from '../../exit.ts';
-import { type Table, print } from '../../print.ts';
+import type { Table } from '../../print.ts';
 import { sizeText, textTable } from '../../text-table.ts';
 import { linesText } from '../rollouts/coverage.ts';
 import { restartLines, restartsOf } from '../rollouts/restarts.ts';
@@ -34,14 +34,14 @@ export async function status(run: Run): Promise<number> {
   const data = await readStatusWithOptions(run, connection);
   const restarts = data.cluster.verdict === 'unavailable' ? undefined : await restartsOf(connection);
   const lines = restartLines(restarts, true);
-  await print(run.io, connection.output, { ...data, restarts }, () => describe(data) + (lines.length === 0 ? '' : `\n${linesText(lines)}`));
+  await connection.print({ ...data, restarts }, () => describe(data) + (lines.length === 0 ? '' : `\n${linesText(lines)}`));
   return flagOption(run, 'check') ? CHECK_EXIT[data.cluster.verdict] : EXIT.ok;
 }
 
 export async function groups(run: Run): Promise<undefined> {
   const connection = await run.connect();
   const data = await readStatusWithOptions(run, connection);
-  await print(run.io, connection.output, data.groups, () => groupTable(data.groups));
+  await connection.print(data.groups, () => groupTable(data.groups));
 }
 
 function describe(data: ClusterStatus): string {

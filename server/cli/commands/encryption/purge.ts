@@ -3,7 +3,7 @@ import type { PurgeDryRun } from '../../../../lib/contract/schemas/encryption.ts
 import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { flagOption, keyArgument, namespaceArgument, numberArgument, textOption } from '../../arguments.ts';
 import { CommandError, UsageError } from '../../exit.ts';
-import { confirm, print } from '../../print.ts';
+import { confirm } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 
 type Preview = Omit<PurgeDryRun, 'drafts'> & Partial<Pick<PurgeDryRun, 'drafts'>>;
@@ -30,22 +30,22 @@ function textOf(headline: string, { revisions, finishedRequests, openRequests, d
   ].join('\n');
 }
 
-export async function purge(run: Run, [namespaceText, keyText, ...revisionTexts]: readonly string[]): Promise<undefined> {
+export async function purge(run: Run, [namespaceText, keyText, ...revisionTexts]: readonly string[]): Promise<void> {
   const { io } = run;
   const [namespace, key] = [namespaceArgument(namespaceText), keyArgument(keyText)];
   const revisions = revisionTexts.map((text) => numberArgument(text, 'a revision', 1));
   if (flagOption(run, 'requestsOnly') === revisions.length > 0)
     throw new UsageError(`either name the revisions to purge, which ${COMMAND} history lists, or use --requests-only`);
   const body = { revisions, discardDrafts: flagOption(run, 'discardDrafts') || undefined, message: textOption(run, 'message') };
-  const { client, write, output } = await run.connect();
+  const { client, write, print } = await run.connect();
   const { data: plan } = await client.config.dryRunPurge(namespace, key, body, write);
   const preview = textOf(`${namespace} ${key}: would purge`, plan);
-  if (flagOption(run, 'dryRun')) return print(io, output, plan, () => preview);
+  if (flagOption(run, 'dryRun')) return print(plan, () => preview);
   if (!flagOption(run, 'yes') && !(await confirm(io, `${preview}This cannot be undone. Purge?`)))
     throw new CommandError(io.stdin.isTerminal ? 'nothing was purged' : 'without a terminal, a purge needs --yes');
   const { data } = await client.config.purge(namespace, key, body, { ...write, confirm: namespace });
   const pending = data.pending.map((group) => `Pending: group ${group} has not confirmed, and is retried\n`).join('');
-  await print(io, output, data, () => textOf(`${namespace} ${key}: purged, version ${data.version}`, { ...plan, ...data }) + pending);
+  await print(data, () => textOf(`${namespace} ${key}: purged, version ${data.version}`, { ...plan, ...data }) + pending);
   return io.stderr.write(
     'confman: if the value is a credential, change it: clients and older backups still have it\n' +
       `confman: messages and comments stay; if one has the value, see ${COMMAND} redact\n` +

@@ -3,7 +3,7 @@ import type { Redaction } from '../../../../lib/contract/schemas/redaction.ts';
 import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { flagOption, readValueFile, textOption } from '../../arguments.ts';
 import { CommandError, UsageError } from '../../exit.ts';
-import { confirm, print } from '../../print.ts';
+import { confirm } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 
 function textOf({ dryRun, total, places }: Redaction): string {
@@ -18,21 +18,21 @@ function textOf({ dryRun, total, places }: Redaction): string {
   ].join('\n');
 }
 
-export async function redact(run: Run): Promise<undefined> {
+export async function redact(run: Run): Promise<void> {
   const { io } = run;
   const file = textOption(run, 'textFile');
   if (file === undefined) throw new UsageError('give the text with --text-file FILE, or with --text-file - on standard input');
   const body = { text: (await readValueFile(io, file)).replace(/\r?\n$/, ''), message: textOption(run, 'message') };
-  const { client, slowWrite, output } = await run.connect();
+  const { client, slowWrite, print } = await run.connect();
   if (flagOption(run, 'dryRun') || !flagOption(run, 'yes')) {
     const { data: plan } = await client.cluster.dryRunRedact(body, slowWrite);
-    if (flagOption(run, 'dryRun')) return print(io, output, plan, () => textOf(plan));
+    if (flagOption(run, 'dryRun')) return print(plan, () => textOf(plan));
     const canPrompt = io.stdin.isTerminal && file !== '-';
     if (!canPrompt || !(await confirm(io, `${textOf(plan)}This cannot be undone. Redact?`)))
       throw new CommandError(canPrompt ? 'nothing was redacted' : 'without a terminal to ask on, a redaction needs --yes');
   }
   const { data } = await client.cluster.redact(body, slowWrite);
-  await print(io, output, data, () => textOf(data));
+  await print(data, () => textOf(data));
   return io.stderr.write(
     'confman: if the text is a credential, change it: older backups and the receivers of webhooks still have it\n' +
       `confman: the nodes scrub their files in the background; see ${COMMAND} encryption status --wait\n`,

@@ -6,7 +6,7 @@ import type { EncryptionStatus } from '../../../../lib/contract/schemas/encrypti
 import { flagOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import type { Io } from '../../io.ts';
-import { hasColor, print } from '../../print.ts';
+import { hasColor } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { printable, textTable } from '../../text-table.ts';
 
@@ -60,7 +60,7 @@ export async function waitUntilIdle(io: Io, { client, read }: Connection): Promi
 
 export async function status(run: Run): Promise<undefined> {
   const connection = await run.connect();
-  const { client, read, output } = connection;
+  const { client, read, print } = connection;
   const state = flagOption(run, 'wait') ? await waitUntilIdle(run.io, connection) : (await client.cluster.encryption(read)).data;
-  await print(run.io, output, state, () => textOf(state, hasColor(run.io)));
+  await print(state, () => textOf(state, hasColor(run.io)));
 }

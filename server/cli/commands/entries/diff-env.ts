@@ -20,7 +20,7 @@ import {
 import { confirmOption, flagOption, keyArgument, namespaceArgument, refuseOptions, textOption, warnOfOptions } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import { CommandError, EXIT, UsageError } from '../../exit.ts';
-import { type Table, confirm, print } from '../../print.ts';
+import { type Table, confirm } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { preview, printable } from '../../text-table.ts';
 import { awaitDryRun, isProposing, propose } from '../change-requests/propose.ts';
@@ -38,43 +38,33 @@ export async function diffEnv(run: Run, args: readonly string[]): Promise<number
     return promote({ ...run, kind: 'update' }, args);
   }
   await warnOfOptions(run, ['message', 'yes', 'confirm', 'propose', 'whenApproved', 'emergency', 'rollout'], 'without --bring');
-  return withComparison(run, args, async ({ output }, from, to, rows) => {
-    const shown = flagOption(run, 'all') ? rows : rows.filter(({ state }) => state !== 'same');
-    await print(run.io, output, shown.map(rowJson), () =>
-      shown.length === 0 ? `${from} and ${to} are the same\n` : tableOf(from, to, shown),
-    );
-    return flagOption(run, 'exitCode') && rows.some(isDifference) ? EXIT.drift : EXIT.ok;
-  });
+  const { connection, from, to, rows } = await readComparison(run, args);
+  const shown = flagOption(run, 'all') ? rows : rows.filter(({ state }) => state !== 'same');
+  await connection.print(shown.map(rowJson), () => (shown.length === 0 ? `${from} and ${to} are the same\n` : tableOf(from, to, shown)));
+  return flagOption(run, 'exitCode') && rows.some(isDifference) ? EXIT.drift : EXIT.ok;
 }
 
 /** Copies differences to the second namespace. Deletions, secrets, inherited and environment-specific values are included only if they are named. */
 export async function promote(run: Run, args: readonly string[]): Promise<undefined> {
   const hasKeys = args.length > 2;
-  await withComparison(run, args, async (connection, from, to, rows) => {
-    for (const [reason, what] of hasKeys ? [] : Object.entries(NAMED_ONLY)) {
-      const skipped = rows.filter((row) => skipReason(row) === reason).map(({ key }) => printable(key));
-      if (skipped.length > 0) await run.io.stderr.write(`confman: ${what} promoted only when named; skipped: ${skipped.join(', ')}\n`);
-    }
-    const unpromotable = hasKeys ? rows.find((row) => row.state !== 'same' && !isPromotable(row)) : undefined;
-    if (unpromotable !== undefined)
-      throw new CommandError(
-        `${to} inherits ${printable(unpromotable.key)} from ${unpromotable.right?.origin}, so it can be deleted only there; nothing was changed`,
-      );
-    await promoteRows(
-      run,
-      connection,
-      from,
-      to,
-      rows.filter((row) => (hasKeys ? row.state !== 'same' : skipReason(row) === null)),
+  const { connection, from, to, rows } = await readComparison(run, args);
+  for (const [reason, what] of hasKeys ? [] : Object.entries(NAMED_ONLY)) {
+    const skipped = rows.filter((row) => skipReason(row) === reason).map(({ key }) => printable(key));
+    if (skipped.length > 0) await run.io.stderr.write(`confman: ${what} promoted only when named; skipped: ${skipped.join(', ')}\n`);
+  }
+  const unpromotable = hasKeys ? rows.find((row) => row.state !== 'same' && !isPromotable(row)) : undefined;
+  if (unpromotable !== undefined)
+    throw new CommandError(
+      `${to} inherits ${printable(unpromotable.key)} from ${unpromotable.right?.origin}, so it can be deleted only there; nothing was changed`,
     );
-  });
+  const chosen = rows.filter((row) => (hasKeys ? row.state !== 'same' : skipReason(row) === null));
+  await promoteRows(run, connection, from, to, chosen);
 }
 
-async function withComparison<T>(
+async function readComparison(
   run: Run,
   [fromText, toText, ...keyTexts]: readonly string[],
-  work: (connection: Connection, from: string, to: string, rows: readonly ComparedRow[]) => Promise<T>,
-): Promise<T> {
+): Promise<{ readonly connection: Connection; readonly from: string; readonly to: string; readonly rows: readonly ComparedRow[] }> {
   const [from, to] = [namespaceArgument(fromText), namespaceArgument(toText)];
   const keys = keyTexts.map(keyArgument);
   if (from === to) throw new UsageError('name two different namespaces');
@@ -82,7 +72,7 @@ async function withComparison<T>(
   const rows = await compare(connection, from, to, flagOption(run, 'own'));
   const unknown = keys.find((key) => !rows.some((row) => row.key === key));
   if (unknown !== undefined) throw new CommandError(`neither ${from} nor ${to} has the key ${unknown}`, EXIT.notFound);
-  return work(connection, from, to, keys.length === 0 ? rows : rows.filter(({ key }) => keys.includes(key)));
+  return { connection, from, to, rows: keys.length === 0 ? rows : rows.filter(({ key }) => keys.includes(key)) };
 }
 
 function tableOf(from: string, to: string, rows: readonly ComparedRow[]): Table {
@@ -117,7 +107,7 @@ async function revealRow({ client, read }: Connection, from: string, row: Compar
 }
 
 async function promoteRows(run: Run, connection: Connection, from: string, to: string, rows: readonly ComparedRow[]): Promise<void> {
-  const { client, read, write, output } = connection;
+  const { client, read, write, output, print } = connection;
   const revealed = await Promise.all(rows.map(async (row) => revealRow(connection, from, row)));
   const edits = promotionEdits(to, revealed);
   const operations = edits.map(operationOf);
@@ -136,7 +126,7 @@ async function promoteRows(run: Run, connection: Connection, from: string, to: s
   if (refusals.length > 0) throw new CommandError(['nothing was changed', ...refusals].join('\n'));
   const text = revealed.map(hintLine).join('') + previewText(resolved);
   if (flagOption(run, 'dryRun')) {
-    await print(run.io, output, rows.map(rowJson), () => tableOf(from, to, rows));
+    await print(rows.map(rowJson), () => tableOf(from, to, rows));
     await ((output ?? 'table') === 'table' ? run.io.stdout : run.io.stderr).write(text);
     await awaitDryRun(run, client.config.dryRunBatch(to, body, options));
     return;
@@ -152,12 +142,7 @@ async function promoteRows(run: Run, connection: Connection, from: string, to: s
     throw new CommandError(run.io.stdin.isTerminal ? 'nothing was changed' : 'without a terminal, promoting needs --yes');
   if (isProposing(run)) return propose(run, connection, to, operations, body.message);
   const { data } = await client.config.batch(to, body, options);
-  await print(
-    run.io,
-    output,
-    data,
-    () => `${to}: ${countOf(data.changes.length, 'key')} promoted from ${from}, version ${data.version}\n${list}`,
-  );
+  await print(data, () => `${to}: ${countOf(data.changes.length, 'key')} promoted from ${from}, version ${data.version}\n${list}`);
 }
 
 function hintLine({ key, secret, left, right }: ComparedRow): string {

@@ -1,7 +1,6 @@
 import { isConfmanError } from '../../../../lib/client/errors.ts';
 import { keyArgument, namespaceArgument, textOption } from '../../arguments.ts';
 import { editorOf, editValue } from '../../editor.ts';
-import { print } from '../../print.ts';
 import { warnOfAmbiguity } from './warn-of-ambiguity.ts';
 import { resolvedEntry } from '../../inherited.ts';
 import type { Entry, EntryType } from '../../../../lib/contract/model.ts';
@@ -41,7 +40,7 @@ async function store(run: Run, connection: Connection, namespace: string, key: s
   }
   const condition = isOwn ? { ifMatch: entry.version } : { ifNoneMatch: '*' as const };
   if (isProposing(run)) return propose(run, connection, namespace, [{ op: 'put', key, value, type, ...condition }]);
-  const { client, write, output } = connection;
+  const { client, write, print } = connection;
   const { data } = await client.config.put(
     namespace,
     key,
@@ -51,8 +50,6 @@ async function store(run: Run, connection: Connection, namespace: string, key: s
   if (data.type === 'yaml') await warnOfAmbiguity(run, connection, namespace, key, value);
   const note = entry === null || isOwn ? '' : `; it overrides the value of ${entry.namespace}`;
   await print(
-    run.io,
-    output,
     data,
     () => `${namespace} ${key}: ${data.created ? 'created' : 'changed'}, revision ${data.revision}, version ${data.version}${note}\n`,
   );

@@ -3,7 +3,6 @@ import type { Entry } from '../../../../lib/contract/model.ts';
 import { resolvedEntry } from '../../inherited.ts';
 import { flagOption, keyArgument, namespaceArgument, numberArgument, textOption } from '../../arguments.ts';
 import { CommandError, EXIT } from '../../exit.ts';
-import { print } from '../../print.ts';
 import type { Io } from '../../io.ts';
 import type { Run } from '../../declaration.ts';
 
@@ -11,7 +10,7 @@ import type { Run } from '../../declaration.ts';
 export async function get(run: Run, [namespaceText, keyText]: readonly string[]): Promise<undefined> {
   const [namespace, key] = [namespaceArgument(namespaceText), keyArgument(keyText)];
   const revisionText = textOption(run, 'revision');
-  const { client, read, output } = await run.connect();
+  const { client, read, output, print } = await run.connect();
   const fallBackToInherited = async (error: unknown): Promise<{ readonly data: Entry }> => {
     const mayInherit = isConfmanError(error, 'entry-not-found') && !flagOption(run, 'own');
     const entry = mayInherit ? await resolvedEntry(client, namespace, key, read) : undefined;
@@ -22,7 +21,7 @@ export async function get(run: Run, [namespaceText, keyText]: readonly string[])
     revisionText === undefined
       ? await client.config.get(namespace, key, read).catch(fallBackToInherited)
       : await client.config.getRevision(namespace, key, numberArgument(revisionText, '--revision', 1), read);
-  if (output === 'json' || output === 'yaml') await print(run.io, output, data, () => '');
+  if (output === 'json' || output === 'yaml') await print(data, () => '');
   else if (flagOption(run, 'description')) await printValue(run.io, 'description' in data ? (data.description ?? '') : '');
   else if (data.value === null) throw new CommandError(`revision ${data.revision} deleted the entry: it has no value`, EXIT.notFound);
   else await printValue(run.io, data.value ?? '');

@@ -2,7 +2,6 @@ import { keyArgument, namespaceArgument, numberArgument, textOption, versionOpti
 import { failWithSource } from '../../inherited.ts';
 import { MASK, type Masked, maskSecrets } from '../../masking.ts';
 import { printList } from '../../print-list.ts';
-import { print } from '../../print.ts';
 import { preview } from '../../text-table.ts';
 import type { Run } from '../../declaration.ts';
 import { isProposing, propose } from '../change-requests/propose.ts';
@@ -17,7 +16,7 @@ function valueCell({ deleted, purged, restricted, value, masked: isMasked }: Mas
   return restricted === true ? RESTRICTED : preview(value ?? '', 40);
 }
 
-export async function history(run: Run, [namespaceText, keyText]: readonly string[]): Promise<undefined> {
+export async function history(run: Run, [namespaceText, keyText]: readonly string[]): Promise<void> {
   if (keyText === undefined) return (await import('./timeline.ts')).timeline(run, namespaceArgument(namespaceText));
   const [namespace, key] = [namespaceArgument(namespaceText), keyArgument(keyText)];
   const connection = await run.connect();
@@ -38,11 +37,11 @@ export async function history(run: Run, [namespaceText, keyText]: readonly strin
   }).catch(async (error: unknown) => failWithSource(connection, namespace, [key], error));
 }
 
-export async function restore(run: Run, [namespaceText, keyText, revisionText]: readonly string[]): Promise<undefined> {
+export async function restore(run: Run, [namespaceText, keyText, revisionText]: readonly string[]): Promise<void> {
   const [namespace, key] = [namespaceArgument(namespaceText), keyArgument(keyText)];
   const revision = numberArgument(revisionText ?? '', 'the revision', 1);
   const connection = await run.connect();
-  const { client, write, output } = connection;
+  const { client, write, print } = connection;
   if (isProposing(run)) {
     const { value, type } = (await client.config.getRevision(namespace, key, revision, { ...write, consistency: 'linearizable' })).data;
     if (value === null) throw new CommandError(`revision ${revision} deleted the entry: it has no value`, EXIT.notFound);
@@ -55,10 +54,5 @@ export async function restore(run: Run, [namespaceText, keyText, revisionText]: 
     { revision, message: textOption(run, 'message') },
     { ...write, ifMatch: versionOption(run, 'ifMatch') },
   );
-  await print(
-    run.io,
-    output,
-    data,
-    () => `${namespace} ${key}: revision ${revision} restored as revision ${data.revision}, version ${data.version}\n`,
-  );
+  await print(data, () => `${namespace} ${key}: revision ${revision} restored as revision ${data.revision}, version ${data.version}\n`);
 }

@@ -3,7 +3,6 @@ import { flagOption, keyArgument, namespaceArgument, refuseOptions, readValueFil
 import { UsageError } from '../../exit.ts';
 import { inheritedOrigins } from '../../inherited.ts';
 import { dryRunPreview } from '../../plan/dry-run.ts';
-import { print } from '../../print.ts';
 import { warnOfAmbiguity } from './warn-of-ambiguity.ts';
 import type { EntryType } from '../../../../lib/contract/model.ts';
 import type { PutEntryRequest } from '../../../../lib/contract/schemas/entries.ts';
@@ -13,7 +12,7 @@ import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
 import { isProposing, propose } from '../change-requests/propose.ts';
 
-export async function put(run: Run, [namespaceText, keyText, valueText]: readonly string[]): Promise<undefined> {
+export async function put(run: Run, [namespaceText, keyText, valueText]: readonly string[]): Promise<void> {
   const [namespace, key] = [namespaceArgument(namespaceText), keyArgument(keyText)];
   const file = textOption(run, 'file') ?? (valueText === '-' ? '-' : undefined);
   const description = textOption(run, 'description');
@@ -34,19 +33,19 @@ export async function put(run: Run, [namespaceText, keyText, valueText]: readonl
 }
 
 /** Changes only the description of an entry. */
-async function setDescription(run: Run, namespace: string, key: string, description: string): Promise<undefined> {
+async function setDescription(run: Run, namespace: string, key: string, description: string): Promise<void> {
   refuseOptions(run, ['type', 'create'], 'needs a value');
   const operations = [{ op: 'describe' as const, key, description, ifMatch: versionOption(run, 'ifMatch') }];
   const connection = await run.connect();
   if (isProposing(run)) return propose(run, connection, namespace, operations);
-  const { client, write, output } = connection;
+  const { client, write, print } = connection;
   const dryRun = flagOption(run, 'dryRun');
   const { data } = await client.config[dryRun ? 'dryRunBatch' : 'batch'](
     namespace,
     { operations, message: textOption(run, 'message') },
     write,
   );
-  return print(run.io, output, data, () => `${namespace} ${key}: description ${dryRun ? 'would be ' : ''}changed\n`);
+  return print(data, () => `${namespace} ${key}: description ${dryRun ? 'would be ' : ''}changed\n`);
 }
 
 interface Target {
@@ -74,13 +73,11 @@ async function storeFileValue(target: Target, body: PutEntryRequest): Promise<vo
 }
 
 async function store({ run, connection, namespace, key, options }: Target, body: PutEntryRequest): Promise<void> {
-  const { client, output } = connection;
+  const { client, print } = connection;
   if (flagOption(run, 'dryRun') && !isProposing(run)) {
     const { data } = await client.config.dryRun(namespace, key, body, options);
     const preview = await dryRunPreview(connection, namespace, [{ op: 'put', key, type: data.type, value: body.value }]);
     await print(
-      run.io,
-      output,
       { ...data, ...preview.data },
       () =>
         `${namespace} ${key}: would ${data.created ? 'be created' : `become revision ${(data.previousRevision ?? 0) + 1}`}\n${preview.text}`,
@@ -92,7 +89,7 @@ async function store({ run, connection, namespace, key, options }: Target, body:
     const { value: _, ...entry } = equalEntry;
     const { revision, version } = entry;
     const data = { ...entry, created: false, previousRevision: revision, namespaceCreated: false, unchanged: true };
-    await print(run.io, output, data, () => `${namespace} ${key}: unchanged, still revision ${revision}, version ${version}\n`);
+    await print(data, () => `${namespace} ${key}: unchanged, still revision ${revision}, version ${version}\n`);
     return;
   }
   if (isProposing(run)) {
@@ -104,8 +101,6 @@ async function store({ run, connection, namespace, key, options }: Target, body:
   const origin = data.created && !data.namespaceCreated ? (await inheritedOrigins(connection, namespace, [key])).get(key) : undefined;
   const note = origin === undefined ? '' : `; it overrides the value of ${origin}`;
   await print(
-    run.io,
-    output,
     data,
     () =>
       `${namespace} ${key}: ${data.created ? 'created' : data.revision === data.previousRevision ? 'description changed' : 'changed'}, revision ${data.revision}, version ${data.version}${note}\n`,

@@ -1,12 +1,12 @@
 import { confirmOption, flagOption, keyArgument, namespaceArgument, textOption, versionOption, warnOfOptions } from '../../arguments.ts';
 import { CommandError, UsageError } from '../../exit.ts';
 import { failWithSource, inheritedOrigins } from '../../inherited.ts';
-import { confirm, print } from '../../print.ts';
+import { confirm } from '../../print.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
 import { isProposing, propose, proposeAll } from '../change-requests/propose.ts';
 
-export async function rm(run: Run, [namespaceText, ...keyTexts]: readonly string[]): Promise<undefined> {
+export async function rm(run: Run, [namespaceText, ...keyTexts]: readonly string[]): Promise<void> {
   const namespace = namespaceArgument(namespaceText);
   const keys = keyTexts.map(keyArgument);
   const recursive = flagOption(run, 'recursive');
@@ -22,7 +22,7 @@ export async function rm(run: Run, [namespaceText, ...keyTexts]: readonly string
 }
 
 async function removeNamespace(run: Run, connection: Connection, namespace: string): Promise<void> {
-  const { client, write, output } = connection;
+  const { client, write, print } = connection;
   if (!flagOption(run, 'yes') && !(await confirm(run.io, `Delete the namespace ${namespace} with all its entries?`))) {
     throw new CommandError(run.io.stdin.isTerminal ? 'nothing was deleted' : 'without a terminal, deleting a namespace needs --yes');
   }
@@ -33,18 +33,16 @@ async function removeNamespace(run: Run, connection: Connection, namespace: stri
   }
   const { data } = await client.namespaces.delete(namespace, { ...write, confirm: confirmOption(run, namespace) });
   const entries = data.entriesDeleted === 1 ? '1 entry' : `${data.entriesDeleted} entries`;
-  await print(run.io, output, data, () => `${namespace}: deleted with ${entries}, version ${data.version}\n`);
+  await print(data, () => `${namespace}: deleted with ${entries}, version ${data.version}\n`);
 }
 
 /** Deletes several keys in one batch, so either all of them are deleted or none. */
 async function removeKeys(run: Run, connection: Connection, namespace: string, keys: readonly string[]): Promise<void> {
-  const { client, write, output } = connection;
+  const { client, write, print } = connection;
   const report = async (data: { readonly version: string }): Promise<void> => {
     const origins = await inheritedOrigins(connection, namespace, keys);
     const noteOf = (key: string): string => (origins.has(key) ? `; it now inherits from ${origins.get(key)}` : '');
-    await print(run.io, output, data, () =>
-      keys.map((key) => `${namespace} ${key}: deleted, version ${data.version}${noteOf(key)}\n`).join(''),
-    );
+    await print(data, () => keys.map((key) => `${namespace} ${key}: deleted, version ${data.version}${noteOf(key)}\n`).join(''));
   };
   const [message, ifMatch] = [textOption(run, 'message'), versionOption(run, 'ifMatch')];
   const [first] = keys;

@@ -11,7 +11,6 @@ import type { Run } from '../../declaration.ts';
 import { CommandError, EXIT, UsageError } from '../../exit.ts';
 import { type Plan, readLinked, readNamespace } from '../../plan/plan.ts';
 import { planData, planText, readSecrecy } from '../../plan/show-plan.ts';
-import { print } from '../../print.ts';
 import { preview, printable } from '../../text-table.ts';
 import { batchesOf, isProposing, proposeAll, requireEnforcedOrder } from '../change-requests/propose.ts';
 import { operationsOf } from '../import-export/apply-plan.ts';
@@ -70,7 +69,7 @@ async function undo(given: Run, connection: Connection, target: UndoTarget, path
   if (flagOption(run, 'dryRun') || length === 0) {
     const secrecy = await readSecrecy(connection, plan);
     const isUndone = length + plan.notes.length + listOption(run, 'keep').length === 0;
-    return print(run.io, connection.output, planData(plan, secrecy), () =>
+    return connection.print(planData(plan, secrecy), () =>
       isUndone ? `Nothing is left to undo in the own entries of ${path}.\n` : planText(plan, secrecy),
     );
   }
@@ -131,7 +130,7 @@ export async function revert(run: Run, [namespaceText, wanted]: readonly string[
   await undo(run, connection, { writes }, path, `Revert ${title}`, `revert ${path} ${version}`);
 }
 
-export async function restore(run: Run, args: readonly string[]): Promise<undefined> {
+export async function restore(run: Run, args: readonly string[]): Promise<void> {
   const [namespaceText, key, revision] = args;
   const namespace = namespaceArgument(namespaceText);
   const to = textOption(run, 'to');
@@ -144,6 +143,5 @@ export async function restore(run: Run, args: readonly string[]): Promise<undefi
   refuseOptions(run, ['ifMatch'], 'works only with a key');
   const command = `restore ${namespace} --to ${to}`;
   const connection = await run.connect();
-  await undo(run, connection, { namespace, to }, namespace, `Restore to ${to}`, command);
-  return undefined;
+  return undo(run, connection, { namespace, to }, namespace, `Restore to ${to}`, command);
 }

@@ -8,7 +8,7 @@ import type { Connection } from '../../connect.ts';
 import { flagOption, textOption } from '../../arguments.ts';
 import { CommandError, UsageError } from '../../exit.ts';
 import type { Run } from '../../declaration.ts';
-import { confirm, print } from '../../print.ts';
+import { confirm } from '../../print.ts';
 
 /** Maximum number of attempts at changing a rule that others keep changing. */
 const ATTEMPTS_MAX = 5;
@@ -21,9 +21,9 @@ export function grantsText(grants: Readonly<LocalUser['grants']>): string {
 }
 
 export async function listRules(run: Run): Promise<undefined> {
-  const { client, read, output } = await run.connect();
+  const { client, read, print } = await run.connect();
   const { items } = (await client.accessRules.list(read)).data;
-  await print(run.io, output, items, () => ({
+  await print(items, () => ({
     header: ['NAME', 'ISSUER', 'WHEN', 'ROLE', 'NAMESPACES', 'REVISION'],
     rows: items.map(({ name, rule, revision, removedUser }) => [
       name,
@@ -79,21 +79,21 @@ async function currentRule({ client, write }: Connection, name: string): Promise
 }
 
 async function mergeRule(run: Run, connection: Connection, name: string, settings: Partial<AccessRule>): Promise<void> {
-  const { client, write, output } = connection;
+  const { client, write, print } = connection;
   const before = await currentRule(connection, name);
   const rule = applySettings(name, before?.rule, settings);
   const options = { ...write, ...(before === undefined ? { ifNoneMatch: '*' as const } : { ifMatch: String(before.revision) }) };
   if (flagOption(run, 'dryRun')) {
     const { data } = await client.accessRules.preview(name, rule, { ...options, confirm: flagOption(run, 'yes') });
     const widens = (data.widens ?? []).map((text) => `  widens access: ${text}\n`).join('');
-    return print(run.io, output, { ...data, rule }, () => `${name}: not saved (dry run)\n  would grant ${ruleEffect(rule)}\n${widens}`);
+    return print({ ...data, rule }, () => `${name}: not saved (dry run)\n  would grant ${ruleEffect(rule)}\n${widens}`);
   }
   await confirmWidening(run, name, before === undefined ? [] : widenings(before, rule));
   const data = await sendWithConfirmation(run, async (yes) => client.accessRules.put(name, rule, { ...options, confirm: yes }));
-  return print(run.io, output, { ...data, rule }, () => `${changeText(data)}  grants ${ruleEffect(rule)}\n`);
+  return print({ ...data, rule }, () => `${changeText(data)}  grants ${ruleEffect(rule)}\n`);
 }
 
-export async function putRule(run: Run, [name = '']: readonly string[]): Promise<undefined> {
+export async function putRule(run: Run, [name = '']: readonly string[]): Promise<void> {
   const settings = settingsOf(run);
   const connection = await run.connect();
   for (let attempt = 1; ; attempt += 1) {
@@ -106,9 +106,9 @@ export async function putRule(run: Run, [name = '']: readonly string[]): Promise
 }
 
 export async function deleteRule(run: Run, [name = '']: readonly string[]): Promise<undefined> {
-  const { client, write, output } = await run.connect();
+  const { client, write, print } = await run.connect();
   const data = await sendWithConfirmation(run, async (yes) => client.accessRules.delete(name, { ...write, confirm: yes }));
-  await print(run.io, output, data, () => `${changeText(data)}  deleted\n`);
+  await print(data, () => `${changeText(data)}  deleted\n`);
 }
 
 function changeText({ name, revision, version, pending }: AccessRuleChange): string {
@@ -129,16 +129,16 @@ async function sendWithConfirmation(
 }
 
 export async function listPeople(run: Run): Promise<undefined> {
-  const { client, read, output } = await run.connect();
+  const { client, read, print } = await run.connect();
   const people = await client.people.list({ ...read, limit: 1000 }).all();
-  await print(run.io, output, people, () => ({
+  await print(people, () => ({
     header: ['ID', 'NAME', 'EMAIL', 'PERMISSIONS', 'SIGNED IN'],
     rows: people.map(({ id, name, email, grants, signedInAt }) => [id, name, email ?? '-', grantsText(grants), signedInAt]),
   }));
 }
 
 export async function endSessions(run: Run, [id = '']: readonly string[]): Promise<undefined> {
-  const { client, write, output } = await run.connect();
+  const { client, write, print } = await run.connect();
   const { data } = await client.people.endSessions(id, write);
-  await print(run.io, output, data, () => `${id}: all sessions have ended\n`);
+  await print(data, () => `${id}: all sessions have ended\n`);
 }

@@ -3,14 +3,14 @@ import { isNotFound } from '../../../../lib/client/errors.ts';
 import { pendingNodesText } from '../../../../lib/contract/pending-nodes.ts';
 import { flagOption, textOption } from '../../arguments.ts';
 import { CommandError, EXIT, UsageError } from '../../exit.ts';
-import { confirm, print } from '../../print.ts';
+import { confirm } from '../../print.ts';
 import type { Role } from '../../../../lib/contract/model.ts';
 import type { Run } from '../../declaration.ts';
 
 export async function listKeys(run: Run): Promise<undefined> {
-  const { client, read, output } = await run.connect();
+  const { client, read, print } = await run.connect();
   const keys = await client.keys.list({ ...read, limit: 1000 }).all();
-  await print(run.io, output, keys, () => ({
+  await print(keys, () => ({
     header: ['ID', 'NAME', 'ROLE', 'SCOPE', 'CREATED', 'EXPIRES', 'LAST USED', 'REVOKED', 'CREATED BY'],
     rows: keys.map((key) => [
       key.id,
@@ -42,12 +42,12 @@ export async function createKey(run: Run, [name = '']: readonly string[]): Promi
     reveal: flagOption(run, 'reveal') || undefined,
     ...(backupOnly ? { backupOnly } : {}),
   };
-  const { client, write, output } = await run.connect();
+  const { client, write, output, print } = await run.connect();
   const { data } = await client.keys.create(body, write);
   if (data.secret === null)
     throw new CommandError(`the key ${data.id} was created, but the response with its secret was lost: revoke it and create another`);
   const { secret } = data;
-  await print(run.io, output, data, () => `${secret}\n`);
+  await print(data, () => `${secret}\n`);
   if (output === null || output === 'table')
     await run.io.stderr.write(
       `confman: key ${data.id} (${data.name}, ${backupOnly ? 'backup-only' : data.role}); its secret is shown only this once\n`,
@@ -57,7 +57,7 @@ export async function createKey(run: Run, [name = '']: readonly string[]): Promi
 export async function revokeKey(run: Run, [id = '']: readonly string[]): Promise<undefined> {
   if (!flagOption(run, 'yes') && run.io.stdin.isTerminal && !(await confirm(run.io, `Revoke the key ${id}?`)))
     throw new CommandError('nothing was revoked');
-  const { client, read, write, output } = await run.connect();
+  const { client, read, write, print } = await run.connect();
   const { data } = await client.keys.revoke(id, write).catch(async (error: unknown) => {
     if (!isNotFound(error)) throw error;
     const named = (await client.keys.list({ ...read, limit: 1000 }).all()).filter((key) => key.name === id && key.revokedAt === null);
@@ -68,7 +68,7 @@ export async function revokeKey(run: Run, [id = '']: readonly string[]): Promise
       { cause: error },
     );
   });
-  await print(run.io, output, data, () => `${data.id}: revoked, version ${data.version}\n`);
+  await print(data, () => `${data.id}: revoked, version ${data.version}\n`);
   const warning = pendingNodesText(data);
   if (warning !== null) await run.io.stderr.write(`confman: ${warning}\n`);
 }

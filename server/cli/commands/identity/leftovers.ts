@@ -7,7 +7,7 @@ import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { flagOption, textOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import { CommandError, UsageError } from '../../exit.ts';
-import { confirm, print } from '../../print.ts';
+import { confirm } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 
 type Kinds = readonly Leftover['kind'][];
@@ -58,7 +58,7 @@ export async function handleLeftovers(
   for (const item of leftovers?.items ?? []) items.push(await revokeIfChosen(run, connection, item, kinds));
   const complete = leftovers?.complete === true;
   const { data, heading } = report({ items, complete });
-  await print(run.io, connection.output, data, () => `${heading}\n${items.map(lineOf).join('')}`);
+  await connection.print(data, () => `${heading}\n${items.map(lineOf).join('')}`);
   const listCommand = `${COMMAND} users leftovers ${user}`;
   if (!complete) await run.io.stderr.write(`confman: the user may have left more behind: check with ${listCommand}\n`);
   if (items.some(({ error }) => error !== undefined) || ((kinds?.length ?? 0) > 0 && !complete))

@@ -4,7 +4,6 @@ import { must } from '../../../../lib/kernel/assert.ts';
 import { type Connection, resolveClientSettings } from '../../connect.ts';
 import { CommandError, UsageError } from '../../exit.ts';
 import type { Io } from '../../io.ts';
-import { print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { deleteLogin, saveLogin, savedLogin } from '../../saved-logins.ts';
 import { grantsText } from './access.ts';
@@ -59,10 +58,10 @@ export async function login(run: Run, [user = '']: readonly string[]): Promise<u
   const [password = ''] = await readPasswords(io, [link === null ? CURRENT_PROMPT : NEW_PROMPT]);
   const endpoint = link === null || values.endpoint.length > 0 || configuredEndpoints.includes(link.endpoint) ? null : link.endpoint;
   await withClient(endpoint === null ? run : { ...run, flags: { ...run.flags, endpoint } }, async (connection) => {
-    const { client, write, output } = connection;
+    const { client, write, print } = connection;
     const { data } = await client.users.signIn({ username: link?.username ?? user, password, invitation: link?.invitation }, write);
     saveSession(io, connection);
-    await print(io, output, data, () => describe(data));
+    await print(data, () => describe(data));
   });
   if (endpoint !== null) await io.stderr.write(`confman: to use this session, set CONFMAN_ENDPOINT=${endpoint}\n`);
   if (values.key !== null || values['token-file'] !== null)
@@ -78,15 +77,10 @@ export async function logout(run: Run): Promise<undefined> {
 export async function changePassword(run: Run): Promise<undefined> {
   const { io } = run;
   const connection = await run.connect();
-  const { client, write, output, endpoints } = connection;
+  const { client, write, print, endpoints } = connection;
   const [password = '', newPassword = ''] = await readPasswords(io, [CURRENT_PROMPT, NEW_PROMPT]);
   const usesLogin = connection.jar.cookie !== null && connection.jar.cookie === savedLogin(io.env, endpoints);
   const { data } = await client.users.changePassword({ password, newPassword }, write);
   if (usesLogin) saveSession(io, connection);
-  await print(
-    io,
-    output,
-    data,
-    () => `${data.actor.name}: password changed; other sessions have ended, personal access tokens stay valid\n`,
-  );
+  await print(data, () => `${data.actor.name}: password changed; other sessions have ended, personal access tokens stay valid\n`);
 }

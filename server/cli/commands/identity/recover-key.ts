@@ -6,7 +6,6 @@ import { secretIn } from '../../../libraries/config/sources.ts';
 import { readTextFile } from '../../../libraries/config/text-file.ts';
 import { textOption } from '../../arguments.ts';
 import { UsageError } from '../../exit.ts';
-import { print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 
 /**
@@ -20,10 +19,10 @@ export async function recoverKey(run: Run, [name = '']: readonly string[]): Prom
     throw new UsageError('the secret of the nodes is needed: give --cluster-secret-file, or CONFMAN_CLUSTER_SECRET');
   const secret = mintSecret(randomBytes);
   const secretHash = hashSecret(secret);
-  const { client, write, output } = await run.connect();
+  const { client, write, output, print } = await run.connect();
   const proof = recoveryProof(joinKey(clusterSecret), { name, secretHash });
   const { data } = await client.keys.recover({ name, secretHash, proof }, write);
-  await print(io, output, { ...data, secret }, () => `${secret}\n`);
+  await print({ ...data, secret }, () => `${secret}\n`);
   if (output === null || output === 'table')
     await io.stderr.write(`confman: key ${data.id} (${data.name}, ${data.role}); its secret is shown only this once\n`);
 }

@@ -5,7 +5,7 @@ import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { flagOption, textOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import { CommandError, UsageError } from '../../exit.ts';
-import { confirm, print } from '../../print.ts';
+import { confirm } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { grantsText } from './access.ts';
 import { revokeOption, handleLeftovers } from './leftovers.ts';
@@ -23,13 +23,13 @@ async function requireConsent(run: Run, prompt: string): Promise<void> {
   if (!flagOption(run, 'yes') && run.io.stdin.isTerminal && !(await confirm(run.io, prompt))) throw new CommandError('nothing was changed');
 }
 
-async function printInvitation({ io }: Run, output: Connection['output'], invitation: Invitation): Promise<void> {
+async function printInvitation({ io }: Run, { output, print }: Connection, invitation: Invitation): Promise<void> {
   const { url, username } = invitation;
   if (url === null)
     throw new CommandError(
       `${username} is invited, but the response with the link was lost: get a new one with ${COMMAND} users reset ${username}`,
     );
-  await print(io, output, invitation, () => `${url}\n`);
+  await print(invitation, () => `${url}\n`);
   if (output !== null && output !== 'table') return;
   if (invitation.grants !== undefined) await io.stderr.write(`confman: permissions of ${username}: ${grantsText(invitation.grants)}\n`);
   await io.stderr.write(
@@ -62,9 +62,9 @@ async function remove(
 }
 
 export async function listUsers(run: Run): Promise<undefined> {
-  const { client, read, output } = await run.connect();
+  const { client, read, print } = await run.connect();
   const { items } = (await client.users.list(read)).data;
-  await print(run.io, output, items, () => ({
+  await print(items, () => ({
     header: ['USERNAME', 'NAME', 'GROUPS', 'STATE', 'PERMISSIONS'],
     rows: items.map(({ username, name, groups, state, grants }) => [username, name, groups.join(',') || '-', state, grantsText(grants)]),
   }));
@@ -75,23 +75,24 @@ export async function addUser(run: Run, [username = '']: readonly string[]): Pro
   if (role === undefined && namespaces !== undefined) throw new UsageError('--namespace needs a --role');
   const reveal = flagOption(run, 'reveal') || undefined;
   if (role === undefined && reveal) throw new UsageError('--reveal needs a --role');
-  const { client, write, output } = await run.connect();
-  await printInvitation(run, output, (await client.users.invite({ username, ...profileOf(run), role, namespaces, reveal }, write)).data);
+  const connection = await run.connect();
+  const { data } = await connection.client.users.invite({ username, ...profileOf(run), role, namespaces, reveal }, connection.write);
+  await printInvitation(run, connection, data);
 }
 
 export async function resetUser(run: Run, [username = '']: readonly string[]): Promise<undefined> {
   await requireConsent(run, `Reset the password of ${username}, and revoke their sessions and tokens?`);
-  const { client, write, output } = await run.connect();
-  await printInvitation(run, output, (await client.users.reset(username, profileOf(run), write)).data);
+  const connection = await run.connect();
+  await printInvitation(run, connection, (await connection.client.users.reset(username, profileOf(run), connection.write)).data);
 }
 
 export async function setUser(run: Run, [username = '']: readonly string[]): Promise<undefined> {
   const profile = profileOf(run);
   if (profile.name === undefined && profile.groups === undefined) throw new UsageError('give --name or --group');
-  const { client, write, output } = await run.connect();
+  const { client, write, print } = await run.connect();
   const { data } = await client.users.update(username, profile, write);
   const groups = data.groups.length === 0 ? 'no groups' : `groups ${data.groups.join(',')}`;
-  await print(run.io, output, data, () => `${data.name}: ${groups}; ${grantsText(data.grants)}\n`);
+  await print(data, () => `${data.name}: ${groups}; ${grantsText(data.grants)}\n`);
 }
 
 export async function removeUser(run: Run, [username = '']: readonly string[]): Promise<undefined> {

@@ -5,7 +5,7 @@ import type { RequestReceipt } from '../../../../lib/contract/schemas/change-req
 import { inBatches } from '../../../../lib/changes/batches.ts';
 import { flagOption, refuseOptions, textOption } from '../../arguments.ts';
 import { CommandError, EXIT, UsageError } from '../../exit.ts';
-import { confirm, print } from '../../print.ts';
+import { confirm } from '../../print.ts';
 import { applyPlan, operationsOf } from './apply-plan.ts';
 import { checkPlan } from './check-plan.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
@@ -107,7 +107,7 @@ export async function showPlan(run: Run, [path = '']: readonly string[]): Promis
     keys: covered,
     supersedes: isReplaced,
   }));
-  await print(run.io, connection.output, { ...planData(plan, secrecy), openRequests }, () => planText(plan, secrecy));
+  await connection.print({ ...planData(plan, secrecy), openRequests }, () => planText(plan, secrecy));
   await failOnErrors(run, plan, out === undefined ? 'the plan has errors' : 'the plan has errors, and was not saved');
   if (out !== undefined)
     await savePlan(
@@ -119,7 +119,7 @@ export async function showPlan(run: Run, [path = '']: readonly string[]): Promis
   return flagOption(run, 'exitCode') && plan.changes.length > 0 ? EXIT.drift : EXIT.ok;
 }
 
-export async function apply(run: Run, [path = '']: readonly string[]): Promise<undefined> {
+export async function apply(run: Run, [path = '']: readonly string[]): Promise<void> {
   const planner = plannerOf(run, path);
   await warnOfPruneOptions(run, 'prune');
   const connection = await run.connect();
@@ -133,7 +133,7 @@ export async function writePlan(run: Run, connection: Connection, plan: Plan, sp
   const secrecy = await readSecrecy(connection, plan);
   const applied = await applyPlan(run, connection, plan, { atomic: true, split });
   const { token } = connection.client.session.export();
-  await print(run.io, connection.output, { ...planData(applied, secrecy), superseded, token }, () => resultText(plan, applied, token));
+  await connection.print({ ...planData(applied, secrecy), superseded, token }, () => resultText(plan, applied, token));
   await failOnErrors(run, applied, 'not all changes were applied');
 }
 

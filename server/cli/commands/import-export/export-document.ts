@@ -10,7 +10,6 @@ import { CommandError, UsageError } from '../../exit.ts';
 import { resolvedEntries } from '../../../../lib/changes/resolved-entries.ts';
 import { readLayers } from '../../inherited.ts';
 import { noteInherited } from './left-out.ts';
-import { print } from '../../print.ts';
 import { printable } from '../../text-table.ts';
 import { readSecretTest, warnOfSecretFiles } from './secret-files.ts';
 import { shapeOption } from './shape-options.ts';
@@ -91,7 +90,7 @@ export async function writeDocuments(
   await warnOfSecretFiles(run, secretFiles);
   const summary = `${written} written to ${root}${skipped.length === 0 ? '' : `, ${skipped.length} skipped`}\n`;
   const data = { written, skipped, [flagOption(run, 'documents') ? 'directory' : 'file']: root };
-  await print(run.io, connection.output, data, () => skippedLines(skipped) + summary);
+  await connection.print(data, () => skippedLines(skipped) + summary);
 }
 
 /** Chooses the form of the document, and refuses options that do not apply to it. */

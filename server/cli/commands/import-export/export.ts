@@ -3,7 +3,6 @@ import { resolve } from 'node:path';
 import { isWithin } from '../../../../lib/contract/hierarchy.ts';
 import { flagOption, namespaceArgument, refuseOptions, textOption, namespaceOption } from '../../arguments.ts';
 import { EXIT, UsageError } from '../../exit.ts';
-import { print } from '../../print.ts';
 import { Progress } from '../../progress.ts';
 import { noteInherited } from './left-out.ts';
 import { readSecretTest, warnOfSecretFiles } from './secret-files.ts';
@@ -51,7 +50,7 @@ export async function exportTree(run: Run, [directory]: readonly string[]): Prom
   );
   const writer = new TreeWriter(root, {
     overwrite: force,
-    scope: namespace === undefined ? (prefix === undefined ? 'all' : `prefix ${prefix}`) : `namespace ${namespace}`,
+    scope: scopeOf(namespace, prefix),
     folders: namespaces.filter(({ entries }) => entries > 0).map((one) => folderOf(one.namespace, namespace, prefix) ?? ''),
   });
   for await (const entry of entriesOf(run, connection, namespace)) {
@@ -68,8 +67,13 @@ export async function exportTree(run: Run, [directory]: readonly string[]): Prom
   await progress.end();
   await noteInherited(run, connection, names);
   await warnOfSecretFiles(run, writer.secretFiles);
-  await report(run, connection, writer, root);
+  await report(connection, writer, root);
   return writer.refused.length === 0 ? EXIT.ok : EXIT.other;
+}
+
+function scopeOf(namespace: string | undefined, prefix: string | undefined): string {
+  if (namespace !== undefined) return `namespace ${namespace}`;
+  return prefix === undefined ? 'all' : `prefix ${prefix}`;
 }
 
 async function findNamespaces(
@@ -101,10 +105,10 @@ function folderOf(namespace: string, onlyNamespace: string | undefined, prefix: 
   return namespace === prefix ? '' : namespace.slice(prefix.length + 1);
 }
 
-async function report(run: Run, { output }: Connection, writer: TreeWriter, root: string): Promise<void> {
+async function report({ print }: Connection, writer: TreeWriter, root: string): Promise<void> {
   const { written, refused, removed } = writer;
   const skipped = writer.skipped.map(({ namespace, key }) => ({ namespace, key }));
-  await print(run.io, output, { written, refused, removed, skipped, directory: root }, () => {
+  await print({ written, refused, removed, skipped, directory: root }, () => {
     const lines = refused.map(({ namespace, key, reason }) => `refused  ${namespace}  ${key}: ${reason}`);
     for (const path of removed)
       lines.push(`removed  ${path}: its entry ${skipped.length === 0 ? 'no longer exists' : 'is gone or skipped'}`);

@@ -2,7 +2,7 @@ import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { flagOption, refuseOptions, textOption } from '../../arguments.ts';
 import { CommandError, EXIT, UsageError } from '../../exit.ts';
-import { confirm, print } from '../../print.ts';
+import { confirm } from '../../print.ts';
 import { printable } from '../../text-table.ts';
 import { applyPlan, operationsOf } from './apply-plan.ts';
 import { checkPlan } from './check-plan.ts';
@@ -109,7 +109,7 @@ function countsText(plan: Plan): string {
   return `${added} new, ${changed} changed, ${plan.equal} equal${deleted === 0 ? '' : `, ${deleted} deleted`}`;
 }
 
-async function report(run: Run, { client, output }: Connection, plan: Plan): Promise<number> {
+async function report(run: Run, { client, print }: Connection, plan: Plan): Promise<number> {
   const dryRun = flagOption(run, 'dryRun');
   const byPath = (a: Origin, b: Origin): number => (a.path < b.path ? -1 : 1);
   const [refused, notes] = [plan.refused.toSorted(byPath), plan.notes.toSorted(byPath)];
@@ -135,7 +135,7 @@ async function report(run: Run, { client, output }: Connection, plan: Plan): Pro
   };
   const locationOf = ({ path, file = path, line }: Origin): string =>
     line === undefined || file.endsWith(path) ? path : `${path} (${file}:${line})`;
-  await print(run.io, output, data, () => {
+  await print(data, () => {
     const lines = plan.changes
       .filter(({ now, operation }) => dryRun || (now !== null && operation.op === 'put' && operation.type !== now.type))
       .map(changeLine);

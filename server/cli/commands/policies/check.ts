@@ -6,7 +6,6 @@ import { flagOption, namespaceArgument } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import { CommandError, EXIT } from '../../exit.ts';
 import { readLayers } from '../../inherited.ts';
-import { print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { readPolicies } from '../../read-policies.ts';
 import { mapConcurrently } from '../../../../lib/kernel/concurrently.ts';
@@ -73,6 +72,6 @@ export async function check(run: Run, [pathText]: readonly string[]): Promise<un
   const missingCount = items.filter(({ requiredBy }) => requiredBy !== undefined).length;
   const missingSuffix = missingCount === 0 ? '' : `; required keys missing: ${missingCount}`;
   const summary = `${path || '/'}: ${checked - items.length + missingCount} of ${checked} entries with a schema match it${missingSuffix}`;
-  await print(run.io, connection.output, items, () => (rows.length === 0 ? `${summary}\n` : { header, rows: shownRows }));
+  await connection.print(items, () => (rows.length === 0 ? `${summary}\n` : { header, rows: shownRows }));
   if (items.length > 0) throw new CommandError(summary);
 }

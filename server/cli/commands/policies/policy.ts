@@ -6,7 +6,7 @@ import { yamlData } from '../../../../lib/values/yaml-entries.ts';
 import { yamlViolation } from '../../../../lib/values/yaml.ts';
 import { confirmOption, flagOption, namespaceArgument, readValueFile, textOption } from '../../arguments.ts';
 import { CommandError, UsageError } from '../../exit.ts';
-import { confirm, print } from '../../print.ts';
+import { confirm } from '../../print.ts';
 import { preview, printable } from '../../text-table.ts';
 import { stringify } from '../../yaml.ts';
 import { truncateList } from '../../../../lib/kernel/truncate.ts';
@@ -21,9 +21,9 @@ function pathArgument(text: string | undefined): string {
 }
 
 export async function listPolicies(run: Run): Promise<undefined> {
-  const { client, read, output } = await run.connect();
+  const { client, read, print } = await run.connect();
   const { items } = (await client.policies.list(read)).data;
-  await print(run.io, output, items, () => ({
+  await print(items, () => ({
     header: ['PATH', 'REVISION', 'BY', 'POLICY'],
     rows: items.map(({ path, revision, author, policy }) => [path || '/', String(revision), author, preview(JSON.stringify(policy), 100)]),
   }));
@@ -32,13 +32,13 @@ export async function listPolicies(run: Run): Promise<undefined> {
 /** Prints the policy as YAML that `policy set --file` accepts, and the settings in force as comments. */
 export async function getPolicy(run: Run, [pathText]: readonly string[]): Promise<undefined> {
   const path = pathArgument(pathText);
-  const { client, read, output } = await run.connect();
+  const { client, read, print } = await run.connect();
   const { data } = await client.policies.get(path, read);
   const inForce = Object.entries(data.inForce)
     .map(([name, value]) => [name, JSON.stringify(value)] as const)
     .filter(([, text]) => text !== 'null' && text !== '[]')
     .map(([name, text]) => `# In force: ${name} ${preview(text, 200)}\n`);
-  await print(run.io, output, data, () => stringify(data.own?.policy ?? {}) + inForce.join(''));
+  await print(data, () => stringify(data.own?.policy ?? {}) + inForce.join(''));
 }
 
 export async function setPolicy(run: Run, [pathText, ...assignments]: readonly string[]): Promise<undefined> {
@@ -46,7 +46,7 @@ export async function setPolicy(run: Run, [pathText, ...assignments]: readonly s
   if (file === undefined && assignments.length === 0) throw new UsageError('give fields, such as protected=true, or --file');
   const filePolicy = file === undefined ? undefined : await readData(run, file);
   if (filePolicy !== undefined && !isFields(filePolicy)) throw new UsageError(`${file} must contain a map of policy fields`);
-  const { client, write, output } = await run.connect();
+  const { client, write, print } = await run.connect();
   const { own } = (await client.policies.get(path, { ...write, consistency: 'linearizable' })).data;
   let policy: Fields = filePolicy ?? own?.policy ?? {};
   for (const assignment of assignments) policy = await assign(run, policy, assignment);
@@ -64,7 +64,7 @@ export async function setPolicy(run: Run, [pathText, ...assignments]: readonly s
     options.dryRun || options.confirm === true ? null : (await client.policies.put(path, body, { ...options, dryRun: true })).data;
   const shownLines = new Set(effect === null ? [] : await confirmWeaker(run, effect, filePolicy !== undefined));
   const { data } = await client.policies.put(path, body, { ...options, confirm: confirmOption(run, path) ?? options.confirm });
-  await print(run.io, output, data, () => changeText(data, 'saved', shownLines));
+  await print(data, () => changeText(data, 'saved', shownLines));
 }
 
 const indent = (lines: readonly string[]): string => lines.map((line) => `  ${line}\n`).join('');
@@ -97,7 +97,7 @@ export async function deletePolicy(run: Run, [pathText]: readonly string[]): Pro
   const [path, dryRun, unlink] = [pathArgument(pathText), flagOption(run, 'dryRun'), flagOption(run, 'unlink') || undefined];
   const shouldPrompt = !dryRun && !flagOption(run, 'yes');
   if (shouldPrompt && !run.io.stdin.isTerminal) throw new CommandError('without a terminal, deleting a policy needs --yes');
-  const { client, write, output } = await run.connect();
+  const { client, write, print } = await run.connect();
   if (shouldPrompt) {
     const effect = effectText((await client.policies.delete(path, { ...write, unlink, dryRun: true })).data);
     if (!(await confirm(run.io, `${effect}Delete the policy of ${pathText}?`))) throw new CommandError('nothing was deleted');
@@ -109,7 +109,7 @@ export async function deletePolicy(run: Run, [pathText]: readonly string[]): Pro
     confirm: confirmOption(run, path),
     emergency: textOption(run, 'emergency'),
   });
-  await print(run.io, output, data, () => changeText(data, 'deleted'));
+  await print(data, () => changeText(data, 'deleted'));
 }
 
 /** Formats a change, followed by whatever else the server reports, such as what gets weaker, except for lines `shownLines` before. */

@@ -20,7 +20,6 @@ import { joinTruncated, truncateList } from '../../../../lib/kernel/truncate.ts'
 import { keyArgument, namespaceArgument, textOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
-import { print } from '../../print.ts';
 import { ago, printable } from '../../text-table.ts';
 
 const HOLDS_SHOWN_MAX = 10;
@@ -105,10 +104,10 @@ function releaseEffect(restarts: Restarts | null | undefined, service: string | 
 export async function release(run: Run, [namespaceText]: readonly string[]): Promise<undefined> {
   const [namespace, service] = [namespaceArgument(namespaceText), textOption(run, 'service')];
   const connection = await run.connect();
-  const { client, write, output } = connection;
+  const { client, write, print } = connection;
   const before = await restartsOf(connection, namespace);
   const { data } = await client.restarts.release(namespace, { ...write, service });
-  await print(run.io, output, data, () =>
+  await print(data, () =>
     data.released === 0
       ? `${namespace}: nothing was released, because ${service === undefined ? 'no service is' : 'that service is not'} on hold\n`
       : `${namespace}: released ${countOf(data.released, 'hold')}${releaseEffect(before, service)}\n`,
@@ -141,12 +140,12 @@ function statusesIn(sources: readonly SourceRestarts[]): ReadonlyMap<string, str
 export async function clients(run: Run, [namespaceText, keyText]: readonly string[]): Promise<undefined> {
   const [namespace, key] = [namespaceArgument(namespaceText), keyText === undefined ? undefined : keyArgument(keyText)];
   const connection = await run.connect();
-  const { client, read, output } = connection;
+  const { client, read, print } = connection;
   const [{ data }, restarts] = await Promise.all([client.readers.list(namespace, { ...read, key }), restartsOf(connection, namespace)]);
   const { readers, counts, missing } = data;
   const sourceStatuses = statusesIn(restarts?.sources ?? []);
   const unavailable = new Map(restarts?.unavailable?.map((one) => [one.name, one]));
-  await print(run.io, output, { ...data, sources: restarts?.sources, unavailable: restarts?.unavailable }, () => ({
+  await print({ ...data, sources: restarts?.sources, unavailable: restarts?.unavailable }, () => ({
     header: ['CLIENT', 'STATUS', key === undefined ? 'VERSION' : 'REVISION', 'LAST REPORT'],
     rows: readers.map((row) => [
       row.name,

@@ -10,7 +10,6 @@ import type { Rollout, RolloutInstance } from '../../../../lib/contract/schemas/
 import { confirmOption, flagOption, namespaceArgument, numberArgument, textOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import { CommandError, EXIT, UsageError, explain } from '../../exit.ts';
-import { print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { printCoverage, coverageLines, linesText } from './coverage.ts';
 import { planOf } from './plan.ts';
@@ -100,11 +99,11 @@ function instanceLine(rollout: Rollout, instance: RolloutInstance): string {
   return `  ${instanceStatus(rollout, instance).padEnd(10)} ${name} (${owners}, stage ${stage})${failure === undefined ? '' : `: ${failureText(failure)}`}`;
 }
 
-export async function status(run: Run, args: readonly string[]): Promise<undefined> {
+export async function status(run: Run, args: readonly string[]): Promise<void> {
   const [namespace, givenNumber] = argumentsOf(args);
   const connection = await run.connect();
   if (flagOption(run, 'watch')) return watchRollout(run, connection, await findRollout(run, connection, args, 'status'));
-  const { client, read, output } = connection;
+  const { client, read, print } = connection;
   // This read leaves a stale node, and the next ones reuse its connection.
   const { data: preview } = await client.changeRequests.previewRollout(namespace, read);
   await printNotes(run, await quorumLines(connection, namespace));
@@ -115,8 +114,7 @@ export async function status(run: Run, args: readonly string[]): Promise<undefin
     ...restartLines(restarts),
   ];
   const number = givenNumber ?? preview.latest?.number;
-  if (number === undefined)
-    return print(run.io, output, { ...preview, restarts }, () => linesText([noRolloutText(namespace, restarts), ...instanceLines]));
+  if (number === undefined) return print({ ...preview, restarts }, () => linesText([noRolloutText(namespace, restarts), ...instanceLines]));
   const { data } = await client.changeRequests.rollout({ namespace, number }, read);
   const returningCount = data.state === 'rolled-back' && data.id === preview.latest?.id ? (restarts?.returning ?? 0) : 0;
   const isHeld = restarts?.holds.every(({ kind }) => kind === 'write') === true && restarts.counts.waiting === 0;
@@ -132,7 +130,7 @@ export async function status(run: Run, args: readonly string[]): Promise<undefin
     ...data.instances.map((instance) => instanceLine(data, instance)),
     ...(data.nextCursor === null ? [] : ['  and more']),
   ];
-  return print(run.io, output, { ...data, restarts }, () => linesText(lines));
+  return print({ ...data, restarts }, () => linesText(lines));
 }
 
 /** Says how a rollout has ended, and which command continues from there. */
@@ -148,7 +146,7 @@ const HELD_WRITE_NOTE = 'instances that would get a held write keep the candidat
 export function control(action: RolloutAction): (run: Run, args: readonly string[]) => Promise<undefined> {
   return async (run, args) => {
     const connection = await run.connect();
-    const { client, write, output } = connection;
+    const { client, write, print } = connection;
     const name = await findRollout(run, connection, args, action);
     const readRollout = async (): Promise<Rollout> =>
       (await client.changeRequests.rollout(name, { ...write, ...LATEST }).catch(rethrowWithQuorumHint)).data;
@@ -164,7 +162,7 @@ export function control(action: RolloutAction): (run: Run, args: readonly string
     const data = await readRollout();
     const restarts = action === 'rollback' ? await restartsOf(connection, name.namespace) : undefined;
     const holds = restarts?.holds.some(({ kind }) => kind === 'write') === true ? [HELD_WRITE_NOTE, ...holdLines(restarts)] : [];
-    await print(run.io, output, data, () =>
+    await print(data, () =>
       linesText([`${name.namespace} #${name.number}: ${data.status}`, ...resumeLines(data), ...returnLines(data), ...holds]),
     );
   };

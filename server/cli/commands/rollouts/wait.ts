@@ -9,7 +9,6 @@ import type { Rollout } from '../../../../lib/contract/schemas/rollouts.ts';
 import { flagOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import { CommandError, EXIT } from '../../exit.ts';
-import { print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { printable } from '../../text-table.ts';
 import { UNKNOWN_COVERAGE, previewOf } from './coverage.ts';
@@ -76,14 +75,14 @@ async function waitForEnd(
 /** @throws CommandError unless the request is published */
 export async function watchRollout(run: Run, connection: Connection, name: RequestName, isStartedHere = false): Promise<void> {
   const { io } = run;
-  const { output } = connection;
+  const { output, print } = connection;
   const progress = new Progress(output === 'json' || output === 'yaml' ? io.stderr : io.stdout);
   const rollout = await waitForEnd(run, connection, name, progress, isStartedHere).catch(async (error: unknown) => {
     await progress.clear();
     if (!io.interrupted.aborted) throw error;
     throw new CommandError(`detached; the rollout continues: confman rollout status ${name.namespace} ${name.number} --watch`);
   });
-  await print(io, output, rollout, () => '');
+  await print(rollout, () => '');
   if (rollout.state !== 'published') throw new CommandError(`change request ${name.number} was not published`, EXIT.rolledBack);
 }
 
@@ -95,5 +94,5 @@ export async function watchOrDetach(run: Run, connection: Connection, receipt: R
   const request = (await connection.client.changeRequests.get(receipt, options).catch(() => null))?.data;
   const isPending = request !== undefined && request.whenApproved !== null && !request.approved;
   const next = isPending ? ', and waits for approval; see confman requests show' : '; see confman rollout status';
-  return print(run.io, connection.output, receipt, () => `${namespace} #${number}: rollout requested${next} ${namespace} ${number}\n`);
+  return connection.print(receipt, () => `${namespace} #${number}: rollout requested${next} ${namespace} ${number}\n`);
 }

@@ -2,7 +2,6 @@
 import { isConfmanError } from '../../../../lib/client/errors.ts';
 import { type EntryName, candidatesOf, newEntryNameOf, pathError, readablePath } from '../../../../lib/contract/paths.ts';
 import { CommandError, UsageError } from '../../exit.ts';
-import { print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 
 const ABSENT_CODES = ['entry-not-found', 'namespace-not-found', 'forbidden'] as const;
@@ -23,7 +22,7 @@ export async function wherePath(run: Run, text: string): Promise<undefined> {
   const pathViolation = pathError(path);
   if (pathViolation !== null) throw new UsageError(pathViolation);
   const candidates = candidatesOf(path);
-  const { client, read, output } = await run.connect();
+  const { client, read, print } = await run.connect();
   const readOptions = { ...read, consistency: read.consistency ?? 'linearizable' } as const;
   const entries: EntryName[] = [];
   const namespaces = new Set<string>();
@@ -34,7 +33,7 @@ export async function wherePath(run: Run, text: string): Promise<undefined> {
   }
   const target = entries[0] ?? newEntryNameOf(path, (namespace) => namespaces.has(namespace));
   if (target === null) throw new CommandError(`no entry can have the path ${path}`);
-  await print(run.io, output, { path, entries, target }, () => describe(path, entries, target));
+  await print({ path, entries, target }, () => describe(path, entries, target));
 }
 
 function describe(path: string, [first, ...hidden]: readonly EntryName[], { namespace, key }: EntryName): string {

@@ -7,7 +7,7 @@ import type { Answer } from '../../../../lib/client/types.ts';
 import { flagOption, namespaceArgument, numberArgument, textOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import { CommandError, UsageError } from '../../exit.ts';
-import { confirm, print } from '../../print.ts';
+import { confirm } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { textTable } from '../../text-table.ts';
 import { wherePath } from './consul-path.ts';
@@ -22,14 +22,14 @@ function prefixArgument(text: string | undefined): string {
 }
 
 /** Prints the group that stores a namespace, or with `--path` the entry that a path names. */
-export async function where(run: Run, [name]: readonly string[]): Promise<undefined> {
+export async function where(run: Run, [name]: readonly string[]): Promise<void> {
   const path = textOption(run, 'path');
   if (path !== undefined && name !== undefined) throw new UsageError('give a namespace or --path, not both');
   if (path !== undefined) return wherePath(run, path);
   const namespace = namespaceArgument(name);
-  const { client, read, output } = await run.connect();
+  const { client, read, print } = await run.connect();
   const { data } = await client.shards.placement(namespace, read);
-  await print(run.io, output, data, () => {
+  await print(data, () => {
     const why =
       data.by === 'prefix'
         ? `by the route ${data.prefix ?? ''}`
@@ -41,9 +41,9 @@ export async function where(run: Run, [name]: readonly string[]): Promise<undefi
 }
 
 export async function routes(run: Run): Promise<undefined> {
-  const { client, read, output } = await run.connect();
+  const { client, read, print } = await run.connect();
   const { data } = await client.shards.registry(read);
-  await print(run.io, output, data, () => registryText(data));
+  await print(data, () => registryText(data));
 }
 
 function registryText({ epoch, groups, routes: prefixes, moves }: Registry): string {
@@ -87,7 +87,7 @@ type SendChange = (connection: Connection, options: ShardOptions) => Promise<Ans
 /** Shows the plan of a change, asks for confirmation, and makes the change. */
 async function runChange(run: Run, send: SendChange, prompt: string): Promise<undefined> {
   const connection = await run.connect();
-  const { write, output } = connection;
+  const { write, print } = connection;
   const dryRun = flagOption(run, 'dryRun');
   const shouldPrompt = !dryRun && !flagOption(run, 'yes') && run.io.stdin.isTerminal;
   if (shouldPrompt) {
@@ -95,7 +95,7 @@ async function runChange(run: Run, send: SendChange, prompt: string): Promise<un
     if (!(await confirm(run.io, `${outcomeText(plan)}${prompt}?`))) throw new CommandError('nothing was changed');
   }
   const { data } = await send(connection, { ...write, dryRun });
-  await print(run.io, output, data, () => outcomeText(data));
+  await print(data, () => outcomeText(data));
 }
 
 function outcomeText(outcome: ShardOutcome): string {

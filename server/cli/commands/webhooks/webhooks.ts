@@ -2,15 +2,14 @@ import type { Webhook, WebhookChange, WebhookDelivery } from '../../../../lib/co
 import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { readValueFile, textOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
-import { print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 
 const resultText = ({ ok, status, error }: WebhookDelivery): string => `${ok ? 'delivered' : 'failed'}: ${error ?? `HTTP ${status}`}`;
 
 export async function list(run: Run): Promise<undefined> {
-  const { client, read, output } = await run.connect();
+  const { client, read, print } = await run.connect();
   const { items } = (await client.webhooks.list(read)).data;
-  await print(run.io, output, items, () => ({
+  await print(items, () => ({
     header: ['NAME', 'STATE', 'HOST', 'FORMAT', 'NAMESPACES', 'EVENTS', 'PER'],
     rows: items.map(({ name, state, host, format, namespaces, events, batch }) => [
       name,
@@ -29,18 +28,18 @@ export async function list(run: Run): Promise<undefined> {
 }
 
 export async function deliveries(run: Run, [name = '']: readonly string[]): Promise<undefined> {
-  const { client, read, output } = await run.connect();
+  const { client, read, print } = await run.connect();
   const items = (await client.webhooks.get(name, read)).data.deliveries;
-  await print(run.io, output, items, () => ({
+  await print(items, () => ({
     header: ['TIME', 'EVENT', 'ID', 'RESULT', 'NAMESPACE', 'KEY'],
     rows: items.map((item) => [item.time, item.type, item.id, resultText(item), item.namespace ?? '', item.key ?? '']),
   }));
 }
 
 export async function sendTest(run: Run, [name = '']: readonly string[]): Promise<number> {
-  const { client, slowWrite, output } = await run.connect();
+  const { client, slowWrite, print } = await run.connect();
   const { data } = await client.webhooks.test(name, slowWrite);
-  await print(run.io, output, data, () => `${resultText(data)}\n`);
+  await print(data, () => `${resultText(data)}\n`);
   return data.ok ? 0 : 1;
 }
 
@@ -52,7 +51,7 @@ async function runChange(
   const connection = await run.connect();
   const { data } = await send(connection);
   const secret = data.secret === null ? '' : `Signing secret, shown only now: ${data.secret}\n`;
-  await print(run.io, connection.output, data, () => `${data.name}: ${doneText}\n${secret}`);
+  await connection.print(data, () => `${data.name}: ${doneText}\n${secret}`);
 }
 
 export async function put(run: Run, [name = '']: readonly string[]): Promise<undefined> {
