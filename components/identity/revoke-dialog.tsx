@@ -3,19 +3,16 @@
 import type { ReactElement } from 'react';
 import type { ApiKey } from '../../lib/contract/model.ts';
 import { Ago } from '../ui/time.tsx';
-import { type FormError, FormDialog } from '../shell/writes/form-dialog.tsx';
+import { FormDialog, type FormStateProps } from '../shell/writes/form-dialog.tsx';
 import { InfoDialog } from '../ui/info-dialog.tsx';
 import { Notice } from '../ui/notice.tsx';
 
-export interface RevokeDialogProps {
+export interface RevokeDialogProps extends FormStateProps {
   readonly apiKey: ApiKey;
   readonly own: boolean;
   /** Whether nobody could manage the cluster without this key. */
   readonly lastAdmin: boolean;
-  readonly pending: boolean;
-  readonly error: FormError | null;
   readonly onRevoke: () => void;
-  readonly onClose: () => void;
 }
 
 /** Asks for confirmation before a key is revoked, or explains why it cannot be. */
