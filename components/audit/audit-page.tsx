@@ -25,7 +25,7 @@ import { useLive } from '../shell/live/live-provider.tsx';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import { type FirstFailure, readState } from '../shell/reads/read-state.ts';
 import { useLoadMore } from '../shell/queries/use-load-more.ts';
-import { useAuditTail } from './use-audit-tail.ts';
+import { type AuditTail, useAuditTail } from './use-audit-tail.ts';
 import { useExport } from './use-export.tsx';
 import { ConsolePage } from '../shell/console-page.tsx';
 
@@ -86,7 +86,7 @@ export function AuditPage({ failure }: { readonly failure: FirstFailure | null }
     >
       {exporting.notice}
       <ReadNotices state={state} queryKey={options.queryKey} className="border-b p-3" />
-      {following ? <NewEventsBar count={tail.waiting.length} capped={tail.capped} onShow={tail.show} /> : null}
+      {following ? <NewEventsBar {...tail} /> : null}
       <div className="scroll-thin relative min-h-0 flex-1 overflow-auto">
         {list.data === undefined ? (
           state.failure === null ? (
@@ -176,21 +176,14 @@ function LiveSwitch({ on, onChange }: { readonly on: boolean; readonly onChange:
 }
 
 /** Number of new events. They are only counted until the user asks for them, so that the list does not move while somebody reads it. */
-function NewEventsBar({
-  count,
-  capped,
-  onShow,
-}: {
-  readonly count: number;
-  readonly capped: boolean;
-  readonly onShow: () => void;
-}): ReactElement {
+function NewEventsBar({ waiting, capped, show }: AuditTail): ReactElement {
+  const count = waiting.length;
   return (
     <output className={cx('block shrink-0 bg-surface', count > 0 && 'border-b')}>
       {count === 0 ? null : (
         <button
           type="button"
-          onClick={onShow}
+          onClick={show}
           className="flex w-full items-center justify-center gap-2 bg-accent-wash px-4 py-1.5 text-sm font-medium text-accent hover:underline"
         >
           {capped ? `More than ${formatNumber(count)} new events` : pluralize(count, 'new event', 'new events')}

@@ -1,9 +1,9 @@
 import type { ReactElement } from 'react';
-import type { DocumentNote } from '../../lib/values/entry.ts';
-import type { ImportKind, ImportRow } from '../../lib/changes/plan-import.ts';
+import type { ImportKind } from '../../lib/changes/plan-import.ts';
 import { Badge, type Tone } from '../ui/badge.tsx';
 import { formatNumber } from '../ui/format.ts';
 import { Notice } from '../ui/notice.tsx';
+import type { ImportState } from './use-import.ts';
 
 const KIND_LABELS = { added: 'New', changed: 'Changed', equal: 'Unchanged', refused: 'Invalid' } as const;
 
@@ -11,13 +11,7 @@ const KIND_LABELS = { added: 'New', changed: 'Changed', equal: 'Unchanged', refu
 const SHOWN_MAX = 20;
 const TONES: Readonly<Record<ImportKind, Tone>> = { added: 'ok', changed: 'warn', equal: 'neutral', refused: 'bad' };
 
-export interface ImportPreviewProps {
-  /** null until the source is parsed. */
-  readonly plan: readonly ImportRow[] | null;
-  readonly fault: string | null;
-  readonly notes?: readonly DocumentNote[] | undefined;
-  readonly comparing: boolean;
-}
+type ImportPreviewProps = Pick<ImportState, 'plan' | 'fault' | 'notes' | 'comparing'>;
 
 /** Counts of an import, and the rows that it leaves out. The review lists the others. */
 export function ImportPreview({ plan, fault, notes = [], comparing }: ImportPreviewProps): ReactElement | null {

@@ -21,6 +21,7 @@ const DEBOUNCE_MS = 400;
 export interface ImportState extends Pick<Shape, 'separator'> {
   readonly source: ImportSource;
   readonly setSource: (source: ImportSource) => void;
+  /** null until the source is parsed. */
   readonly plan: readonly ImportRow[] | null;
   readonly fault: string | null;
   readonly notes?: readonly DocumentNote[] | undefined;

@@ -1,10 +1,10 @@
 'use client';
 
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
-import { type ReactElement, type ReactNode, type RefObject, useState } from 'react';
+import { type ReactElement, type RefObject, useState } from 'react';
 import type { Mark } from './marks.ts';
 import { PlanView } from './plan-view.tsx';
-import { ErrorNotice, FormDialog, type FormError } from '../shell/writes/form-dialog.tsx';
+import { ErrorNotice, FormDialog, type FormDialogProps, type FormError } from '../shell/writes/form-dialog.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { toast } from '../ui/toast.ts';
@@ -29,9 +29,7 @@ export interface ShardRequest {
   readonly send: (shards: ConfmanClient['shards'], options: ShardOptions) => Promise<Answer<ShardOutcome>>;
 }
 
-export interface ChangeDialogProps {
-  readonly title: string;
-  readonly children: ReactNode;
+export interface ChangeDialogProps extends Pick<FormDialogProps, 'title' | 'children' | 'submit' | 'submitting' | 'danger' | 'onClose'> {
   /** Request for the change; null if the fields are invalid. `onInvalid` then explains the problem. */
   readonly request: ShardRequest | null;
   /** Called when the user requests a plan while the fields are invalid; null if there are no fields, so that the plan is made at once. */
@@ -40,17 +38,13 @@ export interface ChangeDialogProps {
   readonly plain?: boolean | undefined;
   /** Text for a plan without moves, if it means that nothing would change. */
   readonly idle?: string | undefined;
-  readonly submit: string;
-  readonly submitting: string;
   readonly done: string;
-  readonly danger?: boolean | undefined;
   /** Name that has to be typed as a confirmation. */
   readonly confirm?: { readonly label: string; readonly name: string } | undefined;
   /** Epoch of the registry that the page knows. If it increases, the plan is made again. */
   readonly epoch: number;
   readonly marks: ReadonlyMap<string, Mark>;
   readonly initialFocus?: RefObject<HTMLElement | null> | undefined;
-  readonly onClose: () => void;
 }
 
 /** Dialog for a change of where namespaces are stored. It first shows what would move, and then makes the change. */

@@ -1,23 +1,18 @@
 import type { ReactElement } from 'react';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
-import type { Registry, ShardGroup } from '../../lib/contract/schemas/shards.ts';
+import type { ShardGroup } from '../../lib/contract/schemas/shards.ts';
 import { Badge } from '../ui/badge.tsx';
 import { Button } from '../ui/button.tsx';
 import { formatNumber } from '../ui/format.ts';
 import { Table, Td, Th, TableHead } from '../ui/table.tsx';
 import { GroupName } from './group-mark.tsx';
-import type { Mark } from './marks.ts';
 import { PARTITIONS } from './ranges.ts';
 import { retireBlocker, GROUP_STATE_LABELS } from './preconditions.ts';
 import { Panel } from '../ui/page.tsx';
-import type { ShardAction } from './shard-dialog.tsx';
+import type { RegistryViewProps } from './shard-dialog.tsx';
 
-export interface GroupsPanelProps {
-  readonly registry: Registry;
+export interface GroupsPanelProps extends RegistryViewProps {
   readonly status: ClusterStatus | null;
-  readonly marks: ReadonlyMap<string, Mark>;
-  /** Opens the dialog of a change; null if the user may not make changes, or none are possible. */
-  readonly onAction: ((action: ShardAction) => void) | null;
 }
 
 /** All groups that have replicas: their leaders, their nodes, and how much is routed to them. */

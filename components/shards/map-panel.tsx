@@ -8,20 +8,15 @@ import { PartitionMap } from './partition-map.tsx';
 import { activeGroups, movingPartitions } from './preconditions.ts';
 import { Button } from '../ui/button.tsx';
 import { Panel } from '../ui/page.tsx';
-import type { Registry } from '../../lib/contract/schemas/shards.ts';
-import type { ShardAction } from './shard-dialog.tsx';
+import type { RegistryViewProps } from './shard-dialog.tsx';
 import { GroupMark } from './group-mark.tsx';
 import { partitionsText } from './ranges.ts';
 
 const NO_PARTITIONS: ReadonlySet<number> = new Set();
 
-export interface MapPanelProps {
-  readonly registry: Registry;
-  readonly marks: ReadonlyMap<string, Mark>;
+export interface MapPanelProps extends RegistryViewProps {
   /** Partition that the user has searched for; null if there is none. */
   readonly found: number | null;
-  /** Opens the dialog of a change; null if the user may not make changes. */
-  readonly onAction: ((action: ShardAction) => void) | null;
   /** Whether another change has to end first. */
   readonly moving: boolean;
 }

@@ -7,10 +7,9 @@ import { Button } from '../ui/button.tsx';
 import { pluralize } from '../ui/format.ts';
 import { Step } from '../ui/step.tsx';
 import { FromTo } from './group-mark.tsx';
-import type { Mark } from './marks.ts';
 import { RangeText } from './range-text.tsx';
 import { stayRequest, activeMove, waitReasonOf } from './preconditions.ts';
-import type { ShardAction } from './shard-dialog.tsx';
+import type { RegistryViewProps, ShardAction } from './shard-dialog.tsx';
 
 const STEP_LABELS = {
   announced: 'Announced',
@@ -19,12 +18,8 @@ const STEP_LABELS = {
   taken: 'Moved',
 } as const;
 
-export interface MovesListProps {
-  readonly registry: Registry;
+export interface MovesListProps extends RegistryViewProps {
   readonly status: ClusterStatus | null;
-  readonly marks: ReadonlyMap<string, Mark>;
-  /** Opens the dialog of a change; null if the user may not make changes. */
-  readonly onAction: ((action: ShardAction) => void) | null;
 }
 
 /** List of unfinished moves: how far each is, and what it waits for. */
@@ -52,15 +47,7 @@ export function MovesList({ registry, status, marks, onAction }: MovesListProps)
   );
 }
 
-function Note({
-  move,
-  registry,
-  status,
-}: {
-  readonly move: ShardMove;
-  readonly registry: Registry;
-  readonly status: ClusterStatus | null;
-}): ReactElement {
+function Note({ move, registry, status }: Pick<MovesListProps, 'registry' | 'status'> & { readonly move: ShardMove }): ReactElement {
   const waitReason = waitReasonOf(move, registry, status);
   const lines = [
     ...(move.phase === 'voided' ? [`Nothing was moved. The data is still in ${move.from}. Try again, or leave it there.`] : []),

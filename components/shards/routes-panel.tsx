@@ -1,20 +1,14 @@
 import type { ReactElement } from 'react';
 import { Plus } from 'lucide-react';
-import type { Registry } from '../../lib/contract/schemas/shards.ts';
 import { Button } from '../ui/button.tsx';
 import { Table, Td, Th, TableHead } from '../ui/table.tsx';
 import { GroupName } from './group-mark.tsx';
-import type { Mark } from './marks.ts';
 import { Panel } from '../ui/page.tsx';
-import type { ShardAction } from './shard-dialog.tsx';
+import type { RegistryViewProps } from './shard-dialog.tsx';
 
-export interface RoutesPanelProps {
-  readonly registry: Registry;
-  readonly marks: ReadonlyMap<string, Mark>;
+export interface RoutesPanelProps extends RegistryViewProps {
   /** Whether another change has to end first. */
   readonly moving: boolean;
-  /** Opens the dialog of a change; null if the user may not make changes. */
-  readonly onAction: ((action: ShardAction) => void) | null;
 }
 
 /** Prefixes that belong to a group regardless of their partition. */

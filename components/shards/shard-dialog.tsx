@@ -9,7 +9,7 @@ import { namespaceError } from '../../lib/contract/names.ts';
 import type { Registry, ShardMove, ShardRoute } from '../../lib/contract/schemas/shards.ts';
 import { isGroupId } from '../../lib/contract/token.ts';
 import { ChangeDialog, type ChangeDialogProps, type ShardRequest } from './change-dialog.tsx';
-import { TextField, SelectField, IDENTIFIER_INPUT } from '../ui/form-fields.tsx';
+import { TextField, SelectField, Options, IDENTIFIER_INPUT } from '../ui/form-fields.tsx';
 
 /** A change whose dialog is open. */
 export type ShardAction =
@@ -22,6 +22,14 @@ export type ShardAction =
   | { readonly kind: 'abort'; readonly move: ShardMove }
   | { readonly kind: 'retry' }
   | { readonly kind: 'stay'; readonly move: ShardMove };
+
+/** Props of the parts of the page that show the registry and offer changes. */
+export interface RegistryViewProps {
+  readonly registry: Registry;
+  readonly marks: ReadonlyMap<string, Mark>;
+  /** Opens the dialog of a change; null if the user may not make changes, or none are possible. */
+  readonly onAction: ((action: ShardAction) => void) | null;
+}
 
 export interface ShardDialogProps {
   readonly action: ShardAction;
@@ -258,11 +266,7 @@ function GroupSelect({
   return (
     <SelectField label="To group" error={error} value={value} className="font-mono" onChange={(event) => onChange(event.target.value)}>
       <option value="">Choose a group</option>
-      {activeGroups(registry).map(({ id }) => (
-        <option key={id} value={id}>
-          {id}
-        </option>
-      ))}
+      <Options values={activeGroups(registry).map(({ id }) => id)} />
     </SelectField>
   );
 }

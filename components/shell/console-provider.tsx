@@ -45,12 +45,7 @@ export function useConsole(): Console {
   return console;
 }
 
-export interface ConsoleProviderProps {
-  readonly clusterId: string;
-  readonly clusterName: string;
-  readonly command: string;
-  readonly session: SignedIn;
-  readonly choice: ReadingChoice;
+export interface ConsoleProviderProps extends Pick<Console, 'clusterId' | 'clusterName' | 'command' | 'session' | 'choice'> {
   readonly children: ReactNode;
 }
 

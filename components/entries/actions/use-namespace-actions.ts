@@ -1,13 +1,12 @@
 'use client';
 
 import { useMutation, useQueryClient } from '@tanstack/react-query';
-import { exportName, writeExport } from '../../import-export/write-export.ts';
+import { type TransferFormat, writeDocument } from '../../../lib/values/documents.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import { refreshAfterWrite } from '../review/submit.ts';
 import { useOwnWrite } from '../review/use-own-write.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { withSettingsLabels } from '../../policies/settings-terms.ts';
-import type { TransferFormat } from '../../../lib/values/documents.ts';
 
 /** State of a mutation. */
 export interface MutationState<T> {
@@ -71,12 +70,12 @@ export function useExport(
               : entry,
           ),
       );
-      const content = writeExport(
+      const content = writeDocument(
         format,
         namespace,
         entries.map(({ key, type, value, description }) => ({ key, type, description, value: value ?? '' })),
       );
-      download(exportName(namespace, format), content);
+      download(`${namespace.replaceAll('/', '-')}.${format}`, content);
       return entries.length;
     },
     onSuccess: onDone,

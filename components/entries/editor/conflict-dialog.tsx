@@ -91,16 +91,7 @@ function MergeDialog({ draft, theirs, ...props }: ConflictDialogProps & { readon
           {isSame ? null : (
             <>
               <Secret namespace={props.namespace} entryKey={theirs.key} values={[theirs.value, draft.base?.value]}>
-                <ConflictParts
-                  conflicts={merge.conflicts}
-                  choices={merge.choices}
-                  types={merge.types}
-                  type={merge.type}
-                  disabled={merge.byHand}
-                  onChoose={merge.choose}
-                  onChooseAll={merge.chooseAll}
-                  onType={merge.chooseType}
-                />
+                <ConflictParts merge={merge} />
                 <MergeViews draft={draft} theirs={theirs} merge={merge} onSave={() => form.current?.requestSubmit()} />
               </Secret>
               <MessageField value={props.message} onChange={props.onMessage} />

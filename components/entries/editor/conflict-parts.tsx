@@ -1,35 +1,16 @@
 import { type ReactElement, useId } from 'react';
-import type { EntryType } from '../../../lib/contract/model.ts';
 import { Button } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';
 import { formatNumber } from '../../ui/format.ts';
 import { TYPE_LABELS } from '../labels.ts';
 import type { ConflictPart, MergeChoice } from './merge.ts';
+import type { Merge } from './use-merge.ts';
 
 const SIDE_LABELS = { theirs: 'Theirs', mine: 'Mine' } as const;
 
-export interface ConflictPartsProps {
-  readonly conflicts: readonly ConflictPart[];
-  readonly choices: readonly (MergeChoice | null)[];
-  readonly types: { readonly theirs: EntryType; readonly mine: EntryType } | null;
-  readonly type: EntryType;
-  readonly disabled: boolean;
-  readonly onChoose: (conflict: number, choice: MergeChoice) => void;
-  readonly onChooseAll: (choice: MergeChoice) => void;
-  readonly onType: (type: EntryType) => void;
-}
-
 /** Places that both sides have changed, each with the base, their and my version, and a choice between them. */
-export function ConflictParts({
-  conflicts,
-  choices,
-  types,
-  type,
-  disabled,
-  onChoose,
-  onChooseAll,
-  onType,
-}: ConflictPartsProps): ReactElement | null {
+export function ConflictParts({ merge }: { readonly merge: Merge }): ReactElement | null {
+  const { conflicts, choices, types, type, byHand: disabled } = merge;
   if (conflicts.length === 0 && types === null) return null;
   return (
     <div className="flex flex-col gap-3">
@@ -46,7 +27,7 @@ export function ConflictParts({
                 name="merged-type"
                 className="accent-accent"
                 checked={type === types[side]}
-                onChange={() => onType(types[side])}
+                onChange={() => merge.chooseType(types[side])}
               />
               {SIDE_LABELS[side]}: {TYPE_LABELS[types[side]]}
             </label>
@@ -57,7 +38,7 @@ export function ConflictParts({
         <div className="flex flex-wrap items-center gap-2 text-sm text-ink-soft">
           For all places:
           {(['theirs', 'mine'] as const).map((choice) => (
-            <Button key={choice} size="sm" disabled={disabled} onClick={() => onChooseAll(choice)}>
+            <Button key={choice} size="sm" disabled={disabled} onClick={() => merge.chooseAll(choice)}>
               {SIDE_LABELS[choice]}
             </Button>
           ))}
@@ -70,7 +51,7 @@ export function ConflictParts({
           conflict={conflict}
           choice={choices[at] ?? null}
           disabled={disabled}
-          onChoose={(choice) => onChoose(at, choice)}
+          onChoose={(choice) => merge.choose(at, choice)}
         />
       ))}
     </div>

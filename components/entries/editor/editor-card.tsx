@@ -127,11 +127,7 @@ export function EditorCard(props: EditorCardProps): ReactElement {
   );
 }
 
-interface SimpleValueInputProps extends Pick<EditorCardProps, 'allowed'> {
-  readonly draft: Draft;
-  readonly readOnly: boolean;
-  readonly takesFocus: boolean;
-  readonly onChange: (value: string) => void;
+interface SimpleValueInputProps extends Pick<EditorCardProps, 'allowed' | 'draft' | 'readOnly' | 'takesFocus' | 'onChange'> {
   readonly onSave: () => void;
 }
 

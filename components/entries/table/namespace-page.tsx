@@ -10,12 +10,12 @@ import { type FirstFailure, readState } from '../../shell/reads/read-state.ts';
 import { useHasRole } from '../../shell/permissions.ts';
 import { formatNumber, pluralize } from '../../ui/format.ts';
 import { EntriesTable, type EntriesTableProps, EntriesTableSkeleton, type Selection } from './entries-table.tsx';
+import type { NoEntriesProps } from './no-entries.tsx';
 import { COLUMN_LABELS, OPTIONAL_COLUMNS, type TableView, viewFrom, viewQuery } from './table-view.ts';
 import type { CellValue } from './value-cell.tsx';
 import { Button } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';
 import { Menu } from '../../ui/menu.tsx';
-import type { Entry } from '../../../lib/contract/model.ts';
 import { type ListedEntry, entriesQuery, toListedEntry } from '../queries/entries.ts';
 import { namespaceQuery } from '../../shell/queries/namespaces.ts';
 import { PathHeader } from '../path-header.tsx';
@@ -137,14 +137,15 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
             namespace={namespace}
             entries={entries}
             filter={deferredFilter}
-            view={view}
-            onView={change}
+            columns={view.columns}
+            sorting={view.sorting}
+            onSort={(sorting) => change({ sorting })}
             editing={canWrite ? editing : undefined}
             renderActions={renderActions}
             canWrite={canWrite}
             selection={canWrite ? selection : undefined}
             onImport={() => openAction({ kind: 'import' })}
-            onMore={loadMore}
+            onNearEnd={loadMore}
             onClear={() => change({ filter: '' })}
           />
         </SecretsAmong>
@@ -212,39 +213,10 @@ function TableControls({ summary, loading, canWrite, newKey, view: { columns }, 
   );
 }
 
-interface EntriesProps extends Pick<EntriesTableProps, 'editing' | 'renderActions'> {
-  readonly namespace: string;
-  readonly entries: readonly Entry[];
-  readonly filter: string;
-  readonly view: TableView;
-  readonly onView: (part: Partial<TableView>) => void;
-
-  readonly canWrite: boolean;
-  readonly selection: Selection | undefined;
-  readonly onImport: () => void;
-  readonly onMore: () => void;
-  readonly onClear: () => void;
-}
-
 /** The table of entries, or the reason why there is none. */
-function Entries(props: EntriesProps): ReactElement | null {
-  const { namespace, entries, filter, view, canWrite, selection, onView, editing, renderActions, onImport, onMore, onClear } = props;
+function Entries({ filter, canWrite, onImport, onClear, ...table }: EntriesTableProps & NoEntriesProps): ReactElement | null {
   const isHydrated = useHydrated();
-  if (entries.length > 0) {
-    return (
-      <EntriesTable
-        namespace={namespace}
-        entries={entries}
-        columns={view.columns}
-        sorting={view.sorting}
-        onSort={(sorting) => onView({ sorting })}
-        editing={editing}
-        renderActions={renderActions}
-        selection={selection}
-        onNearEnd={onMore}
-      />
-    );
-  }
+  if (table.entries.length > 0) return <EntriesTable {...table} />;
   // Rendered on the server, its buttons would ignore clicks until their code has loaded.
   if (!isHydrated) return null;
   return (

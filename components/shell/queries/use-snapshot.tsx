@@ -15,15 +15,10 @@ export interface Snapshot<T> {
 }
 
 /** Reads the data of a dialog once. It is never refetched, because edits must not change while the user reviews them. */
-export function useSnapshot<T>(
-  read: (api: ConsoleApi) => Promise<T>,
-  placeholder: ReactElement | null = <SkeletonLines lines={3} />,
-): Snapshot<T> {
+export function useSnapshot<T>(read: (api: ConsoleApi) => Promise<T>): Snapshot<T> {
   const { api } = useConsole();
   const queryKey = keys.snapshot(useId());
   const { data, error } = useQuery({ queryKey, queryFn: async () => read(api), staleTime: 'static', gcTime: 0 });
-  return {
-    data,
-    notice: data !== undefined ? null : error === null ? placeholder : <Notice variant="bad" live="assertive" title={error.message} />,
-  };
+  if (data !== undefined) return { data, notice: null };
+  return { data, notice: error === null ? <SkeletonLines lines={3} /> : <Notice variant="bad" live="assertive" title={error.message} /> };
 }

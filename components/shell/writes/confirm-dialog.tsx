@@ -6,19 +6,14 @@ import { Dialog, DialogBody, DialogFooter, DialogNotices } from '../../ui/dialog
 import { OutageNotice } from './outage-notice.tsx';
 import { ErrorNotice, type FormDialogProps, type FormError } from './form-dialog.tsx';
 
-export interface ConfirmDialogProps extends Pick<FormDialogProps, 'writesTo'> {
+export interface ConfirmDialogProps extends Pick<FormDialogProps, 'submit' | 'danger' | 'disabled' | 'pending' | 'writesTo' | 'onClose'> {
   readonly title: string;
   /** Explains in one or two sentences what will happen. */
   readonly children: ReactNode;
-  readonly submit: string;
   readonly submitting: string;
-  readonly danger?: boolean | undefined;
-  readonly pending: boolean;
   /** Error of the last attempt; null if there was none. */
   readonly error: FormError | null;
-  readonly disabled?: boolean | undefined;
   readonly onSubmit: () => void;
-  readonly onClose: () => void;
 }
 
 /**

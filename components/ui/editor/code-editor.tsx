@@ -2,23 +2,14 @@
 
 import { type ReactElement, useEffect, useEffectEvent, useRef, useState } from 'react';
 import { flushSync } from 'react-dom';
-import type { EntryType } from '../../../lib/contract/model.ts';
 import { reportMissing } from '../missing-parts.ts';
-import type { ValueViolation } from '../../../lib/values/violation.ts';
 import { useNonce } from '../nonce.tsx';
 import { useHydrated } from '../use-hydrated.ts';
 import type * as CodeMirror from './codemirror.ts';
 
-export interface CodeEditorProps {
-  readonly value: string;
-  readonly type: EntryType;
-  readonly readOnly: boolean;
-  readonly label: string;
+export interface CodeEditorProps extends Omit<CodeMirror.EditorOptions, 'parent' | 'field' | 'nonce'> {
   /** Whether the editor gets the focus as soon as it is loaded. */
   readonly takesFocus?: boolean | undefined;
-  readonly onChange: (value: string) => void;
-  readonly onValidate: (error: ValueViolation | null) => void;
-  readonly onSave: () => void;
   /** Called with the editor when it is loaded, so that the caller can jump to a line. */
   readonly onReady?: ((editor: CodeMirror.Editor) => void) | undefined;
 }

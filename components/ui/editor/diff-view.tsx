@@ -1,18 +1,13 @@
 'use client';
 
 import { type ReactElement, useEffect, useRef, useState } from 'react';
-import type { EntryType } from '../../../lib/contract/model.ts';
 import { cx } from '../cx.ts';
 import { reportMissing } from '../missing-parts.ts';
 import { useNonce } from '../nonce.tsx';
 import { useMinWidth } from '../use-min-width.ts';
+import type { DiffOptions } from './codemirror.ts';
 
-export interface DiffViewProps {
-  readonly before: string;
-  readonly after: string;
-  readonly beforeLabel: string;
-  readonly afterLabel: string;
-  readonly type: EntryType;
+export interface DiffViewProps extends Omit<DiffOptions, 'parent' | 'nonce' | 'sideBySide'> {
   /** Whether the view is as high as its parent, and not limited to a part of the screen. */
   readonly fill?: boolean | undefined;
 }
