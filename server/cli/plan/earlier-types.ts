@@ -5,6 +5,7 @@ import { isConfmanError } from '../../../lib/client/errors.ts';
 import type { ReadOptions } from '../../../lib/client/types.ts';
 import type { Entry } from '../../../lib/contract/model.ts';
 import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
+import type { Connection } from '../connect.ts';
 import { type SourceEntry, readValue } from './source.ts';
 
 const KEYS_AT_ONCE = 8;
@@ -39,5 +40,15 @@ export async function withEarlierTypes(
     const needsValues = revisions.some(({ restricted, type }) => restricted === true && type !== (now ?? entry).type);
     const earlierType = await earlierTypeOf({ ...entry, value }, (needsValues ? await history() : null) ?? revisions);
     return { ...entry, earlierType, lastType: revisions[0]?.type };
+  });
+}
+
+/** Marks the entries whose type files may have changed. In an export without its annotation, that type would count as reverted. */
+export async function withStatedTypes<E extends Entry>({ client, read }: Connection, entries: readonly E[]): Promise<readonly E[]> {
+  return mapConcurrently(entries, KEYS_AT_ONCE, async (entry) => {
+    if (entry.revision === 1 || !entry.message.startsWith(RETYPE_MARK)) return entry;
+    const listing = client.config.history(entry.namespace, entry.key, { ...read, restricted: 'omit', limit: REVISIONS_MAX });
+    const page = await listing.page().catch(nullIfUnavailable);
+    return { ...entry, explicitType: page?.data.items.some(({ type }) => type !== entry.type) ?? true };
   });
 }

@@ -15,9 +15,10 @@ import { readSecretTest, warnOfSecretFiles } from './secret-files.ts';
 import { shapeOption } from './shape-options.ts';
 import { writeWholeFile } from './write-file.ts';
 import type { Entry } from '../../../../lib/contract/model.ts';
-import { RETYPE_MARK, planImport } from '../../../../lib/changes/plan-import.ts';
+import { planImport } from '../../../../lib/changes/plan-import.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
+import { withStatedTypes } from '../../plan/earlier-types.ts';
 import { skippedLines, skipRestricted } from '../../restricted.ts';
 
 const KEYS_SHOWN_MAX = 10;
@@ -65,9 +66,7 @@ export async function writeDocuments(
     const allEntries = await readEntries(run, connection, format, namespace);
     const entries = allEntries.filter(({ restricted }) => restricted !== true).map((entry) => ({ ...entry, value: entry.value ?? '' }));
     const skippedKeys = allEntries.filter(({ restricted }) => restricted === true).map(({ key }) => key);
-    // Without its annotation, a type that files have set would count as reverted.
-    const typed = entries.map((entry) => ({ ...entry, explicitType: entry.revision > 1 && entry.message.startsWith(RETYPE_MARK) }));
-    const text = await writerOf(run, format, namespace, file)(typed);
+    const text = await writerOf(run, format, namespace, file)(await withStatedTypes(connection, entries));
     const annotatedText = withKeptKeys(format, text, skippedKeys);
     lacksKeptKeys ||= annotatedText === null;
     documents.push({ file, text: annotatedText ?? text, secret: entries.some((entry) => isSecret({ ...entry, namespace })) });

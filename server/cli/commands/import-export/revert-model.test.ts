@@ -93,6 +93,13 @@ test.each<[string, readonly string[], string]>([
   expect(outcome).toBe(`a ${expected}`);
 });
 
+test('an export does not annotate the other keys of a write that changed a type', async () => {
+  await apply('env', 'a=1\nb=x');
+  await apply('env', `${AS_NUMBER}a=1\nb=y`);
+  const { stdout } = await cli.confman('export - -n app --format yaml --plain');
+  expect(stdout.match(/^#.*/gm)).toEqual(['# confman: {"key":"a","type":"number"}']);
+});
+
 test('a type that somebody else has corrected stays', async () => {
   await apply('env', 'a=false');
   cli.api.put('app', 'a', 'true', 'boolean');
