@@ -112,7 +112,8 @@ export async function release(run: Run, [namespaceText]: readonly string[]): Pro
       ? `${namespace}: nothing was released, because ${service === undefined ? 'no service is' : 'that service is not'} on hold\n`
       : `${namespace}: released ${countOf(data.released, 'hold')}${releaseEffect(before, service)}\n`,
   );
-  await printNotes(run, sourceLines(before));
+  // The release may have freed the instances, but no hold of a source.
+  await printNotes(run, sourceLines(before && { ...before, sources: before.sources?.map((source) => ({ ...source, instances: [] })) }));
 }
 
 function statusOf(

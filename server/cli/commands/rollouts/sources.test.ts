@@ -91,6 +91,8 @@ test('name the source that holds back their service, and no other consumer', asy
     expect(await web.cli(line)).toContain(`confman rollout release ${r.ns.name} --service web`);
     expect(await api.cli(line)).not.toContain('web');
   }
+  // A release knows the instances only as they were before it.
+  expect(await web.cli('rollout release NS')).not.toContain('held back in the source');
   await r.ns.fixture.api.post(`${r.ns.path}/restarts/release`, {});
   await waiting;
 });
