@@ -1,12 +1,12 @@
 'use client';
 
-import { type ReactElement, useRef } from 'react';
+import type { ReactElement } from 'react';
 import type { ComparedSide } from '../../lib/changes/compare.ts';
 import { EnvironmentBadge } from '../policies/environment.tsx';
 import { PlainValue } from '../entries/plain-value.tsx';
 import { MASK } from '../policies/secret-masking.tsx';
 import { cx } from '../ui/cx.ts';
-import { useRowKeys } from '../ui/row-keys.ts';
+import { type Selection, useRowKeys } from '../ui/row-keys.ts';
 import { SelectCell, VirtualTable } from '../ui/virtual-table.tsx';
 import { type ComparedRow, isPromotable } from '../../lib/changes/promotion.ts';
 import { type Sides, isInSelectAll, stateText, renamedHint } from './sides.ts';
@@ -15,8 +15,7 @@ import { RestrictedTag } from '../restricted/restricted-tag.tsx';
 import { Origin } from '../inheritance/origin.tsx';
 import { tableStyle } from '../ui/table-style.ts';
 
-const ROW_PX = 36;
-const HEAD_PX = 41;
+const HEIGHTS = { rowPx: 36, headPx: 41 };
 
 const head = cx('sticky top-0 z-10 h-10 text-left', tableStyle.head);
 
@@ -34,40 +33,13 @@ export interface CompareTableProps {
  * rows in between.
  */
 export function CompareTable({ sides, rows, chosen, onChoose, onOpen }: CompareTableProps): ReactElement {
-  const scroller = useRef<HTMLDivElement>(null);
-  const anchor = useRef<number | null>(null);
-
-  const choose = (index: number, on: boolean, range: boolean): void => {
-    const start = range && anchor.current !== null ? anchor.current : index;
-    anchor.current = index;
-    const rowsInRange = rows.slice(Math.min(start, index), Math.max(start, index) + 1);
-    onChoose(
-      rowsInRange.filter(isPromotable).map(({ key }) => key),
-      on,
-    );
-  };
-
-  const { windowed, tabbable, onFocus, onKeyDown } = useRowKeys({
-    count: rows.length,
-    rowPx: ROW_PX,
-    headPx: HEAD_PX,
-    scroller,
-    onChoose:
-      chosen === null
-        ? null
-        : (index) => {
-            const key = rows[index]?.key;
-            if (key !== undefined) choose(index, !chosen.has(key), false);
-          },
-  });
+  const selection = chosen === null ? undefined : { chosen, onChoose };
+  const { tabbable, onFocus, choose, ...table } = useRowKeys(rows, { ...HEIGHTS, selection, isSelectable: isPromotable });
 
   return (
     <VirtualTable
       label="Comparison"
-      count={rows.length}
-      windowed={windowed}
-      scroller={scroller}
-      onKeyDown={onKeyDown}
+      {...table}
       head={
         <>
           {chosen === null ? null : <ChooseAll sides={sides} rows={rows} chosen={chosen} onChoose={onChoose} />}
@@ -112,17 +84,7 @@ export function CompareTable({ sides, rows, chosen, onChoose, onOpen }: CompareT
 }
 
 /** Checkbox that selects all visible differences. Between namespaces it leaves out deletions, secrets, inherited and environment-specific keys. */
-function ChooseAll({
-  sides,
-  rows,
-  chosen,
-  onChoose,
-}: {
-  readonly sides: Sides;
-  readonly rows: readonly ComparedRow[];
-  readonly chosen: ReadonlySet<string>;
-  readonly onChoose: (keys: readonly string[], on: boolean) => void;
-}): ReactElement {
+function ChooseAll({ sides, rows, chosen, onChoose }: Pick<CompareTableProps, 'sides' | 'rows'> & Selection): ReactElement {
   const selectableKeys = rows.filter((row) => isInSelectAll(row, sides)).map(({ key }) => key);
   const isAllChosen = selectableKeys.length > 0 && selectableKeys.every((key) => chosen.has(key));
   return (

@@ -2,17 +2,7 @@
 
 import { ArrowDown, ArrowUp } from 'lucide-react';
 import { useRouter } from 'next/navigation';
-import {
-  type ComponentProps,
-  type ReactElement,
-  type ReactNode,
-  memo,
-  useCallback,
-  useEffect,
-  useLayoutEffect,
-  useMemo,
-  useRef,
-} from 'react';
+import { type ComponentProps, type ReactElement, type ReactNode, memo, useEffect, useMemo } from 'react';
 import type { Entry } from '../../../lib/contract/model.ts';
 import { formatNumber } from '../../ui/format.ts';
 import type { ListedEntry } from '../queries/entries.ts';
@@ -20,7 +10,7 @@ import { storedContentOf } from '../../../lib/changes/edit.ts';
 import { paths } from '../../shell/paths.ts';
 import { Ago } from '../../ui/time.tsx';
 import { cx } from '../../ui/cx.ts';
-import { useRowKeys } from '../../ui/row-keys.ts';
+import { type Selection, useRowKeys } from '../../ui/row-keys.ts';
 import { SelectCell, VirtualTable } from '../../ui/virtual-table.tsx';
 import { type SortColumn, type Sorting, nextSorting, sortEntries } from './sort-entries.ts';
 import { TypeTag } from '../type-tag.tsx';
@@ -45,11 +35,6 @@ const cellStyles: Readonly<Record<SortColumn, string>> = {
   updatedAt: 'w-28 max-sm:hidden',
   updatedBy: 'w-36 pr-4 max-lg:hidden',
 };
-
-export interface Selection {
-  readonly chosen: ReadonlySet<string>;
-  readonly onChoose: (keys: readonly string[], on: boolean) => void;
-}
 
 export interface EntriesTableProps {
   readonly namespace: string;
@@ -86,41 +71,10 @@ export function EntriesTable({
 
   const rows = useMemo(() => sortEntries(entries, sorting), [entries, sorting]);
   const proposals = useProposals();
-  const scroller = useRef<HTMLDivElement>(null);
-  // With Shift, all rows from the one selected last to the current one are selected.
-  const anchor = useRef<number | null>(null);
-  const onChoose = selection?.onChoose;
-  // As a dependency of `choose`, the rows would all be rendered again whenever a page arrives.
-  const latestRows = useRef(rows);
-  useLayoutEffect(() => void (latestRows.current = rows), [rows]);
-  const choose = useCallback(
-    (index: number, on: boolean, range: boolean): void => {
-      const from = range && anchor.current !== null ? anchor.current : index;
-      anchor.current = index;
-      onChoose?.(
-        latestRows.current.slice(Math.min(from, index), Math.max(from, index) + 1).map(({ key }) => key),
-        on,
-      );
-    },
-    [onChoose],
-  );
-
-  const { windowed, tabbable, onFocus, onKeyDown } = useRowKeys({
-    count: rows.length,
-    rowPx: ROW_PX,
-    headPx: HEAD_PX,
-    scroller,
-    onChoose:
-      selection === undefined
-        ? null
-        : (index) => {
-            const key = rows[index]?.key;
-            if (key !== undefined) choose(index, !selection.chosen.has(key), false);
-          },
-  });
+  const { tabbable, onFocus, choose, ...table } = useRowKeys(rows, { rowPx: ROW_PX, headPx: HEAD_PX, selection });
 
   // This number changes when more rows arrive, so the effect runs again if the end is still near.
-  const rowCountNearEnd = windowed.end >= rows.length - 20 ? rows.length : null;
+  const rowCountNearEnd = table.windowed.end >= rows.length - 20 ? rows.length : null;
   useEffect(() => {
     if (rowCountNearEnd !== null) onNearEnd?.();
   }, [rowCountNearEnd, onNearEnd]);
@@ -128,10 +82,7 @@ export function EntriesTable({
   return (
     <VirtualTable
       label={`Keys of ${namespace}`}
-      count={rows.length}
-      windowed={windowed}
-      scroller={scroller}
-      onKeyDown={onKeyDown}
+      {...table}
       head={
         <>
           {selection === undefined ? null : <SelectAll rows={rows} selection={selection} />}
