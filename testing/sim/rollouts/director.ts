@@ -108,6 +108,7 @@ export class Director {
     await COMMANDS[command]({ ...run, flags: { ...run.flags, output: 'table' } }, args).catch((error: unknown) =>
       Object.assign(result, { code: exitCodeOf(error), err: result.err + explain(error) }),
     );
+    for (const connection of run.connections) await connection.close();
     return result;
   }
 

@@ -8,6 +8,7 @@ import { agent } from '../../../server/cli/commands/applications/agent/agent.ts'
 import { render } from '../../../server/cli/commands/applications/render/render.ts';
 import type { ProgramOptions } from '../../../server/cli/commands/applications/run/program.ts';
 import { runProgram } from '../../../server/cli/commands/applications/run/run.ts';
+import { type Connection, connect } from '../../../server/cli/connect.ts';
 import type { Run } from '../../../server/cli/declaration.ts';
 import { TEST_ADMIN_SECRET } from '../../../server/engine/testing/test-cluster.ts';
 import type { Random } from '../random.ts';
@@ -57,17 +58,30 @@ export function minUptimeMs({ checked, reloadMs, startMs }: Service): number {
   return checked ? reloadMs + 2000 : startMs + 4000;
 }
 
-/** What a command of the CLI gets besides its arguments. */
+/** What a command of the CLI gets besides its arguments. The caller closes `connections`. */
 export function commandOf(
   options: Run['options'],
   endpoints: readonly string[],
   interrupted: AbortSignal,
   onText: (stream: 'out' | 'err', text: string) => void,
-): Run {
+): Run & { readonly connections: readonly Connection[] } {
+  const connections: Connection[] = [];
   const to = (stream: 'out' | 'err') => ({ isTerminal: false, columns: 80, write: async (text: unknown) => onText(stream, String(text)) });
   const stdin = { isTerminal: false, readAll: async () => new Uint8Array(), readLine: async () => null };
   const io = { env: { XDG_STATE_HOME: '/state' }, cwd: '/', programs: '/', interrupted, stdin, stdout: to('out'), stderr: to('err') };
-  return { io, flags: { endpoint: endpoints.join(), key: TEST_ADMIN_SECRET }, kind: 'text', options, explicit: () => true };
+  return {
+    io,
+    flags: { endpoint: endpoints.join(), key: TEST_ADMIN_SECRET },
+    kind: 'text',
+    options,
+    explicit: () => true,
+    connections,
+    async connect() {
+      const connection = await connect(this);
+      connections.push(connection);
+      return connection;
+    },
+  };
 }
 
 export class Instance implements Link {
