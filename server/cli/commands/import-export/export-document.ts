@@ -59,6 +59,7 @@ export async function writeDocuments(
   const isSecret = root === null ? () => false : await readSecretTest(connection);
   const documents: { readonly file: string; readonly text: string; readonly secret: boolean }[] = [];
   const skipped: Pick<Entry, 'namespace' | 'key'>[] = [];
+  const annotatesTypes = format === 'env' || format === 'properties' || (format === 'yaml' && flagOption(run, 'plain'));
   let written = 0;
   let lacksKeptKeys = false;
   for (const [namespace, path] of paths) {
@@ -66,7 +67,7 @@ export async function writeDocuments(
     const allEntries = await readEntries(run, connection, format, namespace);
     const entries = allEntries.filter(({ restricted }) => restricted !== true).map((entry) => ({ ...entry, value: entry.value ?? '' }));
     const skippedKeys = allEntries.filter(({ restricted }) => restricted === true).map(({ key }) => key);
-    const text = await writerOf(run, format, namespace, file)(await withStatedTypes(connection, entries));
+    const text = await writerOf(run, format, namespace, file)(annotatesTypes ? await withStatedTypes(connection, entries) : entries);
     const annotatedText = withKeptKeys(format, text, skippedKeys);
     lacksKeptKeys ||= annotatedText === null;
     documents.push({ file, text: annotatedText ?? text, secret: entries.some((entry) => isSecret({ ...entry, namespace })) });
