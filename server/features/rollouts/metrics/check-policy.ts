@@ -16,7 +16,7 @@ export function displacedMetrics({ rules }: RolloutServices, path: string, polic
   const below = rules.paths().filter((one) => one !== path && rules.policyOf(one)?.rollout?.metrics !== undefined);
   return [...(rules.policyOf(path)?.rollout === undefined ? [path] : []), ...below].flatMap((where) => {
     const lost = lostMetrics(rules.rollout(where).plan, rolloutInForce(where, policyOf).plan).map(({ name }) => name);
-    return lost.length === 0 ? [] : `rollouts in ${where} would not be judged by ${lost.join(', ')} any more: this plan replaces the other`;
+    return lost.length === 0 ? [] : `rollouts in ${where} would not be judged by ${lost.join(', ')} as before: only one plan applies there`;
   });
 }
 
