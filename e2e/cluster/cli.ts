@@ -18,7 +18,8 @@ export async function confman(args: readonly string[], env: Readonly<Record<stri
   const clean = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(CONFMAN_|VITEST|NODE_OPTIONS|NODE_ENV)/.test(name)));
   const child = spawn(process.execPath, [cli, ...args], {
     cwd: ROOT,
-    env: { ...clean, ...env } as NodeJS.ProcessEnv,
+    // On a busy machine, the login of `log create` can take longer than the default.
+    env: { ...clean, PGCONNECT_TIMEOUT: '120', ...env } as NodeJS.ProcessEnv,
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   let [out, err] = ['', ''];

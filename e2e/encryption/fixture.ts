@@ -50,7 +50,7 @@ export class EncryptionFixture {
     if (store !== undefined) {
       const create = [join(dirname(options.program ?? PROGRAM), 'cli.mjs'), 'log', 'create', '--log', store.url];
       await promisify(execFile)(process.execPath, create, {
-        env: { NODE_ENV: 'production', CONFMAN_LOG_PASSWORD: STORE_PASSWORD, ...options.env },
+        env: { NODE_ENV: 'production', PGCONNECT_TIMEOUT: '120', CONFMAN_LOG_PASSWORD: STORE_PASSWORD, ...options.env },
       });
     }
     const fixture = new EncryptionFixture(cluster, store);
