@@ -11,7 +11,8 @@ test('a group with much to apply lets other input in between two turns', async (
   // Entries without content are committed at once in a group of one.
   let last = 0;
   for (let entry = 0; entry < 3_000; entry += 1) last = replica.proposeMarker() ?? last;
-  await vi.waitFor(() => expect(replica.raft.commit).toBe(last));
+  // The leader appends entries of its own.
+  await vi.waitFor(() => expect(replica.raft.commit).toBeGreaterThanOrEqual(last));
   replica.applying.setPaused('lab', false);
   const seen = new Set<number>();
   host.wake();
