@@ -5,6 +5,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { onTestFinished } from 'vitest';
 import { SeededRandom } from '../../../../../e2e/cluster/seeded-random.ts';
+import { until } from '../../../../../testing/harness/until.ts';
 import { valuesOf } from '../../../../features/inheritance/testing/acceptance.ts';
 import type { ShardsFixture } from '../../../../features/shards/testing/shards-fixture.ts';
 import { TestWorkspace } from '../../../testing/test-io.ts';
@@ -72,7 +73,14 @@ class Run {
     view.onChange(() => this.#observations.push(['a running view', allKeys(valuesOf(view.snapshot()))]));
     const env = { CONFMAN_ENDPOINT: urls[2] ?? '', CONFMAN_KEY: apis.adminKey };
     const agent = await startAgent(cwd, env, ['-n', PROD, '--skip-restricted', '--no-state']);
-    this.#followers['the agent'] = resolvedAt(agent.url, apis.adminKey);
+    const readAgent = resolvedAt(agent.url, apis.adminKey);
+    this.#followers['the agent'] = async (requirement) => {
+      const values = await readAgent(requirement);
+      // A token is honoured before the agent switches. The next step reads without one, so it needs the switch.
+      if (requirement.token !== undefined)
+        await until('the agent has switched', async () => isDeepStrictEqual(await readAgent({}), await readAgent(requirement)));
+      return values;
+    };
     this.#followers['a running view'] = async ({ token }) => {
       if (token !== undefined) await view.atLeast(token, { timeoutMs: 30_000 });
       return allKeys(valuesOf(view.snapshot()));
