@@ -76,7 +76,7 @@ class Run {
     const readAgent = resolvedAt(agent.url, apis.adminKey);
     this.#followers['the agent'] = async (requirement) => {
       const values = await readAgent(requirement);
-      // A token is honoured before the agent switches. The next step reads without one, so it needs the switch.
+      // New links wait for a permit, which delays no read with a token. The next step reads without one.
       if (requirement.token !== undefined)
         await until('the agent has switched', async () => isDeepStrictEqual(await readAgent({}), await readAgent(requirement)));
       return values;
