@@ -16,10 +16,11 @@ export interface CliResult {
 /** Runs one command until it ends, without a terminal. */
 export async function confman(args: readonly string[], env: Readonly<Record<string, string>> = {}, cli = CLI): Promise<CliResult> {
   const clean = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(CONFMAN_|VITEST|NODE_OPTIONS|NODE_ENV)/.test(name)));
+  // On a busy machine, the login of `log create` can take longer than the default.
+  clean['PGCONNECT_TIMEOUT'] = '120';
   const child = spawn(process.execPath, [cli, ...args], {
     cwd: ROOT,
-    // On a busy machine, the login of `log create` can take longer than the default.
-    env: { ...clean, PGCONNECT_TIMEOUT: '120', ...env } as NodeJS.ProcessEnv,
+    env: { ...clean, ...env } as NodeJS.ProcessEnv,
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   let [out, err] = ['', ''];
