@@ -25,11 +25,17 @@ export interface Build {
   remove(): Promise<void>;
 }
 
-async function bundle(sources: string, source: string, suffix: string, plugins: Plugin[] = []): Promise<Build> {
+interface BundleOptions {
+  readonly plugins?: Plugin[];
+  /** Further modules to bundle beside the program, by name. */
+  readonly modules?: Readonly<Record<string, string>>;
+}
+
+async function bundle(sources: string, source: string, suffix: string, { plugins = [], modules }: BundleOptions): Promise<Build> {
   await mkdir(CACHE, { recursive: true });
   const folder = await mkdtemp(join(CACHE, 'confman-build-'));
   const entries = JSON.parse(await readFile(join(sources, 'scripts', 'entry-points.json'), 'utf8')) as Record<string, string>;
-  const result = await bundleServer({ root: sources, entries, outDir: join(folder, 'dist'), plugins });
+  const result = await bundleServer({ root: sources, entries: { ...entries, ...modules }, outDir: join(folder, 'dist'), plugins });
   await mkdir(join(folder, 'dist'));
   for (const { path, contents } of result.outputFiles) await writeFile(path, contents);
   const manifest = JSON.parse(await readFile(join(sources, 'package.json'), 'utf8')) as { readonly version: string };
@@ -48,7 +54,7 @@ export function hasCommit(revision: string): boolean {
   return spawnSync('git', ['rev-parse', '--verify', '--quiet', `${revision}^{commit}`], { cwd: ROOT }).status === 0;
 }
 
-export async function buildOfCommit(revision: string): Promise<Build> {
+export async function buildOfCommit(revision: string, options: BundleOptions = {}): Promise<Build> {
   const commit = (await run('git', ['rev-parse', '--verify', `${revision}^{commit}`], { cwd: ROOT })).stdout.trim();
   await mkdir(CACHE, { recursive: true });
   const sources = await mkdtemp(join(CACHE, 'confman-sources-'));
@@ -56,7 +62,7 @@ export async function buildOfCommit(revision: string): Promise<Build> {
     const archive = join(sources, 'sources.tar');
     await run('git', ['archive', '--output', archive, commit, 'server', 'lib', 'scripts', 'package.json'], { cwd: ROOT });
     await run('tar', ['-xf', archive, '-C', sources]);
-    return await bundle(sources, `commit ${commit.slice(0, 12)}`, commit.slice(0, 12));
+    return await bundle(sources, `commit ${commit.slice(0, 12)}`, commit.slice(0, 12), options);
   } finally {
     await rm(sources, { recursive: true, force: true });
   }
@@ -92,5 +98,5 @@ export async function nextLevelBuild(current: number): Promise<Build> {
       }));
     },
   };
-  return bundle(ROOT, `these sources at level ${next}`, `level-${next}`, [edit]);
+  return bundle(ROOT, `these sources at level ${next}`, `level-${next}`, { plugins: [edit] });
 }

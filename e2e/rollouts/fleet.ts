@@ -62,8 +62,8 @@ export class Fleet {
   }
 
   /** Starts an agent on a free port, unless `args` name one. @returns its URL */
-  async agent(args: readonly string[] = []): Promise<string> {
-    this.spawn('agent', ['--listen', '127.0.0.1:0', ...args]);
+  async agent(args: readonly string[] = [], cli = CLI): Promise<string> {
+    this.spawn('agent', ['--listen', '127.0.0.1:0', ...args], cli);
     const member = this.members.at(-1);
     return until('the agent listens', () => /agent listening on (\S+)/.exec(member?.log ?? '')?.[1]);
   }

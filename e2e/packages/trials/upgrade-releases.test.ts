@@ -2,11 +2,13 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import type * as Library from '../../../lib/client/node/index.ts';
 import { COMMAND_LEVEL_MAX } from '../../../lib/contract/command-levels.ts';
 import { until } from '../../../testing/harness/until.ts';
 import { type Build, RELEASES, buildOfCommit } from '../../cluster/builds.ts';
 import { confman } from '../../cluster/cli.ts';
 import { RealCluster } from '../../cluster/cluster.ts';
+import { rawRequest } from '../../cluster/http.ts';
 import { type NodeProcess, PROGRAM } from '../../cluster/node-process.ts';
 import { Fleet } from '../../rollouts/fleet.ts';
 
@@ -29,9 +31,12 @@ const builds = new Map<string, Build>();
 /** The newest version is this checkout. */
 const programOf = (version: string): string => (version === VERSIONS[0] ? PROGRAM : builds.get(version)!.program);
 const cliOf = (version: string): string => join(dirname(programOf(version)), 'cli.mjs');
+const libraryOf = async (version: string) => (await import(join(dirname(programOf(version)), 'client.mjs'))) as typeof Library;
+const hasAgent = (version: string): boolean => VERSIONS.indexOf(version) <= VERSIONS.indexOf('0.3.0');
 
 beforeAll(async () => {
-  for (const [version, commit] of Object.entries(RELEASES)) builds.set(version, await buildOfCommit(commit));
+  const modules = { client: 'lib/client/node/index.ts' };
+  for (const [version, commit] of Object.entries(RELEASES)) builds.set(version, await buildOfCommit(commit, { modules }));
 });
 afterAll(async () => Promise.all([...builds.values()].map(async (build) => build.remove())));
 
@@ -161,3 +166,54 @@ test.each(UPGRADES)(
     }
   },
 );
+
+test.each(UPGRADES)('the library and any agent of %s stay subscribed through an upgrade to %s, and join its rollouts', async (from, to) => {
+  const cluster = await RealCluster.start({ program: programOf(from) });
+  onTestFinished(async () => cluster.stop());
+  await untilLevel(cluster, LEVELS.get(from));
+  const fleet = await Fleet.open(cluster, onTestFinished);
+  const { namespace } = fleet;
+  const endpoints = cluster.nodes.map(({ url }) => url);
+  const old = (await libraryOf(from)).createNodeClient({ endpoints, key: cluster.adminKey, onNotice: () => undefined });
+  onTestFinished(async () => old.close());
+  let applied: string | undefined;
+  let hasRejected = false;
+  const view = await old.client.subscribe(namespace, {
+    apply: ({ entries }) => {
+      const value = entries.get('v')?.value;
+      hasRejected ||= value === 'bad';
+      if (value === 'bad') throw new Error('the value is invalid');
+      applied = value;
+    },
+  });
+  const agents = hasAgent(from) ? [await fleet.agent(['--min-uptime', '1s'], cliOf(from))] : [];
+  const readAgents = async () => Promise.all(agents.map(async (url) => (await rawRequest(`${url}/v1/kv/${namespace}/v?raw`)).text));
+  const untilAllHave = async (value: string) =>
+    until(`all have ${value}`, async () => {
+      const values = [applied, view.entry('v')?.value, ...(await readAgents())];
+      if (values.some((one) => one !== value)) throw new Error(values.join());
+      return true;
+    });
+
+  for (const node of cluster.nodes) {
+    await restart(node, programOf(to));
+    await cluster.ready();
+    await old.client.config.put(namespace, 'v', { value: node.id });
+    expect((await old.client.config.get(namespace, 'v')).data.value).toBe(node.id);
+    await untilAllHave(node.id);
+  }
+  await untilLevel(cluster, LEVELS.get(to));
+
+  const instances = 1 + agents.length;
+  await fleet.connected(instances);
+  await fleet.start('better', { stages: [100], bake: 'manual' });
+  await untilAllHave('better');
+  expect(await fleet.until(({ counts }) => counts.accepted === instances)).toMatchObject({ state: 'running' });
+  await fleet.control('advance');
+  expect(await fleet.until()).toMatchObject({ state: 'published' });
+  await fleet.start('bad', { stages: [100], bake: 'manual' });
+  // An agent that is selected first accepts only after a read.
+  await until('the library rejects', async () => readAgents().then(() => hasRejected));
+  expect(await fleet.until()).toMatchObject({ state: 'rolled-back', cause: 'rejected' });
+  await untilAllHave('better');
+});
