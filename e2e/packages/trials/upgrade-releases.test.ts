@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import type * as Library from '../../../lib/client/node/index.ts';
+import { entryPath } from '../../../lib/contract/api-paths.ts';
 import { COMMAND_LEVEL_MAX } from '../../../lib/contract/command-levels.ts';
 import { until } from '../../../testing/harness/until.ts';
 import { type Build, RELEASES, buildOfCommit } from '../../cluster/builds.ts';
@@ -177,11 +178,9 @@ test.each(UPGRADES)('the library and any agent of %s stay subscribed through an 
   const old = (await libraryOf(from)).createNodeClient({ endpoints, key: cluster.adminKey, onNotice: () => undefined });
   onTestFinished(async () => old.close());
   let applied: string | undefined;
-  let hasRejected = false;
   const view = await old.client.subscribe(namespace, {
     apply: ({ entries }) => {
       const value = entries.get('v')?.value;
-      hasRejected ||= value === 'bad';
       if (value === 'bad') throw new Error('the value is invalid');
       applied = value;
     },
@@ -194,26 +193,43 @@ test.each(UPGRADES)('the library and any agent of %s stay subscribed through an 
       if (values.some((one) => one !== value)) throw new Error(values.join());
       return true;
     });
-
-  for (const node of cluster.nodes) {
-    await restart(node, programOf(to));
+  const write = async (value: string): Promise<void> => {
+    const { meta } = await old.client.config.put(namespace, 'v', { value });
+    expect((await old.client.config.get(namespace, 'v')).data.value).toBe(value);
+    await untilAllHave(value);
+    const headers = { 'x-confman-min-version': meta.token!, 'x-confman-max-wait': '20s' };
+    for (const url of agents) expect((await rawRequest(url + entryPath(namespace, 'v'), { headers })).json).toMatchObject({ value });
+  };
+  const replace = async (node: NodeProcess, version: string, value: string): Promise<void> => {
+    await restart(node, programOf(version));
     await cluster.ready();
-    await old.client.config.put(namespace, 'v', { value: node.id });
-    expect((await old.client.config.get(namespace, 'v')).data.value).toBe(node.id);
-    await untilAllHave(node.id);
-  }
+    await write(value);
+  };
+
+  await replace(cluster.node('n1'), to, 'tried');
+  await replace(cluster.node('n1'), from, 'rolled-back');
+  for (const node of cluster.nodes) await replace(node, to, node.id);
   await untilLevel(cluster, LEVELS.get(to));
 
   const instances = 1 + agents.length;
   await fleet.connected(instances);
-  await fleet.start('better', { stages: [100], bake: 'manual' });
-  await untilAllHave('better');
-  expect(await fleet.until(({ counts }) => counts.accepted === instances)).toMatchObject({ state: 'running' });
-  await fleet.control('advance');
-  expect(await fleet.until()).toMatchObject({ state: 'published' });
+  for (const [value, action, state] of [
+    ['better', 'advance', 'published'],
+    ['worse', 'rollback', 'rolled-back'],
+  ] as const) {
+    await fleet.start(value, { stages: [100], bake: 'manual' });
+    await untilAllHave(value);
+    expect(await fleet.until(({ counts }) => counts.accepted === instances)).toMatchObject({ state: 'running' });
+    await fleet.control(action);
+    expect(await fleet.until()).toMatchObject({ state });
+    await untilAllHave('better');
+  }
   await fleet.start('bad', { stages: [100], bake: 'manual' });
-  // An agent that is selected first accepts only after a read.
-  await until('the library rejects', async () => readAgents().then(() => hasRejected));
+  await until('the rollout ends', async () => {
+    // Instances are selected one at a time, and an agent accepts only after a read.
+    await readAgents();
+    return (await fleet.until(() => true)).state !== 'running';
+  });
   expect(await fleet.until()).toMatchObject({ state: 'rolled-back', cause: 'rejected' });
-  await untilAllHave('better');
+  await write('last');
 });
