@@ -542,3 +542,10 @@ test('a write without a quorum says "no leader", also if its last attempt gets n
   const { code, message } = await failure(client().config.put('app', 'k', { value: 'v' }));
   expect([code, message]).toEqual(['unreachable', expect.stringContaining('no leader') as unknown]);
 });
+
+test('a write whose validation found no quorum says so, and leaves the outcome of an unanswered attempt open', async () => {
+  server.script((_, number) => (number === 1 ? problem('read-index-timeout') : { handle: (response) => void response.destroy() }));
+  const { code, message, outcomeUnknown } = await failure(client().config.put('app', 'k', { value: 'v' }));
+  expect([code, outcomeUnknown]).toEqual(['unreachable', true]);
+  expect(message).toMatch(/quorum.*last attempt: .*may have been made/);
+});

@@ -11,7 +11,7 @@ import { checkedEndpoints, checkedKey } from './checked-options.ts';
 import { Endpoints } from './endpoints.ts';
 import { type Environment, systemEnvironment } from './environment.ts';
 import { ConfmanError } from './errors.ts';
-import { explainDropped, explainsLess, withNoLeader } from './explain-failure.ts';
+import { explainDropped, explainsLess, withOutage } from './explain-failure.ts';
 import { type Attempt, type HttpDependencies, type OpenStream, type RawResponse, attemptOnce, openStream } from './http.ts';
 import { type Expecting, type ReadRequest, type Request, type WriteRequest, acceptsCached, demandedToken, headersOf } from './request.ts';
 import { Session } from './session.ts';
@@ -239,7 +239,7 @@ export class Exchange {
     const rules = { repeatable, waitIsExplicit: options.maxWaitMs !== undefined, nodeIsExplicit: options.node !== undefined };
     let repetition = 0;
     let earlier: ConfmanError | null = null;
-    let isLeaderless = false;
+    let lastProblemCode = '';
     const round = this.#staleRetries.round(request.kind, rules);
     for (let number = 1; ; number++) {
       const attempt = { ...this.#buildAttempt(request, idempotencyKey, deadline, number), reconnect: round.beginAttempt() };
@@ -250,8 +250,8 @@ export class Exchange {
         return response;
       } catch (error) {
         if (!(error instanceof ConfmanError)) throw error;
-        if (error.problem !== null) isLeaderless = error.code === 'no-leader';
-        const last = isLeaderless ? withNoLeader(error) : error;
+        if (error.problem !== null) lastProblemCode = error.code;
+        const last = withOutage(error, lastProblemCode);
         const reason: ConfmanError = earlier !== null && request.kind === 'read' && explainsLess(error, earlier) ? earlier : last;
         if (blamesEndpoint(error)) this.#endpoints.recordFailure(attempt.endpoint);
         if (this.#dropRefused(request, attempt, error) || this.#fallBackToPathNames(request, attempt, error)) continue;

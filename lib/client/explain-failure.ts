@@ -10,11 +10,17 @@ export function explainsLess(error: ConfmanError, earlier: ConfmanError): boolea
   return error.code === 'deadline' || (error.code === 'unreachable' && earlier.problem !== null);
 }
 
+const OUTAGES: ReadonlyMap<string, string> = new Map([
+  ['no-leader', 'the cluster has no leader, which needs a majority of its nodes'],
+  ['read-index-timeout', 'a node could not confirm the latest state, as without a quorum'],
+]);
+
 /** Adds the cause that an earlier response gave to an attempt without a response. The code stays, because this attempt may have taken effect. */
-export function withNoLeader(error: ConfmanError): ConfmanError {
+export function withOutage(error: ConfmanError, problemCode: string): ConfmanError {
   const { code, message, status, retryable, endpoint } = error;
-  if (code !== 'deadline' && code !== 'unreachable') return error;
-  const text = `the cluster has no leader, which needs a majority of its nodes; last attempt: ${message}`;
+  const outage = OUTAGES.get(problemCode);
+  if (outage === undefined || (code !== 'deadline' && code !== 'unreachable')) return error;
+  const text = `${outage}; last attempt: ${message}`;
   return new ConfmanError(code, text, { status, retryable, endpoint: endpoint ?? undefined, cause: error });
 }
 
