@@ -79,7 +79,9 @@ export function explain(error: unknown): string {
   }
   if (error.outcomeUnknown) lines.push('  read before you retry');
   if (error.code === 'read-index-timeout')
-    lines.push('  a command that only reads can use --consistency eventual, and may then miss the newest writes');
+    lines.push(
+      '  a command that only reads, such as plan --read-only, can use --consistency eventual, and may then miss the newest writes',
+    );
   if (error.code === 'unreachable') lines.push(...tlsHints(error.message));
   if (error.code === 'unauthenticated')
     lines.push(
