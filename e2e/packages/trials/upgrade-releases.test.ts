@@ -195,10 +195,10 @@ test.each(UPGRADES)('the library and any agent of %s stay subscribed through an 
     });
   const write = async (value: string): Promise<void> => {
     const { meta } = await old.client.config.put(namespace, 'v', { value });
-    expect((await old.client.config.get(namespace, 'v')).data.value).toBe(value);
-    await untilAllHave(value);
     const headers = { 'x-confman-min-version': meta.token!, 'x-confman-max-wait': '20s' };
     for (const url of agents) expect((await rawRequest(url + entryPath(namespace, 'v'), { headers })).json).toMatchObject({ value });
+    expect((await old.client.config.get(namespace, 'v')).data.value).toBe(value);
+    await untilAllHave(value);
   };
   const replace = async (node: NodeProcess, version: string, value: string): Promise<void> => {
     await restart(node, programOf(version));
