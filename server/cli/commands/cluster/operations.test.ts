@@ -84,3 +84,9 @@ test('put without a quorum says that no leader was reached, and gives no advice 
   const { code, stderr } = await confman('put', 'app', 'k', 'v', '--max-wait', '1s');
   expect([code, stderr]).toEqual([5, expect.stringMatching(/no node.*leader.*nothing was written.*\(no-leader\)\n$/) as unknown]);
 });
+
+test('a read without a quorum says which commands work without one', async () => {
+  fixture.api.intercept = () => problem('read-index-timeout');
+  const { code, stderr } = await confman('get', 'app', 'k', '--max-wait', '1s');
+  expect([code, stderr]).toEqual([5, expect.stringMatching(/plan --read-only.*--consistency eventual/) as unknown]);
+});
