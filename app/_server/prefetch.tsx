@@ -1,4 +1,4 @@
-import { QueryClient, dehydrate } from '@tanstack/react-query';
+import { type DehydratedState, QueryClient, dehydrate } from '@tanstack/react-query';
 import { ConfmanError } from '@/lib/client/errors.ts';
 import type { FirstFailure } from '@/components/shell/reads/read-state.ts';
 import type { ReactElement, ReactNode } from 'react';
@@ -17,7 +17,7 @@ export async function startPrefetch(): Promise<Prefetch> {
   const api = await serverApi();
   const queries = new QueryClient({ defaultOptions: { queries: { retry: false } } });
   const hydrate = (page: ReactNode): ReactElement => (
-    <Hydrate state={dehydrate(queries)} dropped={api.dropped}>
+    <Hydrate state={withoutMeta(dehydrate(queries))} dropped={api.dropped}>
       {page}
     </Hydrate>
   );
@@ -37,4 +37,9 @@ export async function failureOf(read: Promise<unknown>): Promise<FirstFailure | 
     if (!(error instanceof ConfmanError)) throw error;
     return { code: error.code, message: error.message, problem: error.problem };
   }
+}
+
+/** The `meta` of a query holds functions, which cannot be sent. The browser's own query supplies it again. */
+function withoutMeta(state: DehydratedState): DehydratedState {
+  return { ...state, queries: state.queries.map(({ meta: _meta, ...query }) => query) };
 }
