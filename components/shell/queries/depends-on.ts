@@ -1,4 +1,4 @@
-import type { AuditAction } from '../../../lib/contract/audit-actions.ts';
+import type { AuditAction } from '../../../lib/contract/model.ts';
 
 /** A write that the event stream has reported. */
 export interface LiveChange {
