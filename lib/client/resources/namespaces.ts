@@ -18,11 +18,28 @@ export interface CompareOptions extends ReadOptions, PageOptions {
   readonly inherited?: boolean | undefined;
 }
 
+interface ListNamespacesOptions extends ReadOptions, PageOptions {
+  readonly prefix?: string | undefined;
+  /** `natural` sorts `svc20` before `svc100`. The following options require it. Nodes up to 0.6.0 refuse all of them. */
+  readonly order?: 'bytes' | 'natural' | undefined;
+  /** Only namespaces at or below this path, in which `*` stands for one segment. */
+  readonly within?: string | undefined;
+  /** Only names that contain all of these words, ignoring case. */
+  readonly search?: string | undefined;
+  /** Only names with at most this many segments. */
+  readonly depth?: number | undefined;
+  /** For each path with `depth` segments, list the first and the last namespace at or below it. */
+  readonly outline?: boolean | undefined;
+}
+
 /** Methods of `/namespaces`. All of them throw `ConfmanError`. */
 export class Namespaces extends Resource {
-  list(options: ReadOptions & PageOptions & { readonly prefix?: string | undefined } = {}): Listing<Namespace, NamespaceList> {
-    const { prefix, limit } = options;
-    return this.listing((cursor) => `/api/v1/namespaces${query({ prefix, limit, cursor })}`, { options, cacheable: true });
+  list(options: ListNamespacesOptions = {}): Listing<Namespace, NamespaceList> {
+    const { prefix, order, within, search, depth, outline, limit } = options;
+    return this.listing((cursor) => `/api/v1/namespaces${query({ prefix, order, within, search, depth, outline, limit, cursor })}`, {
+      options,
+      cacheable: true,
+    });
   }
 
   async get(namespace: string, options: ReadOptions = {}): Promise<Answer<Namespace>> {

@@ -4,6 +4,7 @@ import { REQUEST_STATES } from '../change-requests.ts';
 import { AUDIT_ACTIONS } from '../audit-actions.ts';
 import { TIMELINE_EXTRAS } from '../timeline.ts';
 import { KeyName, LIST_LIMIT_DEFAULT, LIST_LIMIT_MAX, NamespaceName } from './common.ts';
+import { scopeError } from '../names.ts';
 import { CHANGE_ID } from '../change-key.ts';
 
 const LIMIT = /^[1-9][0-9]{0,3}$/;
@@ -91,6 +92,28 @@ export type PageQuery = z.infer<typeof PageQuery>;
 /** Parameters of a list of names, which may be limited to a prefix. */
 export const PrefixQuery = PageQuery.extend({ prefix: Prefix });
 export type PrefixQuery = z.infer<typeof PrefixQuery>;
+
+export const NamespacesQuery = PrefixQuery.extend({
+  order: z
+    .enum(['bytes', 'natural'], { error: 'it must be bytes or natural' })
+    .meta({ description: '`natural` sorts by segment, and `svc20` before `svc100`. The following parameters require it' })
+    .default('bytes'),
+  within: NamespaceText.refine((text) => scopeError(text) === null, { error: 'it must be a path, or a pattern such as */prod' })
+    .meta({ description: 'Only namespaces at or below this path, in which `*` stands for one segment' })
+    .optional(),
+  search: SearchText.meta({ description: 'Only names that contain all of these words, ignoring case' }).optional(),
+  depth: z
+    .string()
+    .regex(/^[1-9]$/, 'it must be a number from 1 to 9')
+    .meta({ description: 'Only names with at most this many segments' })
+    .transform(Number)
+    .optional(),
+  outline: flag(false, 'For each path with `depth` segments, list the first and the last namespace at or below it'),
+}).refine(({ order, within, search, depth, outline }) => order === 'natural' || ((within ?? search ?? depth) === undefined && !outline), {
+  path: ['order'],
+  error: 'it must be natural with within, search, depth or outline',
+});
+export type NamespacesQuery = z.infer<typeof NamespacesQuery>;
 
 const At = z
   .string()

@@ -2,6 +2,7 @@
 import { withSourcesHeader } from './sources-header.ts';
 import * as entries from '../../../lib/contract/schemas/entries.ts';
 import * as queries from '../../../lib/contract/schemas/queries.ts';
+import { browseNamespaces } from './browse-namespaces.ts';
 import { deleteNamespace, getNamespace, listNamespaces, putNamespace } from './namespaces.ts';
 import { readResponse, writeResponse } from '../../http/response.ts';
 import { route } from '../../http/route.ts';
@@ -9,7 +10,7 @@ import { route } from '../../http/route.ts';
 const NAMESPACE = '/api/v1/namespaces/:namespace';
 
 export const namespaceRoutes = [
-  route<queries.PrefixQuery>({
+  route<queries.NamespacesQuery>({
     id: 'listNamespaces',
     method: 'GET',
     path: '/api/v1/namespaces',
@@ -17,9 +18,10 @@ export const namespaceRoutes = [
     kind: 'read',
     summary: 'List namespaces',
     description: 'Those that the caller may read, in name order.',
-    query: queries.PrefixQuery,
+    query: queries.NamespacesQuery,
     responses: { 200: { description: 'A page of namespaces', schema: entries.NamespaceList } },
-    handle: async ({ api, call, query }) => readResponse(await listNamespaces(api.services, call, query)),
+    handle: async ({ api, call, query }) =>
+      readResponse(await (query.order === 'natural' ? browseNamespaces : listNamespaces)(api.services, call, query)),
   }),
   route({
     id: 'getNamespace',

@@ -1,4 +1,5 @@
 /** Commands, results and queries about entries and namespaces. They are part of the contract in `../types.ts`. */
+import type { NameWalk } from '../../../lib/contract/name-walk.ts';
 import type { EntryType, LogPosition, Revision } from '../../../lib/contract/model.ts';
 import type { PublishBody, PutConditions } from '../change-requests/types.ts';
 import type { Restriction } from '../../../lib/contract/restricted.ts';
@@ -161,6 +162,10 @@ export interface EntryQueries {
   namespaces: {
     readonly q: { readonly prefix: string; readonly scope: Scope; readonly after: string | null; readonly rowsMax: number };
     readonly a: { readonly rows: readonly NamespaceRow[]; readonly more: boolean };
+  };
+  naturalNamespaces: {
+    readonly q: EntryQueries['namespaces']['q'] & NameWalk & { readonly search: string };
+    readonly a: readonly NamespaceRow[];
   };
   entries: {
     readonly q: {

@@ -119,6 +119,7 @@ export function prepareHandlers({ connection, group, terms, ownedRanges, searchI
     history: () => histories.history.history,
     namespace: () => tools.namespaces.namespace,
     namespaces: () => tools.namespaces.namespaces,
+    naturalNamespaces: () => tools.namespaces.naturalNamespaces,
     entries: (): Handlers['entries'] => (query, point) => listEntries(tools.scan, tools.valueOf, query, point),
     deleted: () => prepareDeleted(db, tools.scan, tools.ended),
     search: (): Handlers['search'] => {

@@ -2,15 +2,20 @@
 import { and, asc, sql } from 'drizzle-orm';
 import { inScope, namespaceRanges } from '../../access.ts';
 import type { Connection } from '../../database.ts';
-import { DirectSelect, columnsOf } from '../../direct-statements.ts';
+import { DirectSelect, columnsOf, namesOf } from '../../direct-statements.ts';
 import { namespaces } from '../schema.ts';
 import type { QueryResult, NamespaceRow, Query } from '../../types.ts';
 import { ABOVE_ALL_TEXT } from '../../read/bounds.ts';
 import type { ReadPoint } from '../../read/read-point.ts';
 import { enclosingScope } from '../../../../lib/contract/scope.ts';
 import { prepareBy } from '../../lookups.ts';
+import { nameFilter } from '../../../../lib/contract/name-order.ts';
+import { type SeekName, walkNames } from '../../../../lib/contract/name-walk.ts';
 
 const p = sql.placeholder;
+
+/** Most names per statement, while names that do not match are skipped. */
+const SKIP_ROWS_MAX = 1024;
 
 function rowOf(row: typeof namespaces.$inferSelect): NamespaceRow {
   return {
@@ -29,6 +34,7 @@ function rowOf(row: typeof namespaces.$inferSelect): NamespaceRow {
 export interface NamespaceReader {
   readonly namespace: (query: Query<'namespace'>) => QueryResult<'namespace'>;
   readonly namespaces: (query: Query<'namespaces'>, point: ReadPoint) => QueryResult<'namespaces'>;
+  readonly naturalNamespaces: (query: Query<'naturalNamespaces'>, point: ReadPoint) => QueryResult<'naturalNamespaces'>;
 }
 
 export function prepareNamespaces({ sqlite, db }: Connection): NamespaceReader {
@@ -43,8 +49,43 @@ export function prepareNamespaces({ sqlite, db }: Connection): NamespaceReader {
       .limit(p('rows')),
     columnsOf(namespaces),
   );
+  const nameField = { namespace: namespaces.namespace };
+  const selectNames = new DirectSelect(
+    sqlite,
+    db
+      .select(nameField)
+      .from(namespaces)
+      .where(and(sql`${namespaces.namespace} >= ${p('from')}`, sql`${namespaces.namespace} < ${p('to')}`))
+      .orderBy(asc(namespaces.namespace))
+      .limit(p('rows')),
+    namesOf(nameField),
+  );
+  const firstName = (start: string, to: string, matches: (name: string) => boolean): string | undefined => {
+    for (let from = start, rows = 1; from < to; rows = Math.min(rows * 4, SKIP_ROWS_MAX)) {
+      const names = selectNames.all({ from, to, rows }).map(({ namespace }) => namespace);
+      const found = names.find(matches);
+      if (found !== undefined || names.length < rows) return found;
+      from = `${names.at(-1)}\0`;
+    }
+    return undefined;
+  };
 
   return {
+    naturalNamespaces: (query, { ownership }) => {
+      const ranges = namespaceRanges(query.prefix, enclosingScope(query.scope));
+      const hasWords = nameFilter(query.search);
+      const matches = (name: string): boolean => hasWords(name) && ownership.owns(name) && inScope(query.scope, name);
+      const seek: SeekName = (from, to) => {
+        for (const range of ranges) {
+          const name = firstName(from > range.from ? from : range.from, range.to === null || to < range.to ? to : range.to, matches);
+          if (name !== undefined) return name;
+        }
+        return undefined;
+      };
+      return walkNames(seek, query, query.after, query.rowsMax)
+        .flatMap((namespace) => selectOne.get({ namespace }) ?? [])
+        .map(rowOf);
+    },
     namespace: ({ namespace }) => {
       const row = selectOne.get({ namespace });
       return row === undefined ? null : rowOf(row);
