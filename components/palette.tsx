@@ -1,6 +1,6 @@
 'use client';
 
-import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
+import { useInfiniteQuery, useQueries, useQuery } from '@tanstack/react-query';
 import {
   Clock,
   Columns3,
@@ -27,12 +27,11 @@ import { namespaceOfPath, paths } from './shell/paths.ts';
 import { type Command, type CommandGroup, CommandPalette } from './shell/navigation/command-palette.tsx';
 import { iconOf } from './shell/navigation/nav-icons.ts';
 import { MAIN_PAGES } from './shell/navigation/nav.ts';
-import { pluralize } from './ui/format.ts';
 import { useZoneChoice } from './ui/time.tsx';
 import { policyInForce } from '../lib/contract/policy.ts';
 import { isSecretKey } from '../lib/contract/secrets.ts';
 import { findQuery, matchesName, wordsOf } from './search/find-by-name.ts';
-import { namespacesQuery } from './shell/queries/namespaces.ts';
+import { namespacesQuery } from './shell/queries/namespace-lists.ts';
 import { policiesQuery } from './policies/queries.ts';
 import { searchQuery } from './entries/queries/search.ts';
 import { useConsole } from './shell/console-provider.tsx';
@@ -43,7 +42,7 @@ import { environmentsOf, serviceOf } from '../lib/contract/stages.ts';
 import { CLUSTER_TABS, morePages } from './shell/navigation/more-pages.ts';
 import { lazyPart } from './ui/lazy-part.ts';
 import { PoliciesProvider } from './policies/policies-provider.tsx';
-import { useNamespaceNames } from './shell/queries/use-namespace-names.ts';
+import { useMatchingNamespaces, useNamesAt } from './shell/queries/use-namespace-names.ts';
 
 const NewKey = lazyPart(async () => (await import('./entries/actions/new-key-dialog.tsx')).NewKey);
 
@@ -66,19 +65,14 @@ export function Palette({ query, onQuery, addingTo, onNewKey, onClose }: Palette
   const { api } = useConsole();
   const router = useRouter();
   const search = useDeferredValue(query.trim());
-  const namespaces = useInfiniteQuery(namespacesQuery(api));
+  const namespaces = useMatchingNamespaces(search);
   const searching = search.length >= SEARCH_CHARS_MIN;
-  const names = namespaces.data?.pages.flatMap(({ data }) => data.items) ?? [];
-  const keyMatches = useQuery({
-    ...findQuery(
-      api,
-      search,
-      names.map(({ namespace }) => namespace),
-      RESULTS_MAX,
-    ),
-    enabled: searching,
-    staleTime: 5000,
-  });
+  const words = [...new Set(wordsOf(search))];
+  // One namespace per word tells which of several words is most likely part of a key.
+  const samples = useQueries({ queries: (words.length > 1 ? words : []).map((word) => namespacesQuery(api, { search: word, count: 1 })) });
+  const sampleNames = samples.flatMap(({ data }) => data?.data.items.map(({ namespace }) => namespace) ?? []);
+  const isSampling = samples.some(({ isPending }) => isPending);
+  const keyMatches = useQuery({ ...findQuery(api, search, sampleNames, RESULTS_MAX), enabled: searching && !isSampling, staleTime: 5000 });
   const valueMatches = useInfiniteQuery({ ...searchQuery(api, search, 'value', RESULTS_MAX), enabled: searching, staleTime: 5000 });
   const isSecret = useSecretKeys();
   const actions = useActions(onNewKey);
@@ -102,23 +96,20 @@ export function Palette({ query, onQuery, addingTo, onNewKey, onClose }: Palette
     { label: 'Pages', items: pages.filter(commandFilter(search)) },
     {
       label: 'Services',
-      items: [...new Set(names.map(({ namespace }) => serviceOf(namespace)))]
-        .filter((service) => service !== '' && matchesName({ namespace: service, key: '' }, wordsOf(search)))
+      items: [...new Set(namespaces.items.map(({ namespace }) => serviceOf(namespace)))]
+        .filter((service) => service !== '' && matchesName({ namespace: service, key: '' }, words))
         .slice(0, RESULTS_MAX)
         .map((service) => ({ id: `service ${service}`, label: service, Icon: Columns3, run: () => router.push(paths.service(service)) })),
     },
     {
       label: 'Namespaces',
-      items: names
-        .filter(({ namespace }) => matchesName({ namespace, key: '' }, wordsOf(search)))
-        .slice(0, RESULTS_MAX)
-        .map(({ namespace, entries: count }) => ({
-          id: `namespace ${namespace}`,
-          label: namespace,
-          hint: pluralize(count, 'key', 'keys'),
-          Icon: Folder,
-          run: () => router.push(paths.namespace(namespace)),
-        })),
+      items: namespaces.items.slice(0, RESULTS_MAX).map(({ namespace, description }) => ({
+        id: `namespace ${namespace}`,
+        label: namespace,
+        hint: description || undefined,
+        Icon: Folder,
+        run: () => router.push(paths.namespace(namespace)),
+      })),
     },
     {
       label: 'Keys',
@@ -158,7 +149,7 @@ export function Palette({ query, onQuery, addingTo, onNewKey, onClose }: Palette
       groups={groups.filter(({ items }) => items.length > 0)}
       query={query}
       onQuery={onQuery}
-      isSearching={keyMatches.isFetching || valueMatches.isFetching}
+      isSearching={namespaces.isPending || isSampling || keyMatches.isFetching || valueMatches.isFetching}
       onClose={onClose}
     />
   );
@@ -208,7 +199,7 @@ function useActions(onNewKey: (environments: readonly string[]) => void): readon
   const { choose } = useZoneChoice();
   const { status } = useLive();
   const namespace = namespaceOfPath(usePathname());
-  const [may, names] = [useRoleCheck(), useNamespaceNames()];
+  const [may, names] = [useRoleCheck(), useNamesAt(namespace)];
   const children = namespace === null || names === undefined || names.includes(namespace) ? [] : environmentsOf(namespace, names);
   // Only the names tell a service from a namespace.
   const writable = (children.length > 0 || namespace === null || names === undefined ? children : [namespace]).filter((one) =>

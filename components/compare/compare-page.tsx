@@ -1,15 +1,16 @@
 'use client';
 
 import { ArrowLeftRight } from 'lucide-react';
-import type { ReactElement } from 'react';
+import { type ReactElement, useState } from 'react';
+import { serviceOf } from '../../lib/contract/stages.ts';
 import { useAddress } from '../shell/navigation/use-address.ts';
-import { useNamespaceNames } from '../shell/queries/use-namespace-names.ts';
+import { useMatchingNamespaces, useNamesAt } from '../shell/queries/use-namespace-names.ts';
 import { namespaceSides } from './sides.ts';
 import { EmptyState } from '../ui/empty-state.tsx';
 import { EnvironmentBadge } from '../policies/environment.tsx';
 import { Button } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
-import { NativeSelect } from '../ui/field.tsx';
+import { FilterInput, NativeSelect } from '../ui/field.tsx';
 import { Comparison, type ComparisonView } from './comparison.tsx';
 import { Options } from '../ui/form-fields.tsx';
 
@@ -48,7 +49,10 @@ interface NamespaceSelectorsProps {
 
 /** Fields that select the two namespaces. */
 function NamespaceSelectors({ from, to, onChange }: NamespaceSelectorsProps): ReactElement {
-  const names = useNamespaceNames();
+  const [filter, setFilter] = useState('');
+  const matches = useMatchingNamespaces(filter);
+  const siblings = useNamesAt(matches.hasMore && filter === '' ? serviceOf(from ?? to ?? '') : null) ?? [];
+  const names = [...siblings, ...matches.items.map(({ namespace }) => namespace)];
   const renderSelect = (side: 'from' | 'to', value: string | null): ReactElement => (
     <label className={cx('flex min-w-0 flex-1 items-center gap-2 text-sm sm:max-w-sm', side === 'from' && 'basis-full sm:basis-0')}>
       <span className="w-10 shrink-0 text-ink-soft sm:w-auto">{side === 'from' ? 'From' : 'To'}</span>
@@ -56,7 +60,7 @@ function NamespaceSelectors({ from, to, onChange }: NamespaceSelectorsProps): Re
         <option value="" disabled>
           Choose a namespace
         </option>
-        <Options values={[...new Set([...(value === null ? [] : [value]), ...(names ?? [])])]} />
+        <Options values={[...new Set([...(value === null ? [] : [value]), ...names])]} />
       </NativeSelect>
       {side === 'to' && value !== null ? <EnvironmentBadge namespace={value} className="max-sm:hidden" /> : null}
     </label>
@@ -76,6 +80,11 @@ function NamespaceSelectors({ from, to, onChange }: NamespaceSelectorsProps): Re
         <ArrowLeftRight aria-hidden />
       </Button>
       {renderSelect('to', to)}
+      {matches.hasMore || filter !== '' ? (
+        <div className="order-2 w-full sm:w-52">
+          <FilterInput label="Find other namespaces" value={filter} onChange={(event) => setFilter(event.target.value)} />
+        </div>
+      ) : null}
     </div>
   );
 }

@@ -6,7 +6,7 @@ import { useRouter } from 'next/navigation';
 import type { ReactElement } from 'react';
 import { useConsole } from '../shell/console-provider.tsx';
 import { useRoleCheck } from '../shell/permissions.ts';
-import { useNamespaceNames } from '../shell/queries/use-namespace-names.ts';
+import { useNamesAt } from '../shell/queries/use-namespace-names.ts';
 import { EnvironmentBadge } from '../policies/environment.tsx';
 import { leafOf, defaultPromotion, serviceOf } from '../../lib/contract/stages.ts';
 import { paths } from '../shell/paths.ts';
@@ -51,7 +51,7 @@ export function PathHeader(props: PathHeaderProps): ReactElement {
   const main = namespaces.at(-1);
   const about = useQuery({ ...namespaceQuery(api, main ?? path), enabled: main !== undefined }).data?.data;
   const [open, dialog] = useActionDialog(path);
-  const partners = defaultPromotion(main ?? path, useNamespaceNames() ?? []);
+  const partners = defaultPromotion(main ?? path, useNamesAt(main === undefined ? null : serviceOf(main)) ?? []);
   const isFolder = main === undefined && props.isLoading !== true;
   const parent = serviceOf(path);
   const summary = [about?.description, about?.owner && `Owner: ${about.owner}`].filter(Boolean).join(' · ');

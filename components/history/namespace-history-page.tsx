@@ -23,7 +23,7 @@ import { HistoryList } from './history-list.tsx';
 import { environmentsOf, leafOf, serviceOf } from '../../lib/contract/stages.ts';
 import type { Timeline } from '../../lib/contract/schemas/timeline.ts';
 import { HostedReview } from '../entries/review/review-host.tsx';
-import { useNamespaceNames } from '../shell/queries/use-namespace-names.ts';
+import { useFirstNamesBelow, useNamesAt } from '../shell/queries/use-namespace-names.ts';
 import { EmptyState } from '../ui/empty-state.tsx';
 import { LinkTabs } from '../ui/link-tabs.tsx';
 import { Notice } from '../ui/notice.tsx';
@@ -38,12 +38,14 @@ export interface NamespaceHistoryPageProps {
 /** Page with the timeline of a service or of one environment. An environment's state at any time can be compared and restored. */
 export function NamespaceHistoryPage({ namespace, failure }: NamespaceHistoryPageProps): ReactElement {
   const { query } = useAddress();
-  const names = useNamespaceNames() ?? [];
-  const below = names.filter((name) => name.startsWith(`${namespace}/`));
+  const names = useNamesAt(namespace);
+  const showsAll = query.get('environments') === 'all';
+  const below = useFirstNamesBelow(showsAll || names?.includes(namespace) === false ? namespace : null) ?? [];
   const at = query.get('at') || null;
-  const isService = at === null && (query.get('environments') === 'all' || (below.length > 0 && !names.includes(namespace)));
+  const isService =
+    at === null && (showsAll || below.length > 0 || (names !== undefined && names.length > 0 && !names.includes(namespace)));
   const service = isService ? namespace : serviceOf(namespace);
-  const environments = environmentsOf(service, names);
+  const environments = environmentsOf(service, useNamesAt(service) ?? []);
   const namespaces = isService ? [namespace, ...below] : [namespace];
   const tabs = [...new Set([...environments.slice(-ENVIRONMENTS_MAX), ...(isService ? [] : [namespace])])].map((one) => ({
     href: paths.changes(one),

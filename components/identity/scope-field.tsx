@@ -1,12 +1,10 @@
 'use client';
 
-import { useInfiniteQuery } from '@tanstack/react-query';
+import { useQueries } from '@tanstack/react-query';
 import { type ReactElement, useEffect, useRef, useState } from 'react';
-import { covers } from '../../lib/contract/scope.ts';
 import { scopeError } from '../../lib/contract/names.ts';
 import { useConsole } from '../shell/console-provider.tsx';
-import { namespacesQuery } from '../shell/queries/namespaces.ts';
-import { useNamespaceNames } from '../shell/queries/use-namespace-names.ts';
+import { namespacesQuery } from '../shell/queries/namespace-lists.ts';
 import { parseNames } from './key-state.ts';
 import { Field, TextArea } from '../ui/form-fields.tsx';
 
@@ -23,12 +21,10 @@ export interface ScopeFieldProps {
 /** The form field `scope`. A pattern that matches no namespace gets a warning, but is valid: the namespace may be created later. */
 export function ScopeField({ initial = [], limitedHint = HINT, error, disabled = false }: ScopeFieldProps): ReactElement {
   const [scope, setScope] = useState(initial);
-  const { hasNextPage, isFetching, isError, fetchNextPage } = useInfiniteQuery(namespacesQuery(useConsole().api));
-  useEffect(() => {
-    if (hasNextPage && !isFetching && !isError) void fetchNextPage();
-  }, [hasNextPage, isFetching, isError, fetchNextPage]);
-  const names = useNamespaceNames();
-  const unmatched = scope.filter((pattern) => scopeError(pattern) === null && names?.some((name) => covers([pattern], name)) === false);
+  const { api } = useConsole();
+  const patterns = [...new Set(scope)].filter((pattern) => scopeError(pattern) === null);
+  const matches = useQueries({ queries: patterns.map((within) => namespacesQuery(api, { within, count: 1 })) });
+  const unmatched = patterns.filter((_, at) => matches[at]?.data?.data.items.length === 0);
   const warning = useRef<HTMLParagraphElement>(null);
   const hasWarning = !disabled && unmatched.length > 0;
   // The field is often the last visible one of its dialog.

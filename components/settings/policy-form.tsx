@@ -21,7 +21,7 @@ import { type FieldName, FIELDS, fieldSummary, type LabelRule, ON } from './poli
 import type { PolicyDrafts } from './use-policy-drafts.ts';
 import type { Preview } from './use-policy-save.ts';
 import { useSchemaHelp } from './use-schema-help.ts';
-import { useNamespaceNames } from '../shell/queries/use-namespace-names.ts';
+import { useNamesAt } from '../shell/queries/use-namespace-names.ts';
 import { withSettingsLabels } from '../policies/settings-terms.ts';
 import { focusField, Section } from './section.tsx';
 import { OwnRuleButton, ancestorsRequiring } from './inherited-rules.tsx';
@@ -218,7 +218,7 @@ export function PolicyForm({ environments, ...props }: PolicyFormProps & { reado
   const texts = (names: readonly FieldName[], lines = false): ReactNode =>
     names.map((name) => <Text key={name} {...props} name={name} lines={lines} />);
   const checks = (names: readonly FieldName[]): ReactNode => names.map((name) => <Check key={name} {...props} name={name} />);
-  const isNamespace = useNamespaceNames()?.includes(path) === true;
+  const isNamespace = useNamesAt(path)?.includes(path) === true;
   const hasOwnLinks =
     isNamespace || environments.length === 0 || drafts.textOf(path, 'inherits') + drafts.textOf(path, 'sharedWith') !== '';
   const sectionPropsOf = (...names: readonly FieldName[]) => ({

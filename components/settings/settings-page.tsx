@@ -7,7 +7,7 @@ import { environmentsOf } from '../../lib/contract/stages.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { paths } from '../shell/paths.ts';
 import { useHasRole } from '../shell/permissions.ts';
-import { useNamespaceNames } from '../shell/queries/use-namespace-names.ts';
+import { useNamesAt } from '../shell/queries/use-namespace-names.ts';
 import { formatNumber } from '../ui/format.ts';
 import { Notice } from '../ui/notice.tsx';
 import { Panel } from '../ui/page.tsx';
@@ -22,7 +22,6 @@ import { focusField } from './section.tsx';
 import { VersionLine } from '../entries/version-line.tsx';
 import { policiesQuery } from '../policies/queries.ts';
 import { lacksLeader } from '../shell/writes/write-failure.ts';
-import { keys } from '../shell/queries/keys.ts';
 
 const ROWS_MAX = 50;
 
@@ -40,23 +39,11 @@ function useRestrictParameter(path: string, { isLoaded, textOf, set }: PolicyDra
   }, [isLoaded, key]);
 }
 
-/** Returns at least the namespaces at and below a path. It does not rely on the full list, which waits while the node is behind. */
-function useNamesAt(path: string): readonly string[] {
-  const { api } = useConsole();
-  const all = useNamespaceNames();
-  const { data = [] } = useQuery({
-    queryKey: keys.settingsNamespaces(path),
-    enabled: all === undefined,
-    queryFn: async ({ signal }) => api.client.namespaces.list({ ...api.options(), prefix: path, limit: 1000, signal }).all(),
-  });
-  return all ?? data.map(({ namespace }) => namespace);
-}
-
 /** The rules in force in the environments of a path, and the path's own policy. */
 export function SettingsPage({ path }: { readonly path: string }): ReactElement {
   const isAdmin = useHasRole('admin', path);
   const readMeta = useQuery(policiesQuery(useConsole().api)).data?.meta;
-  const names = useNamesAt(path);
+  const names = useNamesAt(path) ?? [];
   const environments = environmentsOf(path, names);
   const drafts = usePolicyDrafts(path, isAdmin);
   const saving = usePolicySave(drafts);

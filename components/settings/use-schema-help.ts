@@ -2,10 +2,9 @@
 
 import { useQuery } from '@tanstack/react-query';
 import { byStage } from '../../lib/contract/stages.ts';
-import { isWithin } from '../../lib/contract/hierarchy.ts';
 import { currentEntries } from '../entries/queries/change.ts';
 import { useConsole } from '../shell/console-provider.tsx';
-import { useNamespaceNames } from '../shell/queries/use-namespace-names.ts';
+import { useFirstNamesBelow, useNamesAt } from '../shell/queries/use-namespace-names.ts';
 import { keys } from '../shell/queries/keys.ts';
 
 const NAMESPACES_MAX = 12;
@@ -21,10 +20,7 @@ export interface SchemaHelp {
 /** What the entries below a path offer for writing their schemas. */
 export function useSchemaHelp(path: string): SchemaHelp {
   const { api } = useConsole();
-  const names = (useNamespaceNames() ?? [])
-    .filter((name) => isWithin(name, path))
-    .toSorted(byStage)
-    .slice(-NAMESPACES_MAX);
+  const names = [...new Set([...(useNamesAt(path) ?? []), ...(useFirstNamesBelow(path) ?? [])])].toSorted(byStage).slice(-NAMESPACES_MAX);
   const last = names.at(-1);
   const { data } = useQuery({
     queryKey: keys.keySuggestions(last),

@@ -15,6 +15,8 @@ export interface WindowedRows {
   /** Height in pixels of the rows that are left out above and below. It is 0 in the first render, which must not contain inline styles. */
   readonly before: number;
   readonly behind: number;
+  /** Whether the list has its full height. */
+  readonly isMeasured: boolean;
   /** Scrolls a row into view. */
   readonly scrollTo: (index: number) => void;
   /**
@@ -100,8 +102,8 @@ export function useWindowedRows(count: number, rowPx: number, scroller: RefObjec
     [scroller, rowPx, scrollTo],
   );
 
-  if (range === null) return { first: 0, end: Math.min(count, FIRST_ROWS), before: 0, behind: 0, scrollTo, focus };
+  if (range === null) return { first: 0, end: Math.min(count, FIRST_ROWS), before: 0, behind: 0, isMeasured, scrollTo, focus };
   const first = Math.min(range.first, Math.max(0, count - 1));
   const end = Math.min(range.end, count);
-  return { first, end, before: first * rowPx, behind: (count - end) * rowPx, scrollTo, focus };
+  return { first, end, before: first * rowPx, behind: (count - end) * rowPx, isMeasured, scrollTo, focus };
 }

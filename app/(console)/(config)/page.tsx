@@ -2,6 +2,8 @@ import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
 import { failureOf, startPrefetch } from '@/app/_server/prefetch.tsx';
 import { latestChangesQuery } from '@/components/entries/queries/latest-changes.ts';
+import { servicesSelection } from '@/components/entries/service/service-list.ts';
+import { namespacesQuery } from '@/components/shell/queries/namespace-lists.ts';
 import { Attention, ServiceActivity } from '@/components/change-requests/attention.tsx';
 import { FirstAccount } from '@/components/identity/first-account.tsx';
 import { ConfigHome } from '@/components/entries/home/home-page.tsx';
@@ -11,6 +13,9 @@ export const metadata: Metadata = { title: 'Configuration' };
 export default async function HomePage(): Promise<ReactElement> {
   const { api, queries, hydrate } = await startPrefetch();
   // If the server cannot read this in time, the browser asks again.
-  await failureOf(queries.query(latestChangesQuery(api)));
+  await Promise.all([
+    failureOf(queries.query(latestChangesQuery(api))),
+    failureOf(queries.query(namespacesQuery(api, servicesSelection('')))),
+  ]);
   return hydrate(<ConfigHome offer={<FirstAccount />} attention={<Attention />} Activity={ServiceActivity} />);
 }

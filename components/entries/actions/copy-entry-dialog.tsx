@@ -8,7 +8,7 @@ import { requireNewKeys } from '../review/restrictions.ts';
 import { useSnapshot } from '../../shell/queries/use-snapshot.tsx';
 import { addPattern } from '../../policies/policy-writes.ts';
 import { useRoleCheck } from '../../shell/permissions.ts';
-import { useNamespaceNames } from '../../shell/queries/use-namespace-names.ts';
+import { useNamesAt, useSuggestedNames } from '../../shell/queries/use-namespace-names.ts';
 import { type Edit, storedContentOf } from '../../../lib/changes/edit.ts';
 import { usePolicyOf } from '../../policies/environment.tsx';
 import { nearNames } from '../near-names.ts';
@@ -141,9 +141,12 @@ function RestrictionNote({ kept, lost }: Readonly<Record<'kept' | 'lost', readon
 }
 
 function TargetField({ value, onChange }: Pick<NameFieldProps, 'value' | 'onChange'>): ReactElement {
-  const names = useNamespaceNames();
-  const hint = names === undefined || names.includes(value) ? undefined : newNamespaceHint(nearNames(value, names)[0] ?? null);
-  return <NameField label="To namespace" value={value} suggestions={names} hint={hint} error={namespaceError(value)} onChange={onChange} />;
+  const names = useNamesAt(value || null);
+  const suggestions = useSuggestedNames(value);
+  const hint = names === undefined || names.includes(value) ? undefined : newNamespaceHint(nearNames(value, suggestions)[0] ?? null);
+  return (
+    <NameField label="To namespace" value={value} suggestions={suggestions} hint={hint} error={namespaceError(value)} onChange={onChange} />
+  );
 }
 
 function renameTexts(from: string, to: string): Record<'title' | 'lead' | 'message' | 'submit' | 'done', string> {

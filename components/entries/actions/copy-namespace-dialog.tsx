@@ -4,6 +4,8 @@ import { useQueryClient } from '@tanstack/react-query';
 import { useRouter } from 'next/navigation';
 import { type ReactElement, useMemo, useState } from 'react';
 import { Review } from '../review/review.tsx';
+import type { ListedNamespace } from '../../shell/queries/namespace-lists.ts';
+import { useExisting } from './use-existing.tsx';
 import { useSnapshot } from '../../shell/queries/use-snapshot.tsx';
 import { updatePolicy } from '../../policies/policy-writes.ts';
 import { useRoleCheck } from '../../shell/permissions.ts';
@@ -57,7 +59,6 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
     about: (await client.namespaces.get(namespace, LATEST)).data,
     policy: (await client.policies.get(namespace, LATEST)).data,
     isSource: rename && isShared && reachText((await client.inheritance.reach(namespace, { ...LATEST, keys: [] })).data) !== null,
-    existing: await client.namespaces.list({ ...LATEST, limit: 1000 }).all(),
     entries: await client.config.list(namespace, { ...LATEST, limit: 1000, restricted: 'omit' }).all(),
   }));
   // The source must not be deleted while its copy is only proposed.
@@ -65,7 +66,8 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
     [useNeedsApproval(), useNeedsRollout()].some((needs) => [namespace, target].some((one) => needs(one) || needs(one, data?.entries))) &&
     rename;
   const obstacle = data?.isSource === true ? IS_SOURCE_ERROR : underReview ? UNDER_REVIEW_ERROR : null;
-  const isTaken = data !== undefined && !isTargetFree(target, data.about, data.existing, byPath.get(target));
+  const existing = useExisting(target);
+  const isTaken = data !== undefined && !isTargetFree(target, data.about, existing.data, byPath.get(target));
   const error =
     obstacle ??
     namespaceError(target) ??
@@ -116,6 +118,7 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
       {...(rename ? { deletes: namespace, finish } : {})}
       edits={edits}
       ready={data !== undefined && error === null && (isAdmin || edits.length > 0)}
+      isChecking={existing.data === undefined}
       indivisible
       hasVisibility
       undoable={false}
@@ -131,6 +134,7 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
       )}
       {rename || error !== null ? null : <DroppedRules source={namespace} target={target} edits={allEdits} />}
       {notice}
+      {existing.notice}
     </Review>
   );
 }
@@ -194,8 +198,13 @@ async function validateLinks(api: ConsoleApi, target: string, update: (policy: P
 }
 
 /** An attempt that has stopped before the first entry leaves an empty copy, with which the next one continues. */
-function isTargetFree(target: string, source: Namespace, existing: readonly Namespace[], policy: PolicyContent | undefined): boolean {
-  const found = existing.find(({ namespace }) => namespace === target);
+function isTargetFree(
+  target: string,
+  source: Namespace,
+  existing: readonly ListedNamespace[] | undefined,
+  policy: PolicyContent | undefined,
+): boolean {
+  const found = existing?.find(({ namespace }) => namespace === target);
   if (found === undefined) return true;
   const isCopy = target !== source.namespace && found.description === source.description && found.owner === source.owner;
   return isCopy && found.entries === 0 && policy?.inherits === undefined;

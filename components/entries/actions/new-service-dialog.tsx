@@ -4,13 +4,13 @@ import { useQueryClient } from '@tanstack/react-query';
 import { useRouter } from 'next/navigation';
 import { type ReactElement, useMemo, useState } from 'react';
 import { Review } from '../review/review.tsx';
-import { useSnapshot } from '../../shell/queries/use-snapshot.tsx';
 import { useOwnWrite } from '../review/use-own-write.ts';
 import { updatePolicy } from '../../policies/policy-writes.ts';
 import { useImport } from '../../import-export/use-import.ts';
 import { ImportPreview } from '../../import-export/import-preview.tsx';
 import { usePolicies } from '../../policies/environment.tsx';
 import { markKeys } from '../review/restrictions.ts';
+import { useExisting } from './use-existing.tsx';
 import { useStartingValues } from './use-starting-values.tsx';
 import { ImportSourceFields } from '../../import-export/import-source.tsx';
 import { byStage, isProduction, leafOf } from '../../../lib/contract/stages.ts';
@@ -18,7 +18,7 @@ import { paths } from '../../shell/paths.ts';
 import { CheckField, NameField } from '../../ui/form-fields.tsx';
 import { namespaceError } from '../../../lib/contract/names.ts';
 import { keys } from '../../shell/queries/keys.ts';
-import { type ConsoleApi, LATEST } from '../../shell/queries/console-api.ts';
+import type { ConsoleApi } from '../../shell/queries/console-api.ts';
 import { showAcknowledged } from '../../shell/writes/show-acknowledged.ts';
 
 /** Creates the environments of a service, optionally from a file, and continues to the Connect dialog. */
@@ -30,7 +30,7 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
   const [namesText, setNamesText] = useState('dev, staging, prod');
   const [shouldProtect, setShouldProtect] = useState(true);
   const { source, setSource, ...preview } = useImport(null);
-  const { data: existing, notice } = useSnapshot(async ({ client }) => client.namespaces.list({ ...LATEST, limit: 1000 }).all());
+  const { data: existing, notice } = useExisting(service);
   const environments = useMemo(
     () => [...new Set(namesText.split(/[\s,/]+/).filter(Boolean))].map((name) => `${service}/${name}`).toSorted(byStage),
     [namesText, service],
@@ -48,7 +48,7 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
       : nameError === null
         ? (environments.map(namespaceError).find(Boolean) ?? null)
         : null;
-  const valid = existing !== undefined && nameError === null && listError === null;
+  const valid = nameError === null && listError === null;
   const { edits, marks, secretFields, secretsSummary } = useStartingValues(environments, valid ? preview.plan : null, preview.separator);
   const recordWrite = useOwnWrite();
   const prepare = async (report: (done: string) => void, api: ConsoleApi): Promise<void> => {
@@ -86,6 +86,7 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
       submit="Create service"
       done={`${service} created`}
       ready={valid && !preview.comparing && preview.fault === null}
+      isChecking={existing === undefined}
       undoable={false}
       prepare={prepare}
       onDone={() => router.push(`${paths.service(service)}?connect=1`)}

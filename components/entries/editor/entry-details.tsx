@@ -7,7 +7,7 @@ import { refreshAfterWrite } from '../review/submit.ts';
 import { useOwnWrite } from '../review/use-own-write.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { useHasRole } from '../../shell/permissions.ts';
-import { useNamespaceNames } from '../../shell/queries/use-namespace-names.ts';
+import { useNamesAt } from '../../shell/queries/use-namespace-names.ts';
 import { editId, storedContentOf } from '../../../lib/changes/edit.ts';
 import { EnvironmentBadge, useNeedsApproval } from '../../policies/environment.tsx';
 import { environmentsOf, leafOf, serviceOf } from '../../../lib/contract/stages.ts';
@@ -128,7 +128,7 @@ function DescriptionPanel({ entry }: Props): ReactElement {
 
 export function OtherEnvironments({ entry }: { readonly entry: Pick<Entry, 'namespace' | 'key'> }): ReactElement | null {
   const service = serviceOf(entry.namespace);
-  const others = environmentsOf(service, useNamespaceNames() ?? []).filter((name) => name !== entry.namespace);
+  const others = environmentsOf(service, useNamesAt(service || null) ?? []).filter((name) => name !== entry.namespace);
   if (service === '' || others.length === 0) return null;
   return (
     <Panel

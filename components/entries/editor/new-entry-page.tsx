@@ -10,7 +10,7 @@ import { keyError } from '../../../lib/contract/names.ts';
 import { Breadcrumbs } from '../breadcrumbs.tsx';
 import { EntryEditor } from './entry-editor.tsx';
 import { Link } from '../../ui/link.tsx';
-import { useNamespaceNames } from '../../shell/queries/use-namespace-names.ts';
+import { useNamesAt, useSuggestedNames } from '../../shell/queries/use-namespace-names.ts';
 import { nearNames } from '../near-names.ts';
 import { buttonStyle } from '../../ui/button.tsx';
 import { Notice } from '../../ui/notice.tsx';
@@ -60,9 +60,10 @@ export function NewEntryPage({ namespace }: { readonly namespace: string }): Rea
 
 /** Notice that a save will create the namespace, with similar names that may be meant. It shows nothing if the namespace exists. */
 function NewNamespaceNote({ namespace, entryKey }: { readonly namespace: string; readonly entryKey: string }): ReactElement | null {
-  const names = useNamespaceNames();
+  const names = useNamesAt(namespace);
+  const suggestions = useSuggestedNames(namespace);
   if (names === undefined || names.includes(namespace)) return null;
-  const similarNames = nearNames(namespace, names);
+  const similarNames = nearNames(namespace, suggestions);
   return (
     <Notice
       variant="warn"

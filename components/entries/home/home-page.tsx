@@ -1,8 +1,8 @@
 'use client';
 
-import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
+import { notifyManager, useQuery, useQueryClient } from '@tanstack/react-query';
 import { Plus } from 'lucide-react';
-import type { ReactElement, ReactNode } from 'react';
+import { type ReactElement, type ReactNode, useSyncExternalStore } from 'react';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { ReadNotices } from '../../shell/reads/read-notices.tsx';
 import { readState } from '../../shell/reads/read-state.ts';
@@ -11,7 +11,8 @@ import { EmptyState } from '../../ui/empty-state.tsx';
 import { EnvironmentBadge } from '../../policies/environment.tsx';
 import { paths } from '../../shell/paths.ts';
 import { pluralize } from '../../ui/format.ts';
-import { ServiceCards, type ServiceCardsProps } from '../service/service-cards.tsx';
+import { type ActivityProps, RecentServiceCards, ServiceCards } from '../service/service-cards.tsx';
+import { servicesIn, servicesSelection } from '../service/service-list.ts';
 import { Ago } from '../../ui/time.tsx';
 import { Button } from '../../ui/button.tsx';
 import { Link } from '../../ui/link.tsx';
@@ -19,7 +20,7 @@ import { Panel } from '../../ui/page.tsx';
 import { SkeletonLines } from '../../ui/skeleton.tsx';
 import { useHydrated } from '../../ui/use-hydrated.ts';
 import { type LatestChange, latestChangesQuery } from '../queries/latest-changes.ts';
-import { namespacesQuery } from '../../shell/queries/namespaces.ts';
+import { namespacesQuery } from '../../shell/queries/namespace-lists.ts';
 import { useOpenRequests } from '../../shell/queries/use-open-requests.ts';
 import { useHasRole } from '../../shell/permissions.ts';
 import { useActionDialog } from '../actions/use-action-dialog.tsx';
@@ -27,14 +28,29 @@ import { NOTHING_READABLE } from '../labels.ts';
 import { VersionFooter } from '../../shell/console-page.tsx';
 import { requestOf } from '../../../lib/contract/released-text.ts';
 
-type ConfigHomeProps = Pick<ServiceCardsProps, 'Activity'> & { readonly attention: ReactNode; readonly offer: ReactNode };
+type ConfigHomeProps = ActivityProps & { readonly attention: ReactNode; readonly offer: ReactNode };
 
-/** First page of the configuration: the services and their latest changes, or the way to the first service. */
+/** First page of the configuration: what needs the user, services and latest changes, or the way to the first service. */
 export function ConfigHome({ attention, offer, Activity }: ConfigHomeProps): ReactElement {
   const { api, session, command } = useConsole();
-  const namespaces = useInfiniteQuery(namespacesQuery(api)).data?.pages.flatMap(({ data }) => data.items);
+  const listOptions = namespacesQuery(api, servicesSelection(''));
+  const list = useQuery(listOptions);
+  const isLarge = servicesIn(list.data?.data).hasMore;
   const options = latestChangesQuery(api);
-  const latest = useQuery(options);
+  // Among many services, some change all the time. The list then moves only when the user asks for it.
+  const latest = useQuery({ ...options, enabled: ({ state }) => !isLarge || state.data === undefined });
+  const queries = useQueryClient();
+  const isOutdated = useSyncExternalStore(
+    (onChange) => queries.getQueryCache().subscribe(notifyManager.batchCalls(onChange)),
+    () => queries.getQueryState(options.queryKey)?.isInvalidated === true,
+    () => false,
+  );
+  const refreshButton = (
+    <Button size="sm" className={isOutdated ? undefined : 'invisible'} onClick={() => void latest.refetch({ cancelRefetch: false })}>
+      Show newer changes
+    </Button>
+  );
+  const [noticed, noticedKey] = list.data === undefined ? [list, listOptions.queryKey] : [latest, options.queryKey];
   const [open, dialog] = useActionDialog('');
   const hydrated = useHydrated();
   const createButton =
@@ -46,17 +62,18 @@ export function ConfigHome({ attention, offer, Activity }: ConfigHomeProps): Rea
     ) : null;
   return (
     <>
-      {namespaces?.length !== 0 ? (
+      {list.data?.data.items.length !== 0 ? (
         <div className="scroll-thin relative min-h-0 flex-1 overflow-auto bg-ground p-4 sm:p-6">
           <div className="mx-auto max-w-6xl">
             <div className="mb-4 flex items-center justify-between gap-3">
               <h1 className="text-xl font-semibold">Configuration</h1>
               {createButton}
             </div>
-            <ReadNotices state={readState(latest, null)} queryKey={options.queryKey} className="mb-3" />
+            <ReadNotices state={readState(noticed, null)} queryKey={noticedKey} className="mb-3" />
             {attention}
-            <ServiceCards namespaces={namespaces ?? []} Activity={Activity} />
-            <Panel title="Latest changes" flush className="mt-6">
+            {isLarge ? <RecentServiceCards Activity={Activity} /> : null}
+            <ServiceCards folder="" Activity={Activity} />
+            <Panel title="Latest changes" flush className="mt-6" actions={isLarge ? refreshButton : undefined}>
               {latest.data === undefined ? (
                 <SkeletonLines className="p-4" />
               ) : (

@@ -2,12 +2,14 @@ import { queryOptions } from '@tanstack/react-query';
 import { fullClient } from '../../../lib/client/create-client.ts';
 import type { Answer } from '../../../lib/client/types.ts';
 import type { AuditEvent } from '../../../lib/contract/model.ts';
+import { dependsOn } from '../../shell/queries/depends-on.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import type { ConsoleApi } from '../../shell/queries/console-api.ts';
 import { isSharing } from '../../../lib/contract/released-text.ts';
 
-/** Maximum number of namespaces in the list. The tree shows all of them. */
+/** Maximum number of namespaces in the list. */
 const NAMESPACES_MAX = 8;
+const FIRST_PAGE_SIZE = 50;
 const PAGE_SIZE = 200;
 /** Maximum number of pages of events that are read, because an import of ten thousand entries causes as many events. */
 const PAGES_MAX = 5;
@@ -45,13 +47,15 @@ export function latestChanges(events: readonly AuditEvent[]): readonly LatestCha
 export function latestChangesQuery(api: ConsoleApi) {
   return queryOptions({
     queryKey: keys.latest(),
+    meta: dependsOn(({ action }) => /^(?:config|namespace|request|rollout)\.|^policy\.weakened$/.test(action)),
     queryFn: async ({ signal }): Promise<Answer<readonly LatestChange[]>> => {
       const client = fullClient(api.client);
       const options = { ...api.options(), limit: PAGE_SIZE, signal };
-      const first = await client.audit(options).page();
+      const first = await client.audit({ ...options, limit: FIRST_PAGE_SIZE }).page();
       const events = [...first.data.items];
       let cursor = first.data.nextCursor;
-      for (let page = 1; page < PAGES_MAX && cursor !== null && latestChanges(events).length < NAMESPACES_MAX; page += 1) {
+      // One more namespace shows that the events of the last listed change are complete.
+      for (let page = 1; page < PAGES_MAX && cursor !== null && latestChanges(events).length <= NAMESPACES_MAX; page += 1) {
         const { data } = await client.audit({ ...options, cursor }).page();
         events.push(...data.items);
         cursor = data.nextCursor;

@@ -9,7 +9,7 @@ import { historyQuery } from './history.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import { latestChangesQuery } from './latest-changes.ts';
 import { matrixQuery } from './matrix.ts';
-import { namespacesQuery } from '../../shell/queries/namespaces.ts';
+import { namespacesQuery } from '../../shell/queries/namespace-lists.ts';
 import { onlyNewer } from '../../shell/queries/newest.ts';
 import { showWrite } from './own-writes.ts';
 import type { ConsoleApi } from '../../shell/queries/console-api.ts';
@@ -98,9 +98,9 @@ test('neither a read nor a server render from before a save brings the old value
 
 test('lists a namespace that a save has created, and no longer one that was deleted', async () => {
   const cache = new QueryClient();
-  const { queryKey } = namespacesQuery(api);
-  const listed = (): readonly string[] | undefined => cache.getQueryData(queryKey)?.pages[0]?.data.items.map(({ namespace }) => namespace);
-  await cache.infiniteQuery(namespacesQuery(api));
+  const { queryKey } = namespacesQuery(api, {});
+  const listed = (): readonly string[] | undefined => cache.getQueryData(queryKey)?.data.items.map(({ namespace }) => namespace);
+  await cache.query(namespacesQuery(api, {}));
   await save(cache, 'new', 'key', 'value');
   expect(listed()).toContain('new');
   const { meta } = await api.client.namespaces.delete('new');

@@ -2,12 +2,13 @@
 import type { InfiniteData, QueryClient, QueryKey } from '@tanstack/react-query';
 import type { Answer, AnswerMeta } from '../../../lib/client/types.ts';
 import type { Entry, Namespace, Revision } from '../../../lib/contract/model.ts';
-import type { DeletedList, History, InheritedList, NamespaceList } from '../../../lib/contract/schemas/entries.ts';
+import type { DeletedList, History, InheritedList } from '../../../lib/contract/schemas/entries.ts';
 import { formatToken, parseToken, REGISTRY_GROUP } from '../../../lib/contract/token.ts';
 import { editId } from '../../../lib/changes/edit.ts';
 import { withChanges } from './compare.ts';
 import { toListedEntry } from './entries.ts';
 import type { Matrix, MatrixView } from './matrix.ts';
+import { type Listed, type Selection, concernsList, withListed } from '../../shell/queries/namespace-lists.ts';
 import { type ShownMeta, ownWritesOf, reachesVersion } from '../../shell/queries/newest.ts';
 import { type EntryPages, withEntry } from './patch-entries.ts';
 import { withCell } from './patch-matrix.ts';
@@ -66,9 +67,9 @@ function isAffectedBy([family, namespace, key, sources]: QueryKey, write: OwnWri
 }
 
 /** @returns null if the response has to be dropped */
-function withWrite([family, , detail]: QueryKey, data: unknown, write: OwnWrite): unknown {
+function withWrite([family, subject, detail]: QueryKey, data: unknown, write: OwnWrite): unknown {
   const { revisions, record } = write;
-  if (family === 'namespaces') return withNamespace(data as Pages<NamespaceList>, write);
+  if (family === 'namespaces') return withNamespace(subject as Selection, data as Answer<Listed>, write);
   if (family === 'namespace') return record === undefined ? data : record && { ...(data as object), data: record };
   if (revisions === null) return null;
   const savedRevision = revisions.find(({ key }) => key === detail);
@@ -148,29 +149,13 @@ function withRevision(page: Answer<History>, revision: Revision): Answer<History
   return newest + 1 === revision.revision ? { ...page, data: { ...page.data, items: [revision, ...items] } } : null;
 }
 
-function withNamespace(list: Pages<NamespaceList>, { namespace, record, revisions }: OwnWrite): Pages<NamespaceList> {
-  const isListed = list.pages.some(({ data }) => data.items.some((item) => item.namespace === namespace));
-  if (record === null) return withItems(list, (items) => items.filter((item) => item.namespace !== namespace));
-  if (isListed)
-    return record === undefined ? list : withItems(list, (items) => items.map((item) => (item.namespace === namespace ? record : item)));
+function withNamespace(selection: Selection, list: Answer<Listed>, { namespace, record, revisions }: OwnWrite): Answer<Listed> {
+  const entries = revisions?.length ?? 0;
   // Saving an entry creates its namespace.
-  const [first] = revisions ?? [];
-  const created: Namespace | undefined =
-    record ??
-    (first && {
-      namespace,
-      description: '',
-      owner: '',
-      createdAt: first.time,
-      updatedAt: first.time,
-      version: first.version,
-      entries: revisions?.length ?? 0,
-    });
-  const last = list.pages.at(-1)?.data;
-  if (created === undefined || last?.nextCursor !== null) return list;
-  return withItems(list, (items) =>
-    items === last.items ? [...items, created].toSorted((a, b) => (a.namespace < b.namespace ? -1 : 1)) : items,
-  );
+  const isCreated = entries > 0 && !list.data.items.some((item) => item.namespace === namespace);
+  const item = record === undefined && isCreated ? { namespace, description: '', owner: '', entries } : record;
+  if (item === undefined || !concernsList(selection, list.data, namespace)) return list;
+  return { ...list, data: withListed(list.data, namespace, item) };
 }
 
 function isPaged<T>(data: unknown): data is Pages<T> {

@@ -17,6 +17,8 @@ export interface Proposal {
   readonly done?: string | undefined;
   /** Whether the change can be saved; by default, if it has edits. */
   readonly ready?: boolean | undefined;
+  /** Whether a read may still change `ready`. An early Enter waits for it. */
+  readonly isChecking?: boolean | undefined;
   /** Whether the edits depend on each other, as in a rename. None of them can then be skipped or saved over a concurrent change. */
   readonly indivisible?: boolean | undefined;
   /** Whether the visibility of new keys is already decided, so that the review suggests no restriction. */

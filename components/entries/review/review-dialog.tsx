@@ -78,6 +78,8 @@ export interface ReviewDialogProps {
   readonly message: string;
   readonly submit: string;
   readonly ready: boolean;
+  /** Whether a read may still change `ready`. An early Enter waits for it. */
+  readonly isChecking?: boolean | undefined;
   readonly saving: boolean;
   /** Whether the change can no longer be altered, because some of it may be saved. */
   readonly locked: boolean;
@@ -115,11 +117,12 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
   });
   const label = submitLabel(plan === undefined ? props.submit : 'Roll out gradually', proposed.length, groups.length);
   const isValid = [props.ready, !resolution.isLoading, obstacle === null, unconfirmed === -1, !saving, plan !== null].every(Boolean);
-  const ready = isValid && isLoading !== true;
+  const isWaiting = [isLoading, props.isChecking].includes(true);
+  const ready = isValid && !isWaiting;
   // The label's count follows the user's typing, and changes no meaning.
   const isSettled = useSettled(submitLabel(plan === undefined ? 'Save' : 'Roll out', proposed.length, groups.length));
   const steps = useSteps(props, form);
-  const setQueued = useQueuedSubmit(form, isLoading === true, plan === undefined && skipsRollout !== true);
+  const setQueued = useQueuedSubmit(form, isWaiting, plan === undefined && skipsRollout !== true);
   const trim = (edit: Edit): void => {
     props.onTrim(edit);
     message.current?.focus();

@@ -119,6 +119,7 @@ export function Review({ children, split, aboveDiff, onClose, ...proposal }: Rev
       message={message}
       submit={proposal.submit ?? (remaining.length === 0 ? 'Save' : `Save ${pluralize(remaining.length, 'change', 'changes')}`)}
       ready={invalidCount === 0 && (proposal.ready ?? remaining.length + saved.length > 0)}
+      isChecking={proposal.isChecking}
       saving={outcome.kind === 'saving'}
       locked={inFlight || saved.length > 0}
       onMessage={setTypedMessage}

@@ -1,6 +1,6 @@
 'use client';
 
-import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
+import { useQuery } from '@tanstack/react-query';
 import { type ReactElement, Suspense, useMemo } from 'react';
 import { useAddress } from '../../shell/navigation/use-address.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
@@ -9,7 +9,7 @@ import { allowsLeader } from '../../shell/queries/console-api.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import { ReadNotices } from '../../shell/reads/read-notices.tsx';
 import { readState } from '../../shell/reads/read-state.ts';
-import { useNamespaceNames } from '../../shell/queries/use-namespace-names.ts';
+import { useNamesAt } from '../../shell/queries/use-namespace-names.ts';
 import { EmptyState } from '../../ui/empty-state.tsx';
 import { environmentsOf } from '../../../lib/contract/stages.ts';
 import { paths } from '../../shell/paths.ts';
@@ -17,7 +17,8 @@ import { NOTHING_READABLE } from '../labels.ts';
 import { ServiceCards } from './service-cards.tsx';
 import { lazyPart } from '../../ui/lazy-part.ts';
 import { SkeletonLines } from '../../ui/skeleton.tsx';
-import { namespacesQuery } from '../../shell/queries/namespaces.ts';
+import { namespacesQuery } from '../../shell/queries/namespace-lists.ts';
+import { servicesSelection } from './service-list.ts';
 import { useActionDialog } from '../actions/use-action-dialog.tsx';
 import { ServiceMatrix, type ServiceMatrixProps } from './service-matrix.tsx';
 import { PathHeader } from '../path-header.tsx';
@@ -28,16 +29,15 @@ const ConnectDialog = lazyPart(async () => (await import('../../watch/connect-di
 /** Page of a path: its environments side by side or, if it has none, the services below it. */
 export function ServicePage({ service, RequestsBar }: Pick<ServiceMatrixProps, 'service' | 'RequestsBar'>): ReactElement {
   const { api, choice } = useConsole();
-  const options = namespacesQuery(api);
-  const list = useInfiniteQuery(options);
-  const names = useNamespaceNames();
+  const names = useNamesAt(service);
   const environments = useMemo(() => environmentsOf(service, names ?? []), [service, names]);
-  const descendants =
-    list.data?.pages.flatMap(({ data }) => data.items).filter(({ namespace }) => namespace.startsWith(`${service}/`)) ?? [];
+  const options = namespacesQuery(api, servicesSelection(service));
+  const list = useQuery({ ...options, enabled: environments.length === 0 });
+  const isEmpty = environments.length === 0 && list.data?.data.items.length === 0;
   // No 404 tells that a path is missing from the list, so the leader is asked here.
-  const asksLeader = names !== undefined && descendants.length === 0 && allowsLeader(choice);
+  const asksLeader = names !== undefined && isEmpty && allowsLeader(choice);
   const { isFetched } = useQuery({ ...leaderSyncQuery(api), queryKey: [...keys.leaderSync(), service], enabled: asksLeader });
-  const isLoading = names === undefined || (asksLeader && !isFetched);
+  const isLoading = names === undefined || (environments.length === 0 && list.data === undefined) || (asksLeader && !isFetched);
   const [open, dialog] = useActionDialog(service);
   const { query, write } = useAddress();
   return (
@@ -50,14 +50,14 @@ export function ServicePage({ service, RequestsBar }: Pick<ServiceMatrixProps, '
         </div>
       ) : environments.length > 0 ? (
         <ServiceMatrix service={service} environments={environments} RequestsBar={RequestsBar} onAction={open} />
-      ) : descendants.length > 0 ? (
+      ) : !isEmpty ? (
         <div className="scroll-thin min-h-0 flex-1 overflow-auto bg-ground p-4">
-          <ServiceCards namespaces={descendants} />
+          <ServiceCards folder={service} />
         </div>
       ) : (
         <EmptyState title="No namespaces yet" lead={NOTHING_READABLE} />
       )}
-      {environments.length > 0 ? null : <VersionLine read={list.data?.pages[0]?.meta} namespaces={[]} />}
+      {environments.length > 0 ? null : <VersionLine read={list.data?.meta} namespaces={[]} />}
       {dialog}
       <Suspense>
         {query.get('connect') === null || environments.length === 0 ? null : (

@@ -3,7 +3,7 @@
 import { useRouter } from 'next/navigation';
 import { type ReactElement, useEffect } from 'react';
 import { paths } from '../../shell/paths.ts';
-import { useNamespaceNames } from '../../shell/queries/use-namespace-names.ts';
+import { useFirstNamesBelow } from '../../shell/queries/use-namespace-names.ts';
 import { Button, buttonStyle } from '../../ui/button.tsx';
 import { EmptyState } from '../../ui/empty-state.tsx';
 import { Link } from '../../ui/link.tsx';
@@ -39,7 +39,7 @@ export function NoEntries({ filter, canWrite, onImport, onClear }: NoEntriesProp
 export function MissingNamespace({ namespace }: { readonly namespace: string }): ReactElement {
   const router = useRouter();
   // The server redirects a service's path too, unless its node was behind.
-  const isService = useNamespaceNames()?.some((name) => name.startsWith(`${namespace}/`)) === true;
+  const isService = (useFirstNamesBelow(namespace) ?? []).length > 0;
   useEffect(() => {
     if (isService) router.replace(paths.service(namespace));
   }, [isService, router, namespace]);

@@ -2,57 +2,55 @@
 
 import { ChevronRight, Folder } from 'lucide-react';
 import { Link } from '../../ui/link.tsx';
-import {
-  type KeyboardEvent,
-  type ReactElement,
-  type ReactNode,
-  useDeferredValue,
-  useEffect,
-  useEffectEvent,
-  useMemo,
-  useRef,
-  useState,
-} from 'react';
-import type { Namespace } from '../../../lib/contract/model.ts';
+import { type KeyboardEvent, type ReactElement, type ReactNode, useEffect, useEffectEvent, useRef, useState } from 'react';
+import type { Listed } from '../../shell/queries/namespace-lists.ts';
 import { paths } from '../../shell/paths.ts';
 import { cx } from '../../ui/cx.ts';
 import { FilterInput } from '../../ui/field.tsx';
 import { useWindowedRows } from '../../ui/windowed.ts';
-import { type TreeRow, treeRows } from './tree-rows.ts';
+import type { TreeRow } from './tree-rows.ts';
+import { useTree } from './use-tree.ts';
 import { LongName } from '../../ui/long-name.tsx';
 
 const ROW_PX = 30;
+/** Rows below the selected one, such as its environments, that are scrolled into view with it. */
+const REVEALED_BELOW_MAX = 7;
 
 export interface NamespaceTreeProps {
-  readonly namespaces: readonly Namespace[];
-  /** Whether more namespaces are still being loaded. */
-  readonly partial: boolean;
+  /** The response for `FIRST_NAMESPACES`. */
+  readonly first: Listed;
   readonly selected: string | null;
   readonly onOpen: () => void;
   /** Button beside the filter. */
   readonly action?: ReactNode;
 }
 
-/** All namespaces as a tree of links. Up and down move between them, and right and left open and close folders. */
-export function NamespaceTree({ namespaces, partial, selected, onOpen, action }: NamespaceTreeProps): ReactElement {
+/** The namespaces as a tree of links. Up and down move between them, and right and left open and close folders. */
+export function NamespaceTree({ first, selected, onOpen, action }: NamespaceTreeProps): ReactElement {
   const [filter, setFilter] = useState('');
-  const [closedPaths, setClosedPaths] = useState<ReadonlySet<string>>(new Set());
-  const deferredFilter = useDeferredValue(filter);
-  const rows = useMemo(() => treeRows(namespaces, closedPaths, deferredFilter), [namespaces, closedPaths, deferredFilter]);
+  const { rows, toggle, showMore } = useTree(first, selected, filter);
   const scroller = useRef<HTMLDivElement>(null);
   const windowed = useWindowedRows(rows.length, ROW_PX, scroller);
 
-  const revealSelected = useEffectEvent((path: string | null) => {
-    const index = rows.findIndex((row) => row.path === path);
-    if (index !== -1) windowed.scrollTo(index);
+  // The selected row moves while the folders above it load. It is followed until the user works in the tree.
+  const isFollowing = useRef(true);
+  const selectedAt = rows.findIndex(({ path }) => path === selected);
+  const shownBelow = rows.filter(({ path }) => path.startsWith(`${selected}/`)).slice(0, REVEALED_BELOW_MAX).length;
+  const reveal = useEffectEvent((index: number, below: number) => {
+    if (index === -1 || !isFollowing.current) return;
+    windowed.scrollTo(index + below);
+    windowed.scrollTo(index);
   });
-  useEffect(() => revealSelected(selected), [selected]);
-
-  const toggle = (path: string, open: boolean): void => {
-    const next = new Set(closedPaths);
-    if (open) next.delete(path);
-    else next.add(path);
-    setClosedPaths(next);
+  const hasFilter = filter !== '';
+  useEffect(() => {
+    isFollowing.current = !hasFilter && selected !== null;
+  }, [selected, hasFilter]);
+  const { isMeasured } = windowed;
+  useEffect(() => {
+    if (isMeasured && !hasFilter) reveal(selectedAt, shownBelow);
+  }, [selectedAt, shownBelow, hasFilter, isMeasured]);
+  const stopFollowing = (): void => {
+    isFollowing.current = false;
   };
 
   const focusRow = (index: number): void => {
@@ -85,26 +83,41 @@ export function NamespaceTree({ namespaces, partial, selected, onOpen, action }:
         {action}
       </div>
       <nav aria-label="Namespaces" className="flex min-h-0 flex-1 flex-col">
-        <div ref={scroller} className="scroll-thin min-h-0 flex-1 overflow-auto px-2 pb-3">
+        <div
+          ref={scroller}
+          onWheelCapture={stopFollowing}
+          onPointerDownCapture={stopFollowing}
+          onKeyDownCapture={stopFollowing}
+          className="scroll-thin min-h-0 flex-1 overflow-auto px-2 pb-3"
+        >
           {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-element-interactions -- it handles the keys that are pressed in the links inside */}
           <ul onKeyDown={onKeyDown}>
             <Spacer px={windowed.before} />
-            {rows.slice(windowed.first, windowed.end).map((row, offset) => (
-              <TreeLine
-                key={row.path}
-                row={row}
-                index={windowed.first + offset}
-                selected={row.path === selected}
-                onToggle={toggle}
-                onOpen={onOpen}
-              />
-            ))}
+            {rows.slice(windowed.first, windowed.end).map((row, offset) =>
+              row.kind !== 'namespace' && row.kind !== 'folder' ? (
+                <GapLine
+                  key={`${row.path}/`}
+                  row={row}
+                  index={windowed.first + offset}
+                  onMore={() => {
+                    focusRow(windowed.first + offset - 1);
+                    showMore(row.path);
+                  }}
+                />
+              ) : (
+                <TreeLine
+                  key={row.path}
+                  row={row}
+                  index={windowed.first + offset}
+                  selected={row.path === selected}
+                  onToggle={toggle}
+                  onOpen={onOpen}
+                />
+              ),
+            )}
             <Spacer px={windowed.behind} />
           </ul>
-          {rows.length === 0 && deferredFilter !== '' ? (
-            <p className="px-2 py-3 text-sm text-ink-faint">No namespace matches “{deferredFilter}”.</p>
-          ) : null}
-          {partial ? <p className="px-2 py-2 text-xs text-ink-faint">Loading more namespaces</p> : null}
+          {rows.length === 0 && hasFilter ? <p className="px-2 py-3 text-sm text-ink-faint">No namespace matches “{filter}”.</p> : null}
         </div>
       </nav>
     </div>
@@ -118,6 +131,22 @@ function Spacer({ px }: { readonly px: number }): ReactElement | null {
 /** Classes that indent a row by its depth. Style attributes are not allowed in the first render. */
 const indents = ['pl-1', 'pl-4', 'pl-7', 'pl-10', 'pl-13', 'pl-16', 'pl-19', 'pl-22'] as const;
 
+function GapLine({ row, index, onMore }: Pick<TreeLineProps, 'row' | 'index'> & { readonly onMore: () => void }): ReactElement {
+  return (
+    <li data-row={index} className={cx('flex h-[30px] items-center text-sm', indents[Math.min(row.depth, indents.length - 1)])}>
+      {row.kind === 'more' ? (
+        <button data-main type="button" onClick={onMore} className="ml-6 h-full rounded-sm px-1 text-accent hover:underline">
+          More namespaces
+        </button>
+      ) : (
+        <span data-main tabIndex={-1} className="ml-6 px-1 text-ink-faint">
+          {row.kind === 'loading' ? 'Loading' : 'Could not be loaded'}
+        </span>
+      )}
+    </li>
+  );
+}
+
 interface TreeLineProps {
   readonly row: TreeRow;
   readonly index: number;
@@ -127,7 +156,7 @@ interface TreeLineProps {
 }
 
 function TreeLine({ row, index, selected, onToggle, onOpen }: TreeLineProps): ReactElement {
-  const isFolder = row.namespace === null;
+  const isFolder = row.kind === 'folder';
   return (
     <li
       data-row={index}

@@ -1,14 +1,14 @@
 'use client';
 
-import { useInfiniteQuery } from '@tanstack/react-query';
+import { useQuery } from '@tanstack/react-query';
 import { ChevronRight, FolderTree, Plus } from 'lucide-react';
 import { usePathname, useRouter } from 'next/navigation';
-import { type ReactElement, type ReactNode, Suspense, useEffect, useMemo, useState } from 'react';
+import { type ReactElement, type ReactNode, Suspense, useState } from 'react';
 import { NamespaceTree } from './namespace-tree.tsx';
 import { namespaceOfPath, paths } from '../../shell/paths.ts';
 import { Button } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';
-import { namespacesQuery } from '../../shell/queries/namespaces.ts';
+import { FIRST_NAMESPACES, namespacesQuery } from '../../shell/queries/namespace-lists.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { PoliciesProvider } from '../../policies/policies-provider.tsx';
 import { lazyPart } from '../../ui/lazy-part.ts';
@@ -19,19 +19,12 @@ export function TreeLayout({ children }: { readonly children: ReactNode }): Reac
   const { api, session } = useConsole();
   const router = useRouter();
   const path = usePathname();
-  const list = useInfiniteQuery(namespacesQuery(api));
-  const namespaces = useMemo(() => list.data?.pages.flatMap(({ data }) => data.items) ?? [], [list.data]);
+  const list = useQuery(namespacesQuery(api, FIRST_NAMESPACES));
   // On a phone the tree covers the page, so it closes when the next page opens.
   const [treeOpenAt, setTreeOpenAt] = useState<string | null>(null);
   const treeOpen = treeOpenAt === path;
   const [isCollapsed, setCollapsed] = useState(false);
   const [creating, setCreating] = useState(false);
-
-  // The tree shows all namespaces, so each page of the list is followed by a request for the next one.
-  const { hasNextPage, isFetching, fetchNextPage } = list;
-  useEffect(() => {
-    if (hasNextPage && !isFetching) void fetchNextPage();
-  }, [hasNextPage, isFetching, fetchNextPage]);
 
   const action =
     session.role === 'admin' ? (
@@ -60,13 +53,7 @@ export function TreeLayout({ children }: { readonly children: ReactNode }): Reac
             {list.data === undefined ? (
               <TreeSkeleton />
             ) : (
-              <NamespaceTree
-                namespaces={namespaces}
-                partial={hasNextPage}
-                selected={namespaceOfPath(path)}
-                onOpen={() => setTreeOpenAt(null)}
-                action={action}
-              />
+              <NamespaceTree first={list.data.data} selected={namespaceOfPath(path)} onOpen={() => setTreeOpenAt(null)} action={action} />
             )}
             <Button variant="quiet" size="sm" className="m-1 mt-auto self-start max-md:hidden" onClick={() => setCollapsed(!isCollapsed)}>
               <ChevronRight className={cx(!isCollapsed && 'rotate-180')} aria-hidden />

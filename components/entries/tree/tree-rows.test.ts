@@ -1,14 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import type { Namespace } from '../../../lib/contract/model.ts';
-import { treeRows } from './tree-rows.ts';
+import { type Gap, treeRows } from './tree-rows.ts';
 
-function namespace(path: string): Namespace {
-  return { namespace: path, description: '', owner: '', createdAt: '', updatedAt: '', version: '1:1', entries: 0 };
-}
-
-function lines(paths: readonly string[], closed: readonly string[] = [], filter = ''): readonly string[] {
-  return treeRows(paths.map(namespace), new Set(closed), filter).map(
-    (row) => `${'  '.repeat(row.depth)}${row.label}${row.namespace === null ? '/' : ''}`,
+function lines(paths: readonly string[], closed: readonly string[] = [], levels: Record<string, Gap | null> = {}): readonly string[] {
+  return treeRows(paths, (path) => !closed.includes(path), new Map(Object.entries(levels))).map(
+    (row) => `${'  '.repeat(row.depth)}${row.label || row.kind}${row.kind === 'folder' ? '/' : ''}`,
   );
 }
 
@@ -30,8 +25,9 @@ describe('the namespace tree', () => {
     expect(lines(['a/x', 'a/y', 'b'], ['a'])).toEqual(['a/', 'b']);
   });
 
-  test('opens everything that leads to a match while a filter is on', () => {
-    expect(lines(['a/x', 'a/y', 'b'], ['a'], 'Y')).toEqual(['a/y']);
-    expect(lines(['a/x'], [], 'zzz')).toEqual([]);
+  test('shows the open service beyond the loaded rows, but not the name that only stood for its folder', () => {
+    const levels = { a: { state: 'more', after: 'a/s2' }, 'a/s70': null } as const;
+    expect(lines(['a/s1', 'a/s2', 'a/s70', 'a/s99/prod'], [], levels)).toEqual(['a/', '  s1', '  s2', '  more', '  s70']);
+    expect(lines(['a/s1', 'a/s99'], [], { a: { state: 'loading', after: null } })).toEqual(['a/', '  loading']);
   });
 });

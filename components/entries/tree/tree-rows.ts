@@ -1,15 +1,24 @@
-import type { Namespace } from '../../../lib/contract/model.ts';
+import { byPath, bySegment } from '../../../lib/contract/name-order.ts';
 import { byStage } from '../../../lib/contract/stages.ts';
 
-/** A row of the tree: a namespace, or a folder that only contains other namespaces. */
+/** A folder with more children is not sorted by stage, so that its rows keep their order when further ones are loaded. */
+const ENVIRONMENTS_MAX = 20;
+
+/** The part of a folder that has not been loaded. */
+export interface Gap {
+  readonly state: 'more' | 'loading' | 'failed';
+  /** The last name before it; null if nothing is loaded, and undefined for a gap at the very end. */
+  readonly after?: string | null;
+}
+
+/** A row of the tree: a namespace, a folder that only contains other namespaces, or a gap in the folder `path`. */
 export interface TreeRow {
+  readonly kind: 'namespace' | 'folder' | Gap['state'];
   /** Whole path, such as `teams/payments`. */
   readonly path: string;
   /** Last segments of the path, such as `payments/prod`. Folders with a single child are combined with it in one row. */
   readonly label: string;
   readonly depth: number;
-  /** Namespace of the row; null for a folder that is not itself a namespace. */
-  readonly namespace: Namespace | null;
   readonly hasChildren: boolean;
   readonly open: boolean;
 }
@@ -17,58 +26,70 @@ export interface TreeRow {
 interface Branch {
   readonly path: string;
   readonly label: string;
-  namespace: Namespace | null;
+  isNamespace: boolean;
   readonly children: Map<string, Branch>;
 }
 
-function buildTree(namespaces: readonly Namespace[]): Branch {
-  const root: Branch = { path: '', label: '', namespace: null, children: new Map() };
-  for (const namespace of namespaces) {
+function buildTree(names: readonly string[]): Branch {
+  const root: Branch = { path: '', label: '', isNamespace: false, children: new Map() };
+  for (const name of names) {
     let branch = root;
-    for (const segment of namespace.namespace.split('/')) {
+    for (const segment of name.split('/')) {
       let child = branch.children.get(segment);
       if (child === undefined) {
-        child = { path: branch.path === '' ? segment : `${branch.path}/${segment}`, label: segment, namespace: null, children: new Map() };
+        child = {
+          path: branch.path === '' ? segment : `${branch.path}/${segment}`,
+          label: segment,
+          isNamespace: false,
+          children: new Map(),
+        };
         branch.children.set(segment, child);
       }
       branch = child;
     }
-    branch.namespace = namespace;
+    branch.isNamespace = true;
   }
   return root;
 }
 
-const byName = new Intl.Collator('en', { numeric: true }).compare;
-
 /**
  * Returns the visible rows of the tree, from top to bottom.
  *
- * @param closedPaths paths whose children are hidden
- * @param filter text that a path must contain, without regard to case. With a filter, all folders are open
+ * @param levels the folders that are read separately, each with its gap
  */
-export function treeRows(namespaces: readonly Namespace[], closedPaths: ReadonlySet<string>, filter: string): readonly TreeRow[] {
-  const query = filter.trim().toLowerCase();
-  const matching = query === '' ? namespaces : namespaces.filter(({ namespace }) => namespace.toLowerCase().includes(query));
+export function treeRows(
+  names: readonly string[],
+  isOpen: (path: string) => boolean,
+  levels: ReadonlyMap<string, Gap | null>,
+): readonly TreeRow[] {
   const rows: TreeRow[] = [];
-  const walk = (branch: Branch, depth: number): void => {
-    for (const child of [...branch.children.values()].toSorted((a, b) => (depth === 0 ? byName : byStage)(a.label, b.label))) {
-      let rowBranch = child;
-      let label = child.label;
-      for (let only = onlyChild(rowBranch); only !== null; only = onlyChild(rowBranch)) {
-        rowBranch = only;
-        label = `${label}/${only.label}`;
-      }
-      const hasChildren = rowBranch.children.size > 0;
-      const open = hasChildren && (query !== '' || !closedPaths.has(rowBranch.path));
-      rows.push({ path: rowBranch.path, label, depth, namespace: rowBranch.namespace, hasChildren, open });
-      if (open) walk(rowBranch, depth + 1);
+  const addRow = (child: Branch, depth: number): void => {
+    let branch = child;
+    let label = child.label;
+    for (let only = onlyChild(branch); only !== null; only = onlyChild(branch)) {
+      branch = only;
+      label = `${label}/${only.label}`;
     }
+    const hasChildren = branch.children.size > 0;
+    const open = hasChildren && isOpen(branch.path);
+    rows.push({ kind: branch.isNamespace ? 'namespace' : 'folder', path: branch.path, label, depth, hasChildren, open });
+    if (open) addChildren(branch, depth + 1);
   };
-  walk(buildTree(matching), 0);
+  const addChildren = ({ path, children }: Branch, depth: number): void => {
+    const { state, after } = levels.get(path) ?? {};
+    const compare = depth === 0 || children.size > ENVIRONMENTS_MAX ? bySegment : byStage;
+    const sorted = after === null ? [] : [...children.values()].toSorted((a, b) => compare(a.label, b.label));
+    // Beyond a gap, only folders that are read themselves are known well enough to be shown.
+    const isBeyond = (child: Branch): boolean => typeof after === 'string' && byPath(child.path, after) > 0;
+    for (const child of sorted) if (!isBeyond(child)) addRow(child, depth);
+    if (state !== undefined) rows.push({ kind: state, path, label: '', depth, hasChildren: false, open: false });
+    for (const child of sorted) if (isBeyond(child) && levels.has(child.path)) addRow(child, depth);
+  };
+  addChildren(buildTree(names), 0);
   return rows;
 }
 
 function onlyChild(branch: Branch): Branch | null {
-  if (branch.namespace !== null || branch.children.size !== 1) return null;
+  if (branch.isNamespace || branch.children.size !== 1) return null;
   return [...branch.children.values()][0] ?? null;
 }

@@ -56,7 +56,6 @@ export const keys = {
   rollout: (namespace: string, number: number, limit: number) => ['requests', 'rollout', namespace, number, limit] as const,
   policyPreviews: () => ['policy-preview'] as const,
   policyPreview: (content: string) => ['policy-preview', content] as const,
-  settingsNamespaces: (path: string) => ['settings-namespaces', path] as const,
   keySuggestions: (namespace: string | undefined) => ['key-suggestions', namespace] as const,
   shardPlan: (id: string, epoch: number) => ['shard-plan', id, epoch] as const,
   snapshot: (id: string) => ['snapshot', id] as const,

@@ -1,5 +1,7 @@
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
+import { prefetchNames } from '@/app/_server/prefetch-names.ts';
+import { serviceOf } from '@/lib/contract/stages.ts';
 import { failureOf, startPrefetch } from '@/app/_server/prefetch.tsx';
 import { auditQuery } from '@/components/audit/queries.ts';
 import { namespaceOfSegments } from '@/components/shell/paths.ts';
@@ -36,7 +38,10 @@ async function NamespaceHistory({
   readonly isService: boolean;
 }): Promise<ReactElement> {
   const { api, queries, hydrate } = await startPrefetch();
-  const failure = await failureOf(queries.infiniteQuery(timelineQuery(api, namespace, isService)));
+  const [failure] = await Promise.all([
+    failureOf(queries.infiniteQuery(timelineQuery(api, namespace, isService))),
+    prefetchNames(api, queries, namespace, isService ? namespace : serviceOf(namespace)),
+  ]);
   return hydrate(<NamespaceHistoryPage key={namespace} namespace={namespace} failure={failure} />);
 }
 

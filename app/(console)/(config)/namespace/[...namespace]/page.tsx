@@ -1,6 +1,8 @@
 import type { Metadata } from 'next';
 import { redirect } from 'next/navigation';
 import type { ReactElement } from 'react';
+import { prefetchNames } from '@/app/_server/prefetch-names.ts';
+import { serviceOf } from '@/lib/contract/stages.ts';
 import { failureOf, startPrefetch } from '@/app/_server/prefetch.tsx';
 import { namespaceOfSegments, paths } from '@/components/shell/paths.ts';
 import { entriesQuery } from '@/components/entries/queries/entries.ts';
@@ -19,6 +21,7 @@ export default async function Page({ params }: EntryAddress): Promise<ReactEleme
   const [namespaceFailure, entriesFailure] = await Promise.all([
     failureOf(queries.query(namespaceQuery(api, namespace))),
     failureOf(queries.infiniteQuery(entriesQuery(api, namespace))),
+    prefetchNames(api, queries, serviceOf(namespace)),
   ]);
   if (namespaceFailure?.code === 'namespace-not-found' || namespaceFailure?.code === 'forbidden') {
     const childrenPage = api.client.namespaces.list({ ...api.options(), prefix: `${namespace}/`, limit: 1 }).page();

@@ -1,6 +1,8 @@
 import type { Metadata } from 'next';
 import { redirect } from 'next/navigation';
 import type { ReactElement } from 'react';
+import { prefetchNames } from '@/app/_server/prefetch-names.ts';
+import { startPrefetch } from '@/app/_server/prefetch.tsx';
 import { namespaceOfSegments, paths } from '@/components/shell/paths.ts';
 import { ServicePage } from '@/components/entries/service/service-page.tsx';
 import { RequestsBar } from '@/components/change-requests/requests-bar.tsx';
@@ -18,5 +20,7 @@ export default async function Page({ params, searchParams }: Props): Promise<Rea
   const path = namespaceOfSegments((await params).namespace);
   // The address of Settings in 0.2.0.
   if ((await searchParams).settings !== undefined) redirect(paths.settings(path));
-  return <ServicePage key={path} service={path} RequestsBar={RequestsBar} />;
+  const { api, queries, hydrate } = await startPrefetch();
+  await prefetchNames(api, queries, path);
+  return hydrate(<ServicePage key={path} service={path} RequestsBar={RequestsBar} />);
 }

@@ -1,5 +1,7 @@
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
+import { prefetchNames } from '@/app/_server/prefetch-names.ts';
+import { startPrefetch } from '@/app/_server/prefetch.tsx';
 import { namespaceOfSegments } from '@/components/shell/paths.ts';
 import { SettingsPage } from '@/components/settings/settings-page.tsx';
 import type { EntryAddress } from '@/components/entries/entry-address.ts';
@@ -10,5 +12,7 @@ export async function generateMetadata({ params }: EntryAddress): Promise<Metada
 
 export default async function Page({ params }: EntryAddress): Promise<ReactElement> {
   const path = namespaceOfSegments((await params).namespace);
-  return <SettingsPage key={path} path={path} />;
+  const { api, queries, hydrate } = await startPrefetch();
+  await prefetchNames(api, queries, path);
+  return hydrate(<SettingsPage key={path} path={path} />);
 }

@@ -1,0 +1,24 @@
+'use client';
+
+import { useQuery } from '@tanstack/react-query';
+import { useId } from 'react';
+import { isNamespace } from '../../../lib/contract/names.ts';
+import { useConsole } from '../../shell/console-provider.tsx';
+import { LATEST } from '../../shell/queries/console-api.ts';
+import { keys } from '../../shell/queries/keys.ts';
+import { type ListedNamespace, readNamespaces, selectionAt } from '../../shell/queries/namespace-lists.ts';
+import type { Snapshot } from '../../shell/queries/use-snapshot.tsx';
+import { Notice } from '../../ui/notice.tsx';
+
+/** Reads the namespaces at and directly below a typed path, once per path: what the dialog then creates is no conflict. */
+export function useExisting(path: string): Snapshot<readonly ListedNamespace[]> {
+  const { api } = useConsole();
+  const { data, error } = useQuery({
+    queryKey: [...keys.snapshot(useId()), path],
+    queryFn: async ({ signal }) => (await readNamespaces(api, selectionAt(path), { ...LATEST, signal })).data.items,
+    enabled: isNamespace(path),
+    staleTime: 'static',
+    gcTime: 0,
+  });
+  return { data, notice: error === null ? null : <Notice variant="bad" live="assertive" title={error.message} /> };
+}
