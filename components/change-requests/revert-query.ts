@@ -3,11 +3,13 @@ import type { RequestName } from '../../lib/client/resources/change-requests.ts'
 import type { RequestSummary } from '../../lib/contract/schemas/change-requests.ts';
 import type { ConsoleApi } from '../shell/queries/console-api.ts';
 import { keys } from '../shell/queries/keys.ts';
+import { changesRequests, dependsOn } from '../shell/queries/depends-on.ts';
 
 /** Query for the latest request that reverts a published one and is not closed; null if there is none. */
 export function revertQuery(api: ConsoleApi, { namespace, number }: RequestName): UseQueryOptions<RequestSummary | null> {
   return {
     queryKey: keys.revert(namespace, number),
+    meta: dependsOn((change) => changesRequests(change, [namespace])),
     queryFn: async ({ signal }) => {
       const listing = api.client.changeRequests.list({ ...api.options(), namespace, limit: 200, signal });
       for await (const { data } of listing.pages()) {

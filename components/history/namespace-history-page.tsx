@@ -9,12 +9,11 @@ import { type FirstFailure, readState } from '../shell/reads/read-state.ts';
 import { useLoadMore } from '../shell/queries/use-load-more.ts';
 import { ChangeItem } from './change-item.tsx';
 import { isNamed, nameOf } from './change-name.ts';
-import { useLiveTimeline } from './use-live-timeline.ts';
 import { EarlierHistory } from './earlier-history.tsx';
 import { paths } from '../shell/paths.ts';
 import { Ago, useMomentText } from '../ui/time.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
-import { changeQuery, timelineQuery } from './queries.ts';
+import { changeQuery, dependsOnTimeline, timelineQuery } from './queries.ts';
 import { PathHeader } from '../entries/path-header.tsx';
 import { VersionLine } from '../entries/version-line.tsx';
 import { PastState, TimeField, timeOf } from './past-state.tsx';
@@ -27,6 +26,7 @@ import { useFirstNamesBelow, useNamesAt } from '../shell/queries/use-namespace-n
 import { EmptyState } from '../ui/empty-state.tsx';
 import { LinkTabs } from '../ui/link-tabs.tsx';
 import { Notice } from '../ui/notice.tsx';
+import { useLayers } from '../policies/environment.tsx';
 
 const ENVIRONMENTS_MAX = 12;
 
@@ -76,9 +76,8 @@ function Changes({ namespace, namespaces, isService, failure }: ChangesProps): R
   const { api } = useConsole();
   const momentText = useMomentText();
   const options = timelineQuery(api, namespace, isService);
-  const list = useInfiniteQuery(options);
+  const list = useInfiniteQuery({ ...options, meta: dependsOnTimeline(namespace, isService, useLayers(namespaces)) });
   const more = useLoadMore(list, options.queryKey);
-  useLiveTimeline(options.queryKey, namespaces, list.isFetching);
   useEffect(() => HostedReview.preload(), []);
   const pages = list.data?.pages ?? [];
   const changes = pages.flatMap(({ data }) => data.items);

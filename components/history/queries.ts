@@ -7,6 +7,7 @@ import { POLL_MS } from '../inheritance/queries.ts';
 import { LATEST, type ConsoleApi } from '../shell/queries/console-api.ts';
 import { keys } from '../shell/queries/keys.ts';
 import { isNamed } from './change-name.ts';
+import { type Dependency, dependsOn, isWithin } from '../shell/queries/depends-on.ts';
 
 /** It is polled, because sources that the user may not read cause no events. */
 export function timelineQuery(api: ConsoleApi, path: string, subtree: boolean) {
@@ -21,6 +22,14 @@ export function timelineQuery(api: ConsoleApi, path: string, subtree: boolean) {
         .page(),
     getNextPageParam: (last: Answer<Timeline>) => last.data.nextCursor ?? undefined,
   });
+}
+
+/** @param layers the namespaces of a timeline, and their sources */
+export function dependsOnTimeline(path: string, subtree: boolean, layers: readonly string[]): Dependency {
+  return dependsOn(
+    ({ action, namespace }) =>
+      /^(?:config|rollout|namespace|policy)\./.test(action) && (layers.includes(namespace) || (subtree && isWithin(namespace, path))),
+  );
 }
 
 /** Query for the change with a version; null if the timeline does not have it. */

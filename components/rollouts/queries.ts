@@ -6,6 +6,7 @@ import type { ConsoleApi } from '../shell/queries/console-api.ts';
 import { isActive } from '../../lib/contract/rollouts.ts';
 import type { Rollout, RolloutPreview } from '../../lib/contract/schemas/rollouts.ts';
 import { keys } from '../shell/queries/keys.ts';
+import { changesPolicy, changesRequests, dependsOn } from '../shell/queries/depends-on.ts';
 
 const RECOUNT_MS = 3000;
 
@@ -18,6 +19,7 @@ export function mayMissInstances(preview: RolloutPreview | undefined): boolean {
 export function rolloutPreviewQuery(api: ConsoleApi, namespace: string): UseQueryOptions<Answer<RolloutPreview>> {
   return {
     queryKey: keys.rolloutPreview(namespace),
+    meta: dependsOn((change) => changesRequests(change, [namespace]) || changesPolicy(change, [namespace])),
     staleTime: 0,
     refetchInterval: ({ state: { data, error } }) =>
       mayMissInstances(data?.data) || (isConfmanError(error) && error.retryable) ? RECOUNT_MS : false,
@@ -29,6 +31,7 @@ export function rolloutPreviewQuery(api: ConsoleApi, namespace: string): UseQuer
 export function rolloutQuery(api: ConsoleApi, { namespace, number }: RequestName, limit = 20): UseQueryOptions<Answer<Rollout>> {
   return {
     queryKey: keys.rollout(namespace, number, limit),
+    meta: dependsOn((change) => changesRequests(change, [namespace]) || changesPolicy(change, [namespace])),
     refetchInterval: ({ state }) => (isActive(state.data?.data.state) ? 1000 : false),
     queryFn: async ({ signal }) => api.client.changeRequests.rollout({ namespace, number }, { ...api.options(), limit, signal }),
   };

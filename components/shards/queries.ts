@@ -6,6 +6,7 @@ import { newestEvents } from '../audit/newest-events.ts';
 import { keys } from '../shell/queries/keys.ts';
 import type { ConsoleApi } from '../shell/queries/console-api.ts';
 import { subjectOf } from '../../lib/contract/released-text.ts';
+import { changesShards, dependsOn } from '../shell/queries/depends-on.ts';
 
 /** Interval between reads while a move is under way, in case the event stream is lost. */
 const BUSY_MS = 2_000;
@@ -21,6 +22,7 @@ function isBusy({ moves, groups }: Registry): boolean {
 export function registryQuery(api: ConsoleApi) {
   return queryOptions({
     queryKey: keys.registry(),
+    meta: dependsOn(changesShards),
     queryFn: ({ signal }) => fullClient(api.client).shards.registry({ ...api.options(), signal }),
     refetchInterval: ({ state }) => (state.data !== undefined && isBusy(state.data.data) ? BUSY_MS : IDLE_MS),
   });
@@ -41,6 +43,7 @@ const EVENTS_PER_ACTION = 100;
 export function moveTimesQuery(api: ConsoleApi, pagesMax: number = Infinity) {
   return queryOptions({
     queryKey: keys.moveTimes(),
+    meta: dependsOn(changesShards),
     queryFn: async ({ signal }): Promise<Readonly<Record<string, MoveTimes>>> => {
       const options = { ...api.options(), limit: EVENTS_PER_ACTION, signal };
       const events = await Promise.all(ACTIONS.map((action) => newestEvents(api, { ...options, action }, pagesMax)));

@@ -3,10 +3,8 @@
 import { type UseQueryResult, useQuery } from '@tanstack/react-query';
 import { type ReactElement, Suspense } from 'react';
 import { useConsole } from '../shell/console-provider.tsx';
-import { useLiveEvents } from '../shell/live/live-provider.tsx';
 import { optionalPart } from '../ui/lazy-part.ts';
 import type { Answer } from '../../lib/client/types.ts';
-import type { WatchEvent } from '../../lib/contract/schemas/audit.ts';
 import type { ReaderList } from '../../lib/contract/schemas/readers.ts';
 import { readersQuery } from './queries.ts';
 
@@ -15,12 +13,7 @@ const ReadersLink = optionalPart(async () => (await import('./readers-count.tsx'
 /** Live list of the clients of a namespace or key, compared with at least `version`. */
 export function useClients(namespace: string, key: string | undefined, version: string | undefined): UseQueryResult<Answer<ReaderList>> {
   const { api } = useConsole();
-  const query = useQuery(readersQuery(api, namespace, key, version));
-  useLiveEvents((event, data) => {
-    if (event === 'readers' || (event === 'change' && (data as WatchEvent).changes.some((change) => change.namespace === namespace)))
-      void query.refetch();
-  });
-  return query;
+  return useQuery(readersQuery(api, namespace, key, version));
 }
 
 export interface ClientsLinkProps {

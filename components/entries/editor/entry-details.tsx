@@ -28,6 +28,7 @@ import { useInheritedIn } from '../../inheritance/inherited.tsx';
 import { Origin } from '../../inheritance/origin.tsx';
 import { useClients } from '../../watch/clients-link.tsx';
 import { TextArea } from '../../ui/form-fields.tsx';
+import { dependsOnEntry } from '../queries/changed-entries.ts';
 
 const ROWS_MAX = 5;
 const ROW = 'flex min-h-9 items-center gap-3 px-4 py-1.5 text-sm -outline-offset-2 hover:bg-ink/4';
@@ -177,6 +178,7 @@ function RecentHistory({ entry: { namespace, key } }: Props): ReactElement {
   const { api } = useConsole();
   const { data } = useQuery({
     queryKey: [...keys.history(namespace, key), 'recent'],
+    meta: dependsOnEntry(namespace, key),
     queryFn: async ({ signal }) => api.client.config.history(namespace, key, { ...api.options(), limit: ROWS_MAX, signal }).page(),
   });
   return (

@@ -5,6 +5,9 @@ import { previewOf } from '../../../lib/contract/preview.ts';
 import type { EntryList } from '../../../lib/contract/schemas/entries.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import type { ConsoleApi } from '../../shell/queries/console-api.ts';
+import { changesEntries, dependsOn } from '../../shell/queries/depends-on.ts';
+import { dependsOnEntry, readChanged } from './changed-entries.ts';
+import { type EntryPages, withEntry } from './patch-entries.ts';
 
 /**
  * Size of the first page. It fills about one screen, because it is part of the page that the server renders. Later pages are as large as
@@ -26,6 +29,19 @@ export function toListedEntry(entry: Entry): ListedEntry {
 export function entriesQuery(api: ConsoleApi, namespace: string) {
   return infiniteQueryOptions({
     queryKey: keys.entries(namespace),
+    meta: dependsOn<EntryPages>(
+      (change) => changesEntries(change, [namespace]),
+      async (changes, list) => {
+        // A short list is as cheap to read as a single key.
+        const found = list.pages.length < 2 ? null : await readChanged(api, namespace, changes);
+        return (
+          found?.reduce<EntryPages | null>(
+            (pages, { key, entry }) => pages && withEntry(pages, key, entry && toListedEntry(entry)),
+            list,
+          ) ?? null
+        );
+      },
+    ),
     initialPageParam: undefined as string | undefined,
     queryFn: async ({ pageParam, signal }): Promise<Answer<EntryList>> => {
       const { data, meta } = await api.client.config
@@ -47,6 +63,7 @@ export function entriesQuery(api: ConsoleApi, namespace: string) {
 export function entryQuery(api: ConsoleApi, namespace: string, key: string) {
   return queryOptions({
     queryKey: keys.entry(namespace, key),
+    meta: dependsOnEntry(namespace, key),
     queryFn: ({ signal }) => api.client.config.get(namespace, key, { ...api.options(), signal }),
   });
 }

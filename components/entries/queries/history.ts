@@ -3,6 +3,8 @@ import type { Answer } from '../../../lib/client/types.ts';
 import type { DeletedList, History } from '../../../lib/contract/schemas/entries.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import type { ConsoleApi } from '../../shell/queries/console-api.ts';
+import { changesEntries, dependsOn } from '../../shell/queries/depends-on.ts';
+import { dependsOnEntry } from './changed-entries.ts';
 
 /** Revisions per page. There are few, because each includes its value. */
 const HISTORY_PAGE = 30;
@@ -12,6 +14,7 @@ const DELETED_PAGE = 100;
 export function historyQuery(api: ConsoleApi, namespace: string, key: string) {
   return infiniteQueryOptions({
     queryKey: keys.history(namespace, key),
+    meta: dependsOnEntry(namespace, key),
     initialPageParam: undefined as string | undefined,
     queryFn: ({ pageParam, signal }): Promise<Answer<History>> =>
       api.client.config.history(namespace, key, { ...api.options(), limit: HISTORY_PAGE, cursor: pageParam, signal }).page(),
@@ -23,6 +26,7 @@ export function historyQuery(api: ConsoleApi, namespace: string, key: string) {
 export function deletedQuery(api: ConsoleApi, namespace: string) {
   return infiniteQueryOptions({
     queryKey: keys.deleted(namespace),
+    meta: dependsOn((change) => changesEntries(change, [namespace])),
     initialPageParam: undefined as string | undefined,
     queryFn: ({ pageParam, signal }): Promise<Answer<DeletedList>> =>
       api.client.config.deleted(namespace, { ...api.options(), limit: DELETED_PAGE, cursor: pageParam, signal }).page(),

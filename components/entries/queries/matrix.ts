@@ -3,6 +3,7 @@ import type { Answer } from '../../../lib/client/types.ts';
 import type { Comparison } from '../../../lib/contract/schemas/compare.ts';
 import type { ConsoleApi } from '../../shell/queries/console-api.ts';
 import { keys } from '../../shell/queries/keys.ts';
+import { changesEntries, changesPolicy, dependsOn } from '../../shell/queries/depends-on.ts';
 
 /** A window starts at a multiple of this many rows and is twice as long, so that it covers the screen. */
 export const MATRIX_STEP = 100;
@@ -22,6 +23,10 @@ export function matrixQuery(api: ConsoleApi, namespaces: readonly string[], view
   const { search, differences, offset, inherited } = view;
   return {
     queryKey: keys.matrix(namespaces, view),
+    meta: dependsOn<Matrix>((change, matrix) => {
+      const layers = [...namespaces, ...(matrix?.data.sources?.flat() ?? [])];
+      return changesEntries(change, layers) || changesPolicy(change, layers);
+    }),
     queryFn: async ({ signal }) => ({
       offset,
       ...(await api.client.namespaces.compare(namespaces, {

@@ -21,6 +21,7 @@ import { keys } from '../queries/keys.ts';
 import { useNow } from '../../ui/time.tsx';
 import { isStalled, summarize } from './cluster-summary.ts';
 import { type Staleness, stalenessOf } from './staleness.ts';
+import { refresherOf } from './refresher.ts';
 
 /** Time for which a successful poll of the leader counts. */
 const SYNCED_MS = 8000;
@@ -86,13 +87,16 @@ export function LiveProvider({
 }): ReactElement {
   const { api, clusterId, setLagging } = useConsole();
   const queries = useQueryClient();
-  const [stream] = useState(
-    () =>
-      new LiveStream(api.client, `confman-events-${clusterId}`, first, renderedAt, {
-        onStart: (token) => void catchUp(queries, token),
-        onGap: () => void queries.invalidateQueries(),
-      }),
-  );
+  const [stream] = useState(() => {
+    const refresher = refresherOf(queries);
+    return new LiveStream(api.client, `confman-events-${clusterId}`, first, renderedAt, {
+      onStart: (token) => {
+        void catchUp(queries, token);
+        refresher.reportStart(token);
+      },
+      onGap: () => refresher.reportGap(),
+    });
+  });
 
   useEffect(() => {
     const controller = new AbortController();

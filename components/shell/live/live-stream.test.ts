@@ -36,6 +36,18 @@ test('every tab is notified once of the version from which it receives all chang
   await Promise.all([first.ended, second.ended]);
 });
 
+test('a new connection, as when another tab takes over, names its start again', async () => {
+  const ending = new AbortController();
+  const connected = { type: 'connected', endpoint: '' } as const;
+  const { hooks, ended } = tab(
+    [connected, event('bookmark', at(7)), event('bookmark', at(8)), connected, event('bookmark', at(9))],
+    ending.signal,
+  );
+  await vi.waitFor(() => expect(hooks.onStart.mock.calls).toEqual([[at(7)], [at(9)]]));
+  ending.abort();
+  await ended;
+});
+
 test('what was read before the stream began is read again, and nothing else', () => {
   const queries = new QueryClient();
   const read = (index: number) => ({ data: {}, meta: { token: at(index) } });

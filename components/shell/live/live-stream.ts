@@ -11,8 +11,8 @@ const RETRY_MS = 5_000;
 export type LiveMessage =
   | { readonly type: 'hello' }
   | ({ readonly type: 'connection' } & Pick<LiveState, 'connection' | 'partial'>)
-  /** Every change after this state is reported. */
-  | { readonly type: 'from'; readonly token: string }
+  /** Every change after this state is reported. A new connection does not report those since the previous one. */
+  | { readonly type: 'from'; readonly token: string; readonly isNewConnection?: boolean }
   | { readonly type: 'event'; readonly event: string; readonly data: unknown };
 
 export interface LiveState {
@@ -27,7 +27,7 @@ export interface LiveState {
 }
 
 export interface LiveHooks {
-  /** Called once, when this tab starts to receive every change after the state in the token. */
+  /** Called once per connection, when this tab starts to receive every change after the state in the token. */
   readonly onStart: (token: string) => void;
   /** Called if changes may have been missed, because the connection was interrupted, or there were too many of them. */
   readonly onGap: () => void;
@@ -119,14 +119,16 @@ export class LiveStream {
       case 'disconnected':
         this.#broadcast({ type: 'connection', connection: 'lost', partial: false });
         return;
-      case 'event':
+      case 'event': {
+        const isNewConnection = !this.#isComplete;
         // A stream with all changes begins with a bookmark.
         if (event.event === 'bookmark') this.#isComplete = true;
         if (this.#state.partial === this.#isComplete)
           this.#broadcast({ type: 'connection', connection: 'live', partial: !this.#isComplete });
         if (event.id !== null) this.#reportedUpTo = event.id;
-        if (event.event === 'bookmark' && event.id !== null) this.#broadcast({ type: 'from', token: event.id });
+        if (event.event === 'bookmark' && event.id !== null) this.#broadcast({ type: 'from', token: event.id, isNewConnection });
         this.#broadcast({ type: 'event', event: event.event, data: event.data });
+      }
     }
   }
 
@@ -150,7 +152,7 @@ export class LiveStream {
         if (this.#reportedUpTo !== null) this.#channel?.postMessage({ type: 'from', token: this.#reportedUpTo } satisfies LiveMessage);
         return;
       case 'from':
-        if (this.#hasStarted) return;
+        if (this.#hasStarted && message.isNewConnection !== true) return;
         this.#hasStarted = true;
         this.#hooks.onStart(message.token);
         return;

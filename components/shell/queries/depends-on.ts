@@ -1,9 +1,10 @@
 import type { AuditAction } from '../../../lib/contract/model.ts';
+import type { SummariesEvent } from '../../../lib/contract/schemas/change-requests.ts';
 
 /** A write that the event stream has reported. */
 export interface LiveChange {
-  /** Its audit action. A write of an entry is `config.created`, `config.updated` or `config.deleted`, also if it restores one. */
-  readonly action: AuditAction;
+  /** Its audit action, or the name of an event without one. Restoring an entry counts as `config.created` or `config.updated`. */
+  readonly action: AuditAction | 'readers' | 'summaries';
   /** The namespace, or the path of a policy. Empty for the root's policy, and for what has no namespace, such as an API key. */
   readonly namespace: string;
   readonly key: string | null;
@@ -11,16 +12,27 @@ export interface LiveChange {
   readonly request?: number | undefined;
   /** Name of the API key, user, rule or webhook. Older nodes do not send it. */
   readonly subject?: string | undefined;
+  readonly version?: string | undefined;
+  /** With `readers`: what the changed clients follow; undefined if that is unknown. */
+  readonly paths?: readonly string[] | undefined;
+  readonly summaries?: SummariesEvent | undefined;
 }
 
-export type Dependency<Data = unknown> = { readonly isAffected: (change: LiveChange, data: Data | undefined) => boolean };
+export type Dependency<Data = unknown> = {
+  readonly isAffected: (change: LiveChange, data: Data | undefined) => boolean;
+  /** Adds changes to a response more cheaply than a refetch. Returns null if it cannot. */
+  readonly update: ((changes: readonly LiveChange[], data: Data) => Promise<Data | null> | Data | null) | undefined;
+};
 
 /**
  * Returns the `meta` of a query that is refetched after the writes for which `isAffected` is true. A write that arrives during a read is
- * judged again with the result of that read, so `data` is undefined only if the query has failed.
+ * judged with the result of that read, so `data` is undefined only if the query has failed.
  */
-export function dependsOn<Data = unknown>(isAffected: Dependency<Data>['isAffected']): Dependency<Data> {
-  return { isAffected };
+export function dependsOn<Data = unknown>(
+  isAffected: Dependency<Data>['isAffected'],
+  update?: Dependency<Data>['update'],
+): Dependency<Data> {
+  return { isAffected, update };
 }
 
 /** Whether `name` is `path` or lies below it. The empty path is the root. */
@@ -36,4 +48,14 @@ export function changesEntries({ action, namespace }: LiveChange, namespaces: re
 /** Whether a write changes a policy that applies to one of the namespaces. */
 export function changesPolicy({ action, namespace }: LiveChange, namespaces: readonly string[]): boolean {
   return action.startsWith('policy.') && namespaces.some((name) => isWithin(name, namespace));
+}
+
+/** Whether a write is a step of a change request or rollout in one of the namespaces. */
+export function changesRequests({ action, namespace }: LiveChange, namespaces: readonly string[]): boolean {
+  return /^(?:request|rollout)\./.test(action) && namespaces.includes(namespace);
+}
+
+/** Whether a write changes the groups, or which of them holds a namespace. */
+export function changesShards({ action }: LiveChange): boolean {
+  return /^(?:group|routes|move|range)\./.test(action);
 }

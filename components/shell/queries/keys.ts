@@ -49,7 +49,6 @@ export const keys = {
   requests: () => ['requests'] as const,
   requestsOfKind: (kind: string) => ['requests', kind] as const,
   requestList: (filter: string) => ['requests', 'list', filter] as const,
-  everyRequest: (namespace: string) => ['requests', 'one', namespace] as const,
   request: (namespace: string, number: number, iteration: number | undefined) => ['requests', 'one', namespace, number, iteration] as const,
   revert: (namespace: string, number: number) => ['requests', 'revert', namespace, number] as const,
   rolloutPreview: (namespace: string) => ['requests', 'preview', namespace] as const,

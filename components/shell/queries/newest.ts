@@ -70,6 +70,12 @@ export function reachesVersion(data: unknown, required: string): boolean {
   return token !== null && target.every(({ group, index }) => token.some((element) => element.group === group && element.index >= index));
 }
 
+/** Whether a response is known to be older than the version of a write. */
+export function precedesVersion(data: unknown, version: string | undefined): boolean {
+  const [token, target] = [tokenOf(data), version === undefined ? [] : parseToken(version)];
+  return target.some(({ group, index }) => token?.some((element) => element.group === group && element.index < index));
+}
+
 /**
  * Removes from a server render everything that the browser's cache has in a later version or that precedes a write of this browser, and
  * marks the rest as read now. This compares versions, because the clocks of the two machines may differ.

@@ -16,7 +16,7 @@ export interface LoadMore {
 }
 
 /**
- * Loads one more page of a list when the user asks for it. A change of the list makes the cache read the shown pages again, which cancels
+ * Loads one more page of a list when the user asks for it. A save in this tab makes the cache read the shown pages again, which cancels
  * the request for the next one. It is then made once more, and never cancels such a read itself.
  */
 export function useLoadMore(list: Pages, queryKey: QueryKey): LoadMore {

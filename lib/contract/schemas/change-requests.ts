@@ -240,6 +240,16 @@ export type RequestSummary = z.infer<typeof RequestSummary>;
 export const RequestList = pageOf(RequestSummary).meta({ id: 'RequestList' });
 export type RequestList = { readonly items: readonly RequestSummary[]; readonly nextCursor: string | null };
 
+/** Data of the event `summaries`. */
+export interface SummariesEvent {
+  /** Namespaces with steps of requests, and paths of changed policies. */
+  readonly paths: readonly string[];
+  /** The last of these writes in each group. */
+  readonly versions: readonly string[];
+  /** All unfinished requests at or below the paths, and those that depend on one there; null if they have to be listed instead. */
+  readonly items: readonly RequestSummary[] | null;
+}
+
 const RequestChange = z
   .object({
     op: z.enum(['put', 'delete', 'describe']),

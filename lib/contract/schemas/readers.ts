@@ -42,6 +42,10 @@ export const ReaderRow = z
   .meta({ id: 'Reader' });
 export type ReaderRow = z.infer<typeof ReaderRow>;
 
+const ChangedPaths = z.array(z.string()).optional().meta({
+  description: 'Paths whose readers have connected, reported or left since the earlier revision. Absent if that is unknown',
+});
+
 export const ReaderList = z
   .object({
     namespace: NamespaceName.nullable(),
@@ -53,6 +57,7 @@ export const ReaderList = z
     readers: z.array(ReaderRow).meta({ description: 'Stalled ones first, then those that are behind, at most 1000' }),
     missing: z.array(z.string()).meta({ description: 'Nodes that did not answer: their readers are not counted' }),
     revision: z.string().meta({ description: 'Differs whenever anything here may have changed' }),
+    changed: ChangedPaths,
   })
   .meta({ id: 'ReaderList' });
 export type ReaderList = z.infer<typeof ReaderList>;
@@ -90,9 +95,13 @@ export type ReportReaderRequest = z.infer<typeof ReportReaderRequest>;
 export const ReportReaderAnswer = z.object({ name: z.string() }).meta({ id: 'ReportReaderAnswer' });
 export type ReportReaderAnswer = z.infer<typeof ReportReaderAnswer>;
 
-export const ReadersQuery = z.strictObject({ namespace: z.string().max(600).optional(), key: z.string().max(600).optional() });
+export const ReadersQuery = z.strictObject({
+  namespace: z.string().max(600).optional(),
+  key: z.string().max(600).optional(),
+  since: z.string().max(8000).optional().meta({ description: 'An earlier `revision`, to get `changed`' }),
+});
 export type ReadersQuery = z.infer<typeof ReadersQuery>;
 
 /** Data of the event `readers`: the readers may have changed and should be read again. */
-export const ReadersEvent = z.object({ revision: z.string() }).meta({ id: 'ReadersEvent' });
+export const ReadersEvent = z.object({ revision: z.string(), changed: ChangedPaths }).meta({ id: 'ReadersEvent' });
 export type ReadersEvent = z.infer<typeof ReadersEvent>;

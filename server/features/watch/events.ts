@@ -6,7 +6,7 @@ import type { Topic } from '../../../lib/contract/schemas/queries.ts';
 import type { Principal } from '../../auth/principal.ts';
 import type { QueryResult, Query, StateReadResult, Scope } from '../../state/types.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
-import { requestEvents } from '../change-requests/events.ts';
+import { requestEvents, summariesEvents } from '../change-requests/events.ts';
 import type { Services } from '../../services/context.ts';
 import { allGroupsBut } from '../../services/lists/needed-groups.ts';
 import { covers } from '../../../lib/contract/scope.ts';
@@ -226,8 +226,10 @@ class AuditFollower {
       if (!this.#missingGroups.has(group)) newEvents.push(...(await this.#newEventsOf(group, principal)));
     if (map.epoch > 0) newEvents.sort((a, b) => (a.hlc === b.hlc ? 0 : a.hlc < b.hlc ? -1 : 1));
     const auditEvents = topics.has('audit') ? await disambiguateActors(this.#services.engine, newEvents) : [];
-    const requests = topics.has('requests') ? requestEvents(this.#services, principal, newEvents) : [];
-    return [...auditEvents.map((data) => ({ event: 'audit', data })), ...requests];
+    const isSummarized = topics.has('audit') && topics.has('requests') && this.#missingGroups.size === 0;
+    const summaries = isSummarized ? await summariesEvents(this.#services, { ...this.#call, principal }, newEvents) : [];
+    const requests = topics.has('requests') ? requestEvents(this.#services, principal, newEvents, isSummarized) : [];
+    return [...auditEvents.map((data) => ({ event: 'audit', data })), ...requests, ...summaries];
   }
 
   /** New events of one group. Queries return the newest first; this reverses them. */

@@ -16,6 +16,8 @@ import { toEntry } from '../../services/rows.ts';
 import { type KnownSubscriber, type Subscribers, mergeSubscribers } from '../../services/streams/subscribers.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 import type { Query, QueryResult } from '../../state/types.ts';
+import { CHANGES_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 
 /** Longest time that another node may take to respond. Nodes that take longer are named in the result. */
 const RELAY_TIMEOUT_MS = 1_000;
@@ -29,6 +31,8 @@ export interface ReadersInput {
   /** Namespace whose readers are listed; null to get only the revision. */
   readonly namespace: string | null;
   readonly key: string | null;
+  /** An earlier revision, to learn what has changed since. */
+  readonly since?: string | undefined;
   /** Finds the instances that do not run the current values. */
   readonly restarts?: ((namespace: string) => Promise<Pick<Restarts, 'instances'>>) | undefined;
 }
@@ -43,7 +47,7 @@ export async function listReaders(services: Services, readers: Subscribers, call
   const [restarts, entry, ...responses] = await Promise.all([
     namespace === null || isPeerRequest ? null : input.restarts?.(namespace),
     namespace === null || key === null || isPeerRequest ? null : getEntry(services, withRestricted(call, 'omit'), { namespace, key }),
-    ...otherNodes.map(async ({ node }) => ({ node, list: await fetchFromNode(services, call, node, { namespace, key }) })),
+    ...otherNodes.map(async ({ node }) => ({ node, list: await fetchFromNode(services, call, node, input) })),
   ]);
   const local = namespace === null ? [] : readers.followersOf(namespace, key);
   const remote = responses.flatMap(({ list }) => (list === null ? [] : list.readers.map(toSubscriber)));
@@ -70,7 +74,21 @@ export async function listReaders(services: Services, readers: Subscribers, call
     readers: rows.toSorted((a, b) => order(a) - order(b) || (a.name < b.name ? -1 : 1)).slice(0, isPeerRequest ? rows.length : ROWS_MAX),
     missing: responses.filter(({ list }) => list === null).map(({ node }) => node),
     revision: [readers.revision, ...responses.map(({ list }) => list?.revision ?? '')].join(),
+    changed: input.since === undefined ? undefined : changedPaths(readers, call, input.since, responses),
   };
+}
+
+/** Merges what has changed on each node; undefined if one does not know, or if other nodes respond than before. */
+function changedPaths(
+  readers: Subscribers,
+  call: Call,
+  since: string,
+  responses: readonly { readonly list: ReaderList | null }[],
+): string[] | undefined {
+  const earlier = since.split(',');
+  const remote = responses.map(({ list }, at) => (list === null && earlier[at + 1] === '' ? [] : list?.changed));
+  const parts = [readers.changes.since(earlier, call.principal.scope), ...remote];
+  return parts.every((part) => part !== undefined) ? [...new Set(parts.flat())] : undefined;
 }
 
 function checkNames(call: Call, namespace: string, key: string | null): void {
@@ -82,8 +100,15 @@ function checkNames(call: Call, namespace: string, key: string | null): void {
   requireNamespace(call.principal, 'read', namespace);
 }
 
-async function fetchFromNode(services: Services, call: Call, node: string, { namespace, key }: ReadersInput): Promise<ReaderList | null> {
+async function fetchFromNode(
+  services: Services,
+  call: Call,
+  node: string,
+  { namespace, key, since }: ReadersInput,
+): Promise<ReaderList | null> {
   const query = new URLSearchParams({ ...(namespace === null ? {} : { namespace }), ...(key === null ? {} : { key }) });
+  // Nodes up to 0.6.0 refuse the parameter.
+  if (since !== undefined && services.engine.view(CLUSTER_GROUP).level >= CHANGES_LEVEL) query.set('since', since);
   const url = `/api/v1/readers?${query.toString()}`;
   const headers = { accept: 'application/json', 'x-request-id': call.requestId };
   const request = { method: 'GET', url, headers, body: null, principal: encodePrincipal(call.principal) };

@@ -16,7 +16,7 @@ export class ReadersFollower {
   readonly #alarm: Alarm;
   #polledMs = -Infinity;
   #revision = '';
-  #sentRevision = '';
+  readonly #unsent: ReadersEvent[] = [];
 
   constructor(services: Services, readers: Subscribers, call: Call, alarm: Alarm) {
     this.#services = services;
@@ -32,17 +32,19 @@ export class ReadersFollower {
       this.#polledMs = nowMs;
       void this.#poll();
     }
-    if (this.#revision === this.#sentRevision) return [];
-    this.#sentRevision = this.#revision;
-    const data: ReadersEvent = { revision: this.#revision };
-    return [{ event: 'readers', data }];
+    return this.#unsent.splice(0).map((data) => ({ event: 'readers', data }));
   }
 
   async #poll(): Promise<void> {
     try {
-      const { revision } = await listReaders(this.#services, this.#readers, this.#call, { namespace: null, key: null });
+      const { revision, changed } = await listReaders(this.#services, this.#readers, this.#call, {
+        namespace: null,
+        key: null,
+        since: this.#revision,
+      });
       if (revision === this.#revision) return;
       this.#revision = revision;
+      this.#unsent.push({ revision, changed });
       this.#alarm.wake();
     } catch {
       // The caller has lost access or has disconnected, and the stream itself will end.

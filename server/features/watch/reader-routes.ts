@@ -64,6 +64,7 @@ export const readerRoutes = [
         await listReaders(api.services, api.readers, call, {
           namespace: query.namespace ?? null,
           key: query.key ?? null,
+          since: query.since,
           restarts: async (namespace) => api.services.restarts.gather({ namespace, scope: null }),
         }),
       );

@@ -139,6 +139,24 @@ test('a lagging node does not count readers for a revision older than the reques
   });
 });
 
+test('names the paths whose readers have changed on any node, as far as the caller may read them', async () => {
+  apis.cluster.raiseLevel();
+  const { data: key } = await client(0).keys.create({ name: 'limited', role: 'viewer', scope: ['shop/prod'] });
+  const list = async (since: string, secret = apis.adminKey): Promise<ReaderList> => {
+    const response = await fetch(`${urls[0]}/api/v1/readers?since=${since}`, { headers: { authorization: `Bearer ${secret}` } });
+    return (await response.json()) as ReaderList;
+  };
+  await client(1, 'a').readers.report('earlier', '1:1');
+  const { revision, changed } = await list('unknown');
+  expect(changed).toBeUndefined();
+  await client(0, 'a').readers.report('billing', '1:1');
+  await client(1, 'a').readers.report('shop/prod', '1:1');
+  expect((await list(revision)).changed).toEqual(['billing', 'shop/prod']);
+  expect((await list(revision, key.secret ?? '')).changed).toEqual(['shop/prod']);
+  await client(2, 'a').readers.report('shop', '1:1');
+  expect((await list(revision, key.secret ?? '')).changed).toBeUndefined();
+});
+
 test('the console stream announces changes of readers, and nobody can report on a namespace without read access', async () => {
   const events = client(0).events({ topics: ['readers'], signal: ending.signal });
   const revisions: string[] = [];

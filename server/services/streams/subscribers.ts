@@ -7,6 +7,7 @@ import type { ReportReaderRequest } from '../../../lib/contract/schemas/readers.
 import type { MonotonicMs, WallMs } from '../../clock/clock.ts';
 import type { Sources } from '../settings.ts';
 import { topicsOfFilter, topicsOfNamespace } from './audiences.ts';
+import { SubscriberChanges } from './subscriber-changes.ts';
 
 /** How long a subscriber stays in the list after its stream has ended, so that a rolling update does not look like a failure. */
 const DISCONNECTED_MS = 30_000;
@@ -109,7 +110,7 @@ export class Subscribers {
     }
 
     sent(token: string): void {
-      if (token !== this.token) this.#subscribers.#changeCount++;
+      if (token !== this.token) this.#subscribers.changes.record(null);
       this.token = token;
     }
 
@@ -117,36 +118,35 @@ export class Subscribers {
       const [subscribers, row] = [this.#subscribers, this.#ensureRow];
       row.told = sentTokenOf(row.told, [this]);
       row.streams?.delete(this);
-      subscribers.#changeCount++;
+      subscribers.#recordChange(row);
       subscribers.#close(row);
     }
   };
 
   readonly #monotonicMs: () => MonotonicMs;
   readonly #wallMs: () => WallMs;
-  readonly #startId: string;
   readonly #rows = new Map<string, Row>();
   readonly #byTopic = new Map<string, Set<Row>>();
   /** Rows without an open stream or query, the one that was seen longest ago first. */
   readonly #disconnected = new Set<Row>();
-  #changeCount = 0;
+  readonly changes: SubscriberChanges;
 
   /** @param startId random text that distinguishes this process from earlier ones */
   constructor({ monotonicMs, wallMs }: Pick<Sources, 'monotonicMs' | 'wallMs'>, startId: string) {
     this.#wallMs = wallMs;
     this.#monotonicMs = monotonicMs;
-    this.#startId = startId;
+    this.changes = new SubscriberChanges(startId);
   }
 
   /** Changes the revision, for what the list shows from other sources. */
   touch(): void {
-    this.#changeCount++;
+    this.changes.record('');
   }
 
   /** Text that changes whenever the list may have changed. */
   get revision(): string {
     this.#evictDisconnected();
-    return `${this.#startId}.${this.#changeCount}`;
+    return this.changes.revision;
   }
 
   /** Records that a stream has begun. */
@@ -155,7 +155,7 @@ export class Subscribers {
     const stream = new Subscribers.#Stream(this, row, consumer);
     row.isRefused = false;
     (row.streams ??= new Set()).add(stream);
-    this.#changeCount++;
+    this.#recordChange(row);
     return stream;
   }
 
@@ -164,7 +164,7 @@ export class Subscribers {
     const row = this.#ensureRow(name, { namespace, subtree: false, prefix: '' });
     if (row.isRefused || row.open > 0) return;
     row.isRefused = true;
-    this.#changeCount++;
+    this.#recordChange(row);
   }
 
   /**
@@ -179,7 +179,7 @@ export class Subscribers {
     [row.keys, row.pinned] = [normalizePatterns(keys), older];
     if (state.length === 0 && (row.has.length > 0 || row.reports.length === 0)) {
       [row.has, row.reports] = [[], [{ state, atMs: this.#wallMs() }]];
-      this.#changeCount++;
+      this.#recordChange(row);
     }
     this.#advance(row, 'has', state);
   }
@@ -228,6 +228,10 @@ export class Subscribers {
     return [...rows].filter(({ follows }) => concerns(follows, namespace, key));
   }
 
+  #recordChange({ follows }: Row): void {
+    this.changes.record('path' in follows ? folderOf(follows) : (follows.namespace ?? ''));
+  }
+
   #open(name: string, follows: Row['follows']): Row {
     const row = this.#ensureRow(name, follows);
     row.open++;
@@ -269,7 +273,7 @@ export class Subscribers {
       };
       this.#rows.set(id, row);
       for (const topic of topicsOf(follows)) this.#byTopic.set(topic, (this.#byTopic.get(topic) ?? new Set<Row>()).add(row));
-      this.#changeCount++;
+      this.#recordChange(row);
     }
     this.#markSeen(row);
     return row;
@@ -282,7 +286,7 @@ export class Subscribers {
     if (formatToken(after) === formatToken(before)) return;
     row[field] = after;
     if (field === 'has' && row.reports.push({ state: after, atMs: this.#wallMs() }) > REPORTS_MAX) row.reports.splice(2, 1);
-    this.#changeCount++;
+    this.#recordChange(row);
   }
 
   #evictDisconnected(): void {
@@ -295,7 +299,7 @@ export class Subscribers {
         const rows = this.#byTopic.get(topic);
         if (rows?.delete(row) === true && rows.size === 0) this.#byTopic.delete(topic);
       }
-      this.#changeCount++;
+      this.#recordChange(row);
     }
   }
 }
@@ -303,10 +307,12 @@ export class Subscribers {
 /** Marks the topic of the paths that begin with a folder. */
 const BELOW = '>';
 
+const folderOf = ({ path }: PathSubject): string => path.slice(0, Math.max(0, path.lastIndexOf('/')));
+
 /** Topics under which a row is found. A path may be in any namespace above it, and a prefix also covers those below its folder. */
 function topicsOf(follows: Row['follows']): readonly string[] {
   if (!('path' in follows)) return topicsOfFilter({ namespacePrefix: follows.namespace, subtree: follows.subtree, scope: null });
-  const folder = follows.path.slice(0, Math.max(0, follows.path.lastIndexOf('/')));
+  const folder = folderOf(follows);
   const above = topicsOfNamespace(folder).filter((topic) => topic.endsWith('/'));
   return [...(follows.isPrefix ? [`${folder}/`] : []), ...above.map((topic) => BELOW + topic)];
 }
