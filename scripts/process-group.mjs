@@ -8,7 +8,9 @@ export function signalGroup(group, signal) {
   try {
     return process.kill(-group, signal);
   } catch (error) {
-    if (/** @type {NodeJS.ErrnoException} */ (error).code !== 'ESRCH') throw error;
+    const { code } = /** @type {NodeJS.ErrnoException} */ (error);
+    // macOS reports EPERM for a group that has only zombies.
+    if (code !== 'ESRCH' && code !== 'EPERM') throw error;
     return false;
   }
 }

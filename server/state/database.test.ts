@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { sql } from 'drizzle-orm';
 import { describe, expect, test } from 'vitest';
-import { checkSqliteVersion, connectMemory, connectReader, connectWriter } from './database.ts';
+import { checkSqliteVersion, connectCheckpointer, connectMemory, connectReader, connectWriter } from './database.ts';
 import { StateFormatError } from './errors.ts';
 import { inTempDir } from './testing/harness.ts';
 
@@ -16,6 +16,16 @@ describe('connections', () => {
           sqlite.pragma(name, { simple: true }),
         );
         expect(settings).toEqual(['wal', 1, 0, 1000]);
+        sqlite.close();
+      }
+    });
+  });
+
+  test('flush the drive at checkpoints, which a plain fsync does not on macOS', () => {
+    inTempDir((dir) => {
+      for (const connect of [connectWriter, connectCheckpointer]) {
+        const { sqlite } = connect(join(dir, 'state.db'));
+        expect(sqlite.pragma('checkpoint_fullfsync', { simple: true })).toBe(1);
         sqlite.close();
       }
     });

@@ -32,6 +32,8 @@ const WRITER_PRAGMAS: Pragmas = [
   ['journal_mode', 'WAL', 'wal'],
   // The log can rebuild the state, so a commit needs no fsync. A checkpoint still writes the write-ahead log before the file.
   ['synchronous', 'NORMAL', 1],
+  // On macOS, a plain fsync leaves the pages in the drive's cache. Other systems ignore this.
+  ['checkpoint_fullfsync', 'ON', 1],
   // Checkpoints happen when the owner asks for them, between turns of the loop.
   ['wal_autocheckpoint', '0', 0],
   ['journal_size_limit', String(WAL_RETAINED_BYTES), WAL_RETAINED_BYTES],
@@ -45,6 +47,7 @@ const WRITER_PRAGMAS: Pragmas = [
 /** Settings for copying a write-ahead log beside the writer. `synchronous` also applies to the syncs of a checkpoint. */
 const CHECKPOINTER_PRAGMAS: Pragmas = [
   ['synchronous', 'NORMAL', 1],
+  ['checkpoint_fullfsync', 'ON', 1],
   ['wal_autocheckpoint', '0', 0],
   ['busy_timeout', '1000', 1000],
   ...COMMON_PRAGMAS,
