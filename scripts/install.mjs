@@ -55,7 +55,7 @@ function readIfExists(file) {
   }
 }
 
-/** @param {string | null} abi ABI of the Node for which SQLite has a binding; null while it may have none */
+/** @param {string | null} abi ABI of the Node for which SQLite needs no more compiling; null while it may */
 function writeStamp(abi) {
   writeFileSync(STAMP, JSON.stringify({ ...expectedPackages(), abi }));
 }
@@ -110,18 +110,15 @@ function hasPackages() {
 /** Driver whose binding is compiled for the running version of Node. `server/libraries/sqlite/driver.ts` describes when it is used. */
 const COMPILED = 'better-sqlite3-12';
 
-/**
- * Returns why an SQLite driver cannot open a database; null if it can. It is tried in a separate process, because a bad binding can crash.
- * @param {string} driver
- */
-function driverError(driver) {
-  const probe = spawnSync(process.execPath, ['-e', `new (require('${driver}'))(':memory:').close()`], { cwd: ROOT, encoding: 'utf8' });
+/** Returns why that driver cannot open a database; null if it can. It is tried in a separate process, because a bad binding can crash. */
+function driverError() {
+  const probe = spawnSync(process.execPath, ['-e', `new (require('${COMPILED}'))(':memory:').close()`], { cwd: ROOT, encoding: 'utf8' });
   if (probe.status === 0) return null;
   return probe.stderr.split('\n').find((line) => /Error/.test(line)) ?? `the probe ended with ${probe.status ?? probe.signal}`;
 }
 
-/** Whether a binding for this version of Node exists that does not have to be compiled. */
-const hasReadyBinding = () => Number(process.versions['napi']) >= 10 && driverError('better-sqlite3') === null;
+/** Whether this Node loads the compiled driver, and has no binding for it. A newer Node loads only the prebuilt driver. */
+const needsBinding = () => Number(process.versions['napi']) < 10 && driverError() !== null;
 
 /**
  * Returns the path where npm compiles the binding, and the one where it is kept while npm replaces the packages, because compiling takes
@@ -231,8 +228,8 @@ async function installPackages() {
 
 async function compileSqlite() {
   if (isInstalled()) return;
-  if (!hasReadyBinding() && driverError(COMPILED) !== null) copyBinding('kept', 'made');
-  if (!hasReadyBinding() && driverError(COMPILED) !== null) {
+  if (needsBinding()) copyBinding('kept', 'made');
+  if (needsBinding()) {
     logProgress('compiling SQLite (better-sqlite3), once');
     const headers = headersFolder();
     const isDone = await npm(['rebuild', COMPILED], {
@@ -240,7 +237,7 @@ async function compileSqlite() {
       CFLAGS: '-O2',
       ...(headers === null ? {} : { npm_config_nodedir: headers }),
     });
-    const error = driverError(COMPILED);
+    const error = driverError();
     if (error !== null) throw compilerAdvice(isDone ? `SQLite's binding does not load: ${error}.` : 'Compiling SQLite failed.');
   }
   writeStamp(process.versions.modules);

@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
@@ -50,6 +51,18 @@ describe('a process', () => {
       setEnvironmentData(PATH, own);
     }
   });
+});
+
+test("reports the loader's error, and the glibc that the binaries need", () => {
+  const prebuilds = join(dirname(createRequire(import.meta.url).resolve('better-sqlite3/package.json')), 'prebuilds');
+  const binaries = ['x64', 'arm64'].map((arch) => readFileSync(join(prebuilds, `linux-${arch}.node`), 'latin1')).join('');
+  const minimum = `glibc 2.${Math.max(...binaries.match(/(?<=GLIBC_2\.)\d+/g)!.map(Number))} or later`;
+  const script = `process.dlopen = () => { throw new Error('libm.so.6 is too old'); };
+    import('./driver.mjs').catch((error) => console.log(error.message));`;
+  const { stdout } = spawnSync(process.execPath, ['--eval', script], { cwd: folder, encoding: 'utf8' });
+  expect(stdout).toContain('libm.so.6 is too old');
+  expect(stdout).toContain(minimum);
+  expect(readFileSync(join(import.meta.dirname, '../../../docs/operating/installation.md'), 'utf8')).toContain(minimum);
 });
 
 test.runIf(process.platform === 'linux')('distinguishes files that had the same path one after the other', () => {

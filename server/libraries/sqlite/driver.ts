@@ -31,6 +31,16 @@ export function copiesOfSqlite(maps: () => string = () => readFileSync('/proc/se
   return new Set([...files].map(([, file]) => file)).size;
 }
 
+/** Repeats the loader's error in the message, because the CLI prints no causes. */
+function loadError(cause: unknown): Error {
+  const lines = [
+    `SQLite does not load in Node.js ${process.versions.node} on ${process.platform} (${process.arch}): ${cause instanceof Error ? cause.message : String(cause)}`,
+    'It needs Node.js 22.14 or later on x64 or arm64, and Linux with glibc 2.34 or later, Linux with musl, or macOS. Elsewhere, use the container image.',
+  ];
+  if (DRIVER !== 'better-sqlite3') lines.push('This Node.js works only if it has built this copy of Confman, on the same kind of machine.');
+  return new Error(lines.join('\n'), { cause });
+}
+
 /**
  * Loads the driver of the thread that has started this one, even if there is another one beside this module by now, because the checkout
  * was packed or built anew. Each of two copies of SQLite in one process takes the other's locks for its own. It resets a write-ahead log
@@ -49,10 +59,7 @@ function loadDriver(): typeof Driver {
   } catch (cause) {
     if (inheritedPath !== undefined)
       throw new Error(`SQLite is gone from ${path} while this process runs. Start the process again`, { cause });
-    throw new Error(
-      `There is no SQLite here for Node.js ${process.versions.node} on ${process.platform} (${process.arch}). Node.js 22.14 or later has it on Linux and macOS, x64 and arm64; Node.js 20 where this copy of Confman was built`,
-      { cause },
-    );
+    throw loadError(cause);
   }
   if (inheritedPath === undefined) setEnvironmentData(DRIVER_PATH_KEY, path);
   if (copiesOfSqlite() > 1) throw new Error(`SQLite was replaced at ${path} while this process runs. Start the process again`);
