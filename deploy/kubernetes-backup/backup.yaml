@@ -1,6 +1,9 @@
 apiVersion: v1
 kind: PersistentVolumeClaim
-metadata: { name: confman-backups }
+metadata:
+  name: confman-backups
+  # Argo CD and Flux would otherwise delete all backups when this file leaves git.
+  annotations: { argocd.argoproj.io/sync-options: 'Prune=false,Delete=false', kustomize.toolkit.fluxcd.io/prune: disabled }
 # Needs room for one more backup than --keep. Choose storage that does not fail together with the nodes' volumes.
 spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 50Gi } } }
 ---

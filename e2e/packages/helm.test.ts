@@ -30,6 +30,17 @@ function rendered(...settings: readonly string[]): readonly Resource[] {
   return parseAllDocuments(stdout).map((document) => document.toJS() as Resource);
 }
 
+interface JobSpec {
+  readonly template: { readonly metadata: unknown; readonly spec: PodSpec };
+  readonly jobTemplate?: { readonly spec: JobSpec };
+}
+
+/** Returns the pod templates of the Jobs and CronJobs. The upgrade check is the last. */
+function jobPods(...settings: readonly string[]): readonly JobSpec['template'][] {
+  const resources = rendered(...settings) as readonly (Resource & { readonly spec: JobSpec })[];
+  return resources.filter(({ kind }) => kind.endsWith('Job')).map(({ spec }) => (spec.jobTemplate?.spec ?? spec).template);
+}
+
 /** By kind and name, without the labels and image tags that Kustomize adds, and without the order of variables. */
 function comparable(resources: readonly unknown[]): unknown {
   const named = (resources as readonly Resource[]).map(({ metadata, ...rest }) => [`${rest.kind} ${metadata.name}`, rest]);
@@ -99,13 +110,50 @@ describe.runIf(program !== null)('the Helm chart', () => {
     ['all are ready', true, [200, 200, 200]],
     ['none exists', true, []],
     ['one is not ready', false, [503, 200, 200]],
-    ['one has no machine', false, [200, 200]],
+    ['one has no machine', false, [200, null, 200]],
+    ['only the first to be replaced is not ready', true, [200, 200, 503]],
+    ['only the first to be replaced has no machine', true, [200, 200]],
+    ['two are not ready', false, [200, 503, 503]],
+    ['only the first to be replaced exists', false, [null, null, 503]],
     ['the last one serves reads', false, [503]],
     ['none can be reached', false, [0, 0, 0]],
   ])('checks the pods before an upgrade: %s', async (_, passed, statuses) => {
-    const job = rendered().find(({ kind }) => kind === 'Job') as Resource & { spec: { template: { spec: PodSpec } } };
-    const result = await runUpgradeCheck(job.spec.template.spec, Object.fromEntries(statuses.map((one, at) => [`confman-${at}`, one])));
+    const pods = statuses.flatMap((status, at) => (status === null ? [] : [[`confman-${at}`, status] as const]));
+    const result = await runUpgradeCheck(jobPods()[0]!.spec, Object.fromEntries(pods));
     expect([result.passed, result.output.includes('updateStrategy=OnDelete')]).toEqual([passed, !passed]);
+  });
+
+  test('refuses to replace the only pod while it is not ready, because it may still serve reads', async () => {
+    const [check] = jobPods('externalLog.existingSecret=log,externalLog.statefulSet=true,replicas=1');
+    expect(await runUpgradeCheck(check!.spec, { 'confman-0': 503 })).toMatchObject({ passed: false });
+  });
+
+  test('retries the upgrade check after a reset connection and after an error', async () => {
+    const pods = { 'confman-0': 200, 'confman-1': 200, 'confman-2': 200 };
+    expect(await runUpgradeCheck(jobPods()[0]!.spec, pods, [0, 503])).toMatchObject({ passed: true });
+  });
+
+  test("gives the pods of all Jobs their own annotations and labels, in place of the nodes'", () => {
+    const nodes = 'backup.enabled=true,podAnnotations.inject=enabled,podAnnotations.scrape=yes,podLabels.mesh=on';
+    const metadata = (settings: string) => jobPods(nodes, settings).map((pod) => pod.metadata);
+    const [backup, check] = ['backup', 'upgrade-check'].map((name) => ({ 'app.kubernetes.io/name': `confman-${name}` }));
+    expect(metadata('jobs.podAnnotations.inject=disabled,jobs.podLabels.team=a')).toEqual(
+      [backup, backup, check].map((name) => ({ labels: { ...name, team: 'a' }, annotations: { inject: 'disabled' } })),
+    );
+    // The values of 0.6.0 have no `jobs`.
+    expect(metadata('jobs=null')).toEqual([
+      { labels: { ...backup, mesh: 'on' } },
+      { labels: { ...backup, mesh: 'on' } },
+      { labels: { ...check, mesh: 'on' }, annotations: { inject: 'enabled', scrape: 'yes' } },
+    ]);
+    expect(helm('template', String.raw`jobs.podLabels.app\.kubernetes\.io/name=confman`).stderr).toContain('set name instead');
+  });
+
+  test('tells Helm and Argo CD to keep the volume of backups', () => {
+    expect(rendered('backup.enabled=true').find(({ kind }) => kind === 'PersistentVolumeClaim')).toHaveProperty('metadata.annotations', {
+      'helm.sh/resource-policy': 'keep',
+      'argocd.argoproj.io/sync-options': 'Prune=false,Delete=false',
+    });
   });
 
   test('adds security contexts and affinity to its own, and keeps the label of its selector', () => {

@@ -28,6 +28,7 @@ interface Variable {
 }
 
 interface Container {
+  readonly image?: string;
   readonly command?: readonly string[];
   readonly args?: readonly string[];
   readonly env: readonly Variable[];

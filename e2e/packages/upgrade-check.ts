@@ -8,13 +8,19 @@ import type { PodSpec } from './manifests.ts';
 const EMPTY_DNS = `data:text/javascript,import dns from 'node:dns';
 dns.lookup = (name, options, done) => setImmediate(done, Object.assign(new Error(name), { code: 'ENOTFOUND' }));`;
 
-/** @param pods the status with which each pod responds; 0 drops the connection. Other pods have no name in DNS */
+/**
+ * @param pods the status with which each pod responds; 0 drops the connection. Other pods have no name in DNS
+ * @param earlier statuses of each pod's first responses. Without any, retries would change nothing, so the deadline is set to 0
+ */
 export async function runUpgradeCheck(
   check: PodSpec,
   pods: Readonly<Record<string, number>>,
+  earlier: readonly number[] = [],
 ): Promise<{ passed: boolean; output: string }> {
+  const pending = new Map(Object.keys(pods).map((pod) => [pod, [...earlier]]));
   const server = createServer((request, response) => {
-    const status = pods[request.url!.split('/')[1]!]!;
+    const pod = request.url!.split('/')[1]!;
+    const status = pending.get(pod)!.shift() ?? pods[pod]!;
     if (status === 0) response.destroy();
     else response.writeHead(status).end();
   }).listen(0, '127.0.0.1');
@@ -22,8 +28,11 @@ export async function runUpgradeCheck(
   const { port } = server.address() as AddressInfo;
   const locate = (origin: string, pod: string): string => (pod in pods ? `http://127.0.0.1:${port}/${pod}` : origin);
   const [, ...args] = check.containers[0].command!.map((word) => word.replace(/^https:\/\/([^.]+)[^/]+/, locate));
+  const env = { ...process.env };
+  for (const { name, value } of check.containers[0].env) env[name] = value;
+  if (earlier.length === 0) env['DEADLINE_SECONDS'] = '0';
   return new Promise((resolve) => {
-    execFile(process.execPath, ['--import', EMPTY_DNS, ...args], (error, output) => {
+    execFile(process.execPath, ['--import', EMPTY_DNS, ...args], { env }, (error, output) => {
       server.close();
       resolve({ passed: error === null, output });
     });

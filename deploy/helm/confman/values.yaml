@@ -68,7 +68,11 @@ fixedIds: true
 podSecurityContext: {}
 securityContext: {}
 
-# Refuses to upgrade a StatefulSet while one of its pods is not ready. A NetworkPolicy has to let the pod with the label
+# jobs.podAnnotations and jobs.podLabels replace podAnnotations and podLabels in the pods of all Jobs, even if they are {}.
+# Without them, all Jobs get podLabels, and the upgrade check gets podAnnotations too.
+jobs: {}
+
+# Refuses to take down a pod of a StatefulSet while another is not ready. A NetworkPolicy has to let the pod with the label
 # app.kubernetes.io/name: confman-upgrade-check reach DNS and the nodes' port 6100.
 upgradeCheck: true
 # With OnDelete, a StatefulSet replaces only the pods that you delete, and the check is skipped.

@@ -49,17 +49,21 @@ async function checkPhase(check: PodSpec, pods: readonly Pod[]): Promise<string>
   return (await runUpgradeCheck(check, Object.fromEntries(states))).passed ? 'Succeeded' : 'Failed';
 }
 
-/** Runs the upgrade check, and reports that scheduled nodes are ready, that other jobs have succeeded, and that deleted pods have ended. */
+/**
+ * Runs the upgrade check, and reports that scheduled nodes are ready, that other jobs have succeeded, and that deleted pods have ended. A
+ * node with the image tag `broken` never gets ready.
+ */
 async function actAsKubelet(namespace: string): Promise<void> {
   const pods = listPods(namespace);
   for (const { metadata, spec, status } of pods) {
     const pod = ['pod', metadata.name, '--namespace', namespace];
-    const ready = { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] };
+    const isBroken = spec.containers[0].image === 'confman:broken';
+    const running = { phase: 'Running', conditions: [{ type: 'Ready', status: isBroken ? 'False' : 'True' }] };
     if (metadata.deletionTimestamp !== undefined) plane.try(['delete', ...pod, '--force', '--wait=false']);
     else if (spec.nodeName !== undefined && status.phase === 'Pending') {
       const job = metadata.labels?.['job-name'];
       const phase = job === 'confman-upgrade-check' ? await checkPhase(spec, pods) : 'Succeeded';
-      plane.report(pod, job === undefined ? ready : { phase });
+      plane.report(pod, job === undefined ? running : { phase });
     }
   }
 }
@@ -85,7 +89,7 @@ function addLateBindingClass(name: string): void {
   const annotations = { 'storageclass.kubernetes.io/is-default-class': 'true' };
   const binding = { provisioner: 'kubernetes.io/no-provisioner', volumeBindingMode: 'WaitForFirstConsumer' };
   create({ apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass', metadata: { name, annotations }, ...binding });
-  for (const path of Array.from({ length: 30 }, (_, at) => `${name}-${at}`)) {
+  for (const path of Array.from({ length: 40 }, (_, at) => `${name}-${at}`)) {
     const spec = { storageClassName: name, capacity: { storage: '50Gi' }, accessModes: ['ReadWriteOnce'], hostPath: { path: `/${path}` } };
     create({ apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name: path }, spec });
   }
@@ -165,6 +169,40 @@ describe.runIf(hasKubernetes && program !== null)('Kubernetes', () => {
       ['last', 'next', 'next'].map((tag) => ({ spec: { containers: [{ image: `confman:${tag}` }] } })),
     );
     expect(await helm('replicas=4,updateStrategy=RollingUpdate', CHART)).toBe('');
+  });
+
+  test('reverts a bad upgrade of 0.6.0 in one step that replaces only the broken pod', async () => {
+    const namespace = 'reverted';
+    createNamespace(namespace);
+    const helm = async (settings: string, chart: string, ...flags: readonly string[]) =>
+      withKubelet(namespace, program!, [...helmArguments(namespace, settings, chart), '--reuse-values', ...flags]);
+    const healthyIds = () =>
+      plane.kubectl(['get', 'pods', 'confman-0', 'confman-1', '--namespace', namespace, '--output=jsonpath={.items[*].metadata.uid}']);
+    const untilLastPodRuns = async (image: string) =>
+      until(`the last pod runs ${image}`, async () => {
+        await actAsKubelet(namespace);
+        const { spec, status } = plane.read('--namespace', namespace, 'pod', 'confman-2') as Pod;
+        return spec.containers[0].image === image && status.phase === 'Running';
+      });
+    const settings = 'image.tag=0.6.0,backup.enabled=true,podLabels.team=a,podAnnotations.inject=enabled';
+    expect(await helm(settings, releasedChart('c2c77003'), '--wait')).toBe('');
+    const before = healthyIds();
+    const rollback = ['rollback', 'confman', '--namespace', namespace, '--kubeconfig', plane.kubeconfig, '--wait'];
+    for (const revert of [
+      async () => withKubelet(namespace, program!, rollback),
+      async () => helm('image.tag=0.6.0,jobs.podAnnotations.inject=disabled', CHART, '--wait'),
+    ]) {
+      expect(await helm('image.tag=broken', CHART)).toBe('');
+      await untilLastPodRuns('confman:broken');
+      expect(await revert()).toBe('');
+      await untilLastPodRuns('confman:0.6.0');
+      expect(healthyIds()).toBe(before);
+    }
+
+    // After OnDelete the last pod may be up to date, so that another one would be replaced first.
+    expect(await helm('updateStrategy=OnDelete', CHART)).toBe('');
+    plane.report(['pod', 'confman-2', '--namespace', namespace], { conditions: [{ type: 'Ready', status: 'False' }] });
+    expect(await helm('updateStrategy=RollingUpdate', CHART)).toContain('pre-upgrade hooks failed');
   });
 
   test('completes the upgrade check in an empty namespace, where Argo CD runs it before the first sync', async () => {

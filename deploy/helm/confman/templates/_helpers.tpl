@@ -10,13 +10,12 @@
 {{ .Values.tlsSecret | default .Values.existingSecret | quote }}
 {{- end }}
 
-{{/* Labels of a pod. Called with the root and a suffix for the name. */}}
+{{/* Labels of a pod. Called with its app.kubernetes.io/name and the user's labels. */}}
 {{- define "confman.podLabels" -}}
-{{- $values := (first .).Values }}
-{{- if hasKey ($values.podLabels | default dict) "app.kubernetes.io/name" }}
+{{- if hasKey (last . | default dict) "app.kubernetes.io/name" }}
 {{- fail "podLabels: the Services select pods by app.kubernetes.io/name; set name instead" }}
 {{- end }}
-{{- include "confman.override" (list (dict "app.kubernetes.io/name" (print $values.name (last .))) $values.podLabels) }}
+{{- include "confman.override" (list (dict "app.kubernetes.io/name" (first .)) (last .)) }}
 {{- end }}
 
 {{/*
@@ -94,23 +93,37 @@ storageClassName: {{ quote . }}
 {{- end }}
 
 {{/*
+The pod template of every Job, up to the shared fields of its container. The caller appends the container's other fields, and the volumes.
+Called with root, role (the end of its name label), container (a name), persistent, and the annotations that jobs.podAnnotations replaces.
+*/}}
+{{- define "confman.jobPod" -}}
+{{- $values := .root.Values }}
+{{- $jobs := $values.jobs | default dict -}}
+metadata:
+  labels: {{ include "confman.podLabels" (list (print $values.name "-" .role) (dig "podLabels" $values.podLabels $jobs)) }}
+  {{- with dig "podAnnotations" .annotations $jobs }}
+  annotations: {{ toJson . }}
+  {{- end }}
+spec:
+  restartPolicy: Never
+  automountServiceAccountToken: false
+  {{- include "confman.pod" . | nindent 2 }}
+  containers:
+    - name: {{ .container }}
+      image: {{ include "confman.image" .root }}
+      resources:
+        requests: { cpu: 100m, memory: 128Mi }
+        limits: { memory: 512Mi }
+      securityContext: {{ include "confman.containerSecurity" .root }}
+{{- end }}
+
+{{/*
 A pod that only names the backup claim. `helm --wait` needs the claim bound, and a WaitForFirstConsumer class binds it only for a pod.
 It mounts nothing, so it does not wait for a running backup.
 */}}
 {{- define "confman.claimBinder" -}}
-metadata: { labels: {{ include "confman.podLabels" (list . "-backup") }} }
-spec:
-  restartPolicy: Never
-  automountServiceAccountToken: false
-  {{- include "confman.pod" (dict "root" . "persistent" true) | nindent 2 }}
-  containers:
-    - name: bind
-      image: {{ include "confman.image" . }}
+{{ include "confman.jobPod" (dict "root" . "role" "backup" "container" "bind" "persistent" true) }}
       command: ['true']
-      resources:
-        requests: { cpu: 100m, memory: 128Mi }
-        limits: { memory: 512Mi }
-      securityContext: {{ include "confman.containerSecurity" . }}
   volumes:
     - { name: backups, persistentVolumeClaim: { claimName: {{ .Values.name }}-backups } }
 {{- end }}

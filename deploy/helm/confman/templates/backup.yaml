@@ -4,7 +4,7 @@ kind: PersistentVolumeClaim
 metadata:
   name: {{ .Values.name }}-backups
   labels: {{ include "confman.labels" . }}
-  annotations: { helm.sh/resource-policy: keep }
+  annotations: { helm.sh/resource-policy: keep, argocd.argoproj.io/sync-options: 'Prune=false,Delete=false' }
 spec: {{- include "confman.claim" .Values.backup | nindent 2 }}
 ---
 {{- /* A Job's pod is immutable, so the Job gets another name when the pod changes. */}}
@@ -26,24 +26,13 @@ spec:
       backoffLimit: 4
       activeDeadlineSeconds: 7200
       template:
-        metadata: { labels: {{ include "confman.podLabels" (list . "-backup") }} }
-        spec:
-          restartPolicy: Never
-          automountServiceAccountToken: false
-          {{- include "confman.pod" (dict "root" . "persistent" true) | nindent 10 }}
-          containers:
-            - name: backup
-              image: {{ include "confman.image" . }}
+        {{- include "confman.jobPod" (dict "root" . "role" "backup" "container" "backup" "persistent" true) | nindent 8 }}
               args: [backup, /backups, --keep, {{ int .Values.backup.keep | quote }}]
               env:
                 - { name: CONFMAN_ENDPOINT, value: 'https://{{ .Values.name }}:6100' }
                 - { name: CONFMAN_CA, value: /etc/confman/ca.crt }
                 - { name: CONFMAN_KEY_FILE, value: /etc/confman/backup-key }
                 - { name: XDG_STATE_HOME, value: /tmp }
-              resources:
-                requests: { cpu: 100m, memory: 128Mi }
-                limits: { memory: 512Mi }
-              securityContext: {{ include "confman.containerSecurity" . }}
               volumeMounts:
                 - { name: backups, mountPath: /backups }
                 - { name: secrets, mountPath: /etc/confman, readOnly: true }

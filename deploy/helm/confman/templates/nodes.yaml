@@ -36,7 +36,7 @@ spec:
   {{- end }}
   template:
     metadata:
-      labels: {{ include "confman.podLabels" (list . "") }}
+      labels: {{ include "confman.podLabels" (list $name .Values.podLabels) }}
       {{- with .Values.podAnnotations }}
       annotations: {{ toJson . }}
       {{- end }}

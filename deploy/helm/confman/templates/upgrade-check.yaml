@@ -4,8 +4,15 @@ first sync too, so it needs no Secret and no other resource of the chart.
 */ -}}
 {{- if and (eq (include "confman.kind" .) "StatefulSet") (ne (toString .Values.upgradeCheck) "false") (ne (toString .Values.updateStrategy) "OnDelete") }}
 {{- $name := .Values.name }}
+{{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
+{{- $replicas := int (dig "spec" "replicas" .Values.replicas $running) }}
 {{- /* Pods that the upgrade adds or removes are not checked. */}}
-{{- $count := min .Values.replicas (dig "spec" "replicas" .Values.replicas (lookup "apps/v1" "StatefulSet" .Release.Namespace $name)) }}
+{{- $count := int (min .Values.replicas $replicas) }}
+{{- /*
+The last pod need not be ready, because it is replaced first and the others wait for it. So an upgrade that broke it can be reverted.
+That does not hold after OnDelete, when it may be up to date already, or if the upgrade removes pods.
+*/}}
+{{- $lastMayFail := and (gt $count 1) (eq $count $replicas) (ne (dig "spec" "updateStrategy" "type" "" $running) "OnDelete") }}
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -17,18 +24,10 @@ spec:
   # Argo CD would wait for ever for an image that cannot be pulled.
   activeDeadlineSeconds: 280
   template:
-    metadata:
-      labels: {{ include "confman.podLabels" (list . "-upgrade-check") }}
-      {{- with .Values.podAnnotations }}
-      annotations: {{ toJson . }}
-      {{- end }}
-    spec:
-      restartPolicy: Never
-      automountServiceAccountToken: false
-      {{- include "confman.pod" (dict "root" . "persistent" false) | nindent 6 }}
-      containers:
-        - name: check
-          image: {{ include "confman.image" . }}
+    {{- include "confman.jobPod" (dict "root" . "role" "upgrade-check" "container" "check" "annotations" .Values.podAnnotations) | nindent 4 }}
+          env:
+            # Well before activeDeadlineSeconds, which includes the image pull, and deletes the pod with its log.
+            - { name: DEADLINE_SECONDS, value: '120' }
           command:
             - node
             - --no-warnings
@@ -37,22 +36,25 @@ spec:
             - |
               // Like the kubelet's probes, this sends no credential and verifies no certificate.
               process.env.NODE_TLS_REJECT_UNAUTHORIZED = '0';
-              const states = await Promise.all(process.argv.slice(1).map(async (url) => {
+              async function probe(url) {
                 const state = await fetch(url, { signal: AbortSignal.timeout(20000) })
                   .then(async (response) => (response.ok ? 'ready' : `${response.status} ${await response.text()}`))
                   .catch((error) => error.cause?.code ?? error.message);
                 console.log(`${url}: ${state}`);
                 return state;
-              }));
-              // If no pod has a name in DNS, there is none to take down.
-              const safe = ['ready', 'ENOTFOUND'].some((expected) => states.every((state) => state === expected));
-              if (!safe) console.log('Not every pod is ready, so replacing one could stop writes. An overloaded pod can fail this check too: if confman status reports overloaded, retry once that has cleared. Otherwise repair them, or set updateStrategy=OnDelete: docs/operating/helm.md#upgrade');
-              process.exit(safe ? 0 : 1);
-            {{- range until (int $count) }}
+              }
+              // A NetworkPolicy or a sidecar can take seconds to admit a new pod.
+              for (let pauseMs = 250; ; pauseMs = Math.min(2 * pauseMs, 5000)) {
+                const states = await Promise.all(process.argv.slice(1).map(probe));
+                const required = states.slice(0, {{ ternary (sub $count 1) $count $lastMayFail }});
+                // If no pod has a name in DNS, there is none to take down.
+                if (required.every((state) => state === 'ready') || states.every((state) => state === 'ENOTFOUND')) process.exit(0);
+                if (process.uptime() >= Number(process.env.DEADLINE_SECONDS)) break;
+                await new Promise((resolve) => setTimeout(resolve, pauseMs));
+              }
+              console.log('Not every pod responded as ready, so replacing one could stop writes. If confman status reports no problem, let this Job reach DNS and port 6100 in your NetworkPolicy or service mesh. If it reports overloaded, retry once that has cleared. Otherwise repair the pods, or set updateStrategy=OnDelete: docs/operating/helm.md#upgrade');
+              process.exit(1);
+            {{- range until $count }}
             - https://{{ $name }}-{{ . }}.{{ $name }}-nodes.{{ $.Release.Namespace }}.svc:6100/health/ready
             {{- end }}
-          resources:
-            requests: { cpu: 100m, memory: 128Mi }
-            limits: { memory: 512Mi }
-          securityContext: {{ include "confman.containerSecurity" . }}
 {{- end }}
