@@ -1,4 +1,4 @@
-import { type PolicyContent, policyInForce, type PolicyOf, schemasOfKey } from '../contract/policy.ts';
+import { policyInForce, type PolicyOf, schemasOfKey } from '../contract/policy.ts';
 import { keysExpandingSecrets, masksAmong, secrecyOf } from '../contract/secrets.ts';
 import type { Shape } from '../values/shape.ts';
 import { type Edit, storedContentOf } from './edit.ts';
@@ -7,7 +7,7 @@ import type { ImportRow } from './plan-import.ts';
 export interface ImportEditOptions extends Pick<Shape, 'separator'> {
   readonly overwrite: boolean;
   /** Policies, by their paths. */
-  readonly policies: ReadonlyMap<string, PolicyContent>;
+  readonly policies: { readonly get: PolicyOf };
 }
 
 /** Returns the edits of an import plan. */

@@ -4,6 +4,7 @@ import type { Reach } from '../../contract/schemas/inheritance.ts';
 import { query } from '../transport/request.ts';
 import type { Answer, ReadOptions } from '../types.ts';
 import { Resource } from './resource.ts';
+import type { ConsumerFilter } from '../../contract/inheritance.ts';
 
 export interface InheritedOptions extends ReadOptions {
   readonly key?: string | undefined;
@@ -24,9 +25,9 @@ export class Inheritance extends Resource {
   /** Returns the consumers that a change of some keys in a source reaches; by default, of all its keys. */
   async reach(
     namespace: string,
-    { keys, ...options }: ReadOptions & { readonly keys?: readonly string[] | undefined } = {},
+    { keys, search, limit, ...options }: ReadOptions & Partial<ConsumerFilter> & { readonly keys?: readonly string[] | undefined } = {},
   ): Promise<Answer<Reach>> {
     const path = `${namespacePath(namespace)}/reach`;
-    return this.read(path, { method: 'POST', body: { keys }, options, expects: 'consumers' });
+    return this.read(path, { method: 'POST', body: { keys, search, limit }, options, expects: 'consumers' });
   }
 }

@@ -11,6 +11,7 @@ import { Listing, type PageOptions } from '../listing.ts';
 import { query } from '../transport/request.ts';
 import type { Answer, ReadOptions, ConditionalWriteOptions } from '../types.ts';
 import { Resource } from './resource.ts';
+import type { PolicyFilters } from '../../contract/policy-selection.ts';
 
 export interface PolicyWriteOptions extends ConditionalWriteOptions {
   /** Only validates the change, and reports its effect. */
@@ -30,9 +31,15 @@ function policyPath(path: string): string {
 
 /** Methods of `/policies` and `/namespaces/{path}/policy`: settings that apply to a path and everything below it. */
 export class Policies extends Resource {
-  /** Lists the policies that concern any namespace the caller may read. */
-  async list(options: ReadOptions = {}): Promise<Answer<PolicyList>> {
-    return this.read('/api/v1/policies', { options, expects: 'items', cacheable: true });
+  /** Lists the policies that concern any namespace the caller may read. Nodes up to version 0.6.0 refuse the filters. */
+  async list({ paths, namespaces, consumersOf, sharedWith, ...options }: ReadOptions & PolicyFilters = {}): Promise<Answer<PolicyList>> {
+    const filters = {
+      paths: paths?.join(),
+      namespaces: namespaces?.join(),
+      consumersOf: consumersOf?.join(),
+      sharedWith: sharedWith?.join(),
+    };
+    return this.read(`/api/v1/policies${query(filters)}`, { options, expects: 'items', cacheable: true });
   }
 
   /** Lists the stored entries of a namespace that do not match their schemas. */

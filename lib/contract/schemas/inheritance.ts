@@ -21,7 +21,11 @@ export const OriginChange = z
 export type OriginChange = z.infer<typeof OriginChange>;
 
 export const ReachRequest = z
-  .strictObject({ keys: z.array(KeyName).max(REACH_KEYS_MAX).optional().meta({ description: 'By default all that the namespace has' }) })
+  .strictObject({
+    keys: z.array(KeyName).max(REACH_KEYS_MAX).optional().meta({ description: 'By default all that the namespace has' }),
+    search: z.string().max(256).optional().meta({ description: 'Only consumers whose names contain this, without regard to case' }),
+    limit: z.int().min(0).optional().meta({ description: 'Only the first consumers, in natural order. 0 only counts them' }),
+  })
   .meta({ id: 'ReachRequest' });
 export type ReachRequest = z.infer<typeof ReachRequest>;
 
@@ -37,6 +41,8 @@ export const Reach = z
         reached: z.boolean().meta({ description: 'False if it overrides all the keys' }),
       }),
     ),
+    total: z.int().optional().meta({ description: 'With `search` or `limit`: the number of consumers that the caller may read' }),
+    matching: z.int().optional().meta({ description: 'How many of those match `search`' }),
     hidden: z.object({ namespaces: z.int(), instances }).meta({ description: 'Consumers that the caller may not read' }),
     missing: z.array(z.string()).meta({ description: 'Nodes whose subscribers could not be counted' }),
   })

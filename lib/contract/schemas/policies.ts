@@ -7,6 +7,7 @@ import { Message, NamespaceName, NextCursor, Time, Version } from './common.ts';
 import { OriginChange } from './inheritance.ts';
 import { ScopePattern } from './people.ts';
 import { RolloutRule } from './rollouts.ts';
+import { FILTER_PATHS_MAX } from '../policy-selection.ts';
 
 const LABEL_CHARS_MAX = 40;
 export const PATTERNS_MAX = 100;
@@ -138,6 +139,30 @@ export const PolicyAnswer = z
   })
   .meta({ id: 'PolicyAnswer' });
 export type PolicyAnswer = z.infer<typeof PolicyAnswer>;
+
+function pathList(description: string) {
+  return z
+    .string()
+    .refine(
+      (text) =>
+        text === '' ||
+        (text.split(',').length <= FILTER_PATHS_MAX && text.split(',').every((path) => NamespaceName.safeParse(path).success)),
+      {
+        error: `it must be up to ${FILTER_PATHS_MAX} paths, separated by commas`,
+      },
+    )
+    .meta({ description: `${description}. Up to ${FILTER_PATHS_MAX}, comma-separated` })
+    .optional()
+    .transform((text) => text?.split(',').filter(Boolean));
+}
+
+export const PoliciesQuery = z.strictObject({
+  paths: pathList('The policies at and above these paths'),
+  namespaces: pathList('The policies above, at and below these namespaces and their sources'),
+  consumersOf: pathList('Like `namespaces`, for these sources and their consumers'),
+  sharedWith: pathList('The policies of the sources that are shared with these namespaces'),
+});
+export type PoliciesQuery = z.infer<typeof PoliciesQuery>;
 
 export const PolicyList = z.object({ items: z.array(PolicyRevision) }).meta({ id: 'PolicyList' });
 export type PolicyList = z.infer<typeof PolicyList>;

@@ -1,11 +1,12 @@
 /** Finds the consumers and instances that a change of a source affects. */
 import { type LayerEntry, resolveChanges } from '../../../lib/contract/resolution.ts';
-import type { Reach } from '../../../lib/contract/schemas/inheritance.ts';
+import type { Reach, ReachRequest } from '../../../lib/contract/schemas/inheritance.ts';
 import { hasRightIn } from '../../auth/principal.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { keysIn } from '../../services/lists/read-layer.ts';
 import type { RolloutServices } from '../rollouts/runtime.ts';
+import { selectConsumers } from '../../../lib/contract/inheritance.ts';
 
 /** @param changedKeys the changed keys; undefined for all that the source has */
 export async function reachOf(
@@ -13,20 +14,26 @@ export async function reachOf(
   call: Call,
   source: string,
   changedKeys: readonly string[] | undefined,
+  { search, limit }: Omit<ReachRequest, 'keys'> = {},
 ): Promise<ReadResult<Reach>> {
   const { instances: census, reads, rules } = services;
   requireNamespace(call.principal, 'read', source);
   const read = await reads.readCluster({ type: 'guard' }, call);
   rules.hasReached(read.data);
-  const reach: Reach = { consumers: [], hidden: { namespaces: 0, instances: 0 }, missing: [] };
   const consumers = rules.consumers(source);
+  const readableConsumers = consumers.filter((namespace) => hasRightIn(call.principal.grants, 'read', namespace));
+  const page =
+    (search ?? limit) === undefined
+      ? null
+      : selectConsumers(readableConsumers, (name) => name, { search: search ?? '', limit: limit ?? Infinity });
+  const counts = page === null ? {} : { total: readableConsumers.length, matching: page.matching };
+  const reach: Reach = { consumers: [], ...counts, hidden: { namespaces: 0, instances: 0 }, missing: [] };
   if (consumers.length === 0) return { ...read, rendered: undefined, data: reach };
   const keys = new Set(changedKeys ?? (await keysIn(services, call, [source])));
   const { inheriting, missing } = await census.census(call, { namespace: source, id: null });
-  const readableConsumers = consumers.filter((namespace) => hasRightIn(call.principal.grants, 'read', namespace));
   for (const namespace of consumers.filter((one) => !readableConsumers.includes(one)))
     reach.hidden = { namespaces: reach.hidden.namespaces + 1, instances: reach.hidden.instances + (inheriting.get(namespace) ?? 0) };
-  const links = new Map(readableConsumers.map((namespace) => [namespace, rules.sources(namespace)]));
+  const links = new Map((page?.items ?? readableConsumers).map((namespace) => [namespace, rules.sources(namespace)]));
   // Only a key that another layer has too can be overridden.
   const competingEntries = new Map<string, readonly LayerEntry[]>();
   for (const namespace of new Set([...links].flat(2).filter((layer) => layer !== source)))

@@ -84,6 +84,6 @@ export const inheritanceRoutes = [
     body: ReachRequest,
     bodyBytesMax: () => 4 * 1024 * 1024,
     responses: { 200: { description: 'The consumers', schema: Reach } },
-    handle: async ({ api, call, params, body }) => readResponse(await reachOf(api.services, call, params.namespace, body.keys)),
+    handle: async ({ api, call, params, body }) => readResponse(await reachOf(api.services, call, params.namespace, body.keys, body)),
   }),
 ];

@@ -1,20 +1,42 @@
-/** Lists the policies of all paths, for views that show many namespaces at once. There are few of them. */
+/** Lists the policies of all paths, or those that concern some of them. */
 import { overlap } from '../../../lib/contract/scope.ts';
 import type { PolicyList } from '../../../lib/contract/schemas/policies.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { requireRight } from '../../services/guards.ts';
 import { revisionOf } from './policies.ts';
+import { type PolicyFilters, PolicyIndex } from '../../../lib/contract/policy-selection.ts';
+
+type Items = PolicyList['items'];
+
+async function readSelected(
+  { reads, rules }: Services,
+  call: Call,
+  filters: PolicyFilters,
+  isVisible: (path: string) => boolean,
+): Promise<ReadResult<Items>> {
+  const isFiltered = Object.values(filters).some((paths) => paths !== undefined);
+  if (isFiltered) {
+    const epoch = rules.epoch();
+    const names = rules.index.select(filters, isVisible);
+    const read = await reads.readCluster({ type: 'documents', kind: 'policy', names: [...names].toSorted() }, call);
+    // The index holds only for its epoch. The read may have waited for a later one, or been served by the leader.
+    if (read.data.epoch === epoch) return { ...read, data: read.data.rows.filter(({ name }) => names.has(name)).map(revisionOf) };
+  }
+  const read = await reads.readCluster({ type: 'documents', kind: 'policy' }, call);
+  const items = read.data.rows.filter(({ name }) => isVisible(name)).map(revisionOf);
+  if (!isFiltered) return { ...read, data: items };
+  const names = new PolicyIndex(new Map(items.map(({ path, policy }) => [path, policy ?? {}]))).select(filters);
+  return { ...read, data: items.filter(({ path }) => names.has(path)) };
+}
 
 /** The policies that apply to namespaces which the caller may read, including those of the paths above them. */
-export async function listPolicies(services: Services, call: Call): Promise<ReadResult<PolicyList>> {
+export async function listPolicies(services: Services, call: Call, filters: PolicyFilters): Promise<ReadResult<PolicyList>> {
   requireRight(call.principal, 'read');
   const { scope } = call.principal;
   const isVisible = (path: string): boolean => path === '' || scope === null || scope.some((one) => overlap(one, path) !== null);
-  const read = await services.reads.readCluster({ type: 'documents', kind: 'policy' }, call);
-  const items = read.data.rows
-    .filter(({ name }) => isVisible(name))
-    .map(revisionOf)
+  const read = await readSelected(services, call, filters, isVisible);
+  const items = read.data
     // Exceptions and labels may name namespaces that the caller may not see.
     .map((one) => ({
       ...one,

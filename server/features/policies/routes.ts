@@ -102,16 +102,17 @@ function routesOf(
 }
 
 export const policyRoutes = [
-  route({
+  route<policies.PoliciesQuery>({
     id: 'listPolicies',
     method: 'GET',
     path: '/api/v1/policies',
     right: 'read',
     kind: 'read',
     summary: 'List policies',
-    description: 'Those that apply to any namespace that the caller may read.',
+    description: 'Those that apply to any namespace that the caller may read. With filters, those of them that any filter selects.',
+    query: policies.PoliciesQuery,
     responses: { 200: { description: 'The policies, by path', schema: policies.PolicyList } },
-    handle: async ({ api, call }) => readResponse(await listPolicies(api.services, call)),
+    handle: async ({ api, call, query }) => readResponse(await listPolicies(api.services, call, query)),
   }),
   route<queries.PageQuery>({
     id: 'checkSchemas',

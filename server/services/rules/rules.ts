@@ -25,6 +25,7 @@ import type { MaxUnavailable } from '../../../lib/contract/instances.ts';
 import { type RolloutInForce, pacingInForce, rolloutInForce } from '../../../lib/contract/rollouts.ts';
 import type { Restriction } from '../../../lib/contract/restricted.ts';
 import { jsonData } from '../../../lib/values/json-data.ts';
+import { PolicyIndex } from '../../../lib/contract/policy-selection.ts';
 
 const GROUP = 'default';
 /** Longest time that a request takes from its headers to its command. */
@@ -68,6 +69,7 @@ export class Rules {
   readonly #engine: Pick<Engine, 'read' | 'view' | 'waitApplied'>;
   readonly #monotonicMs: () => MonotonicMs;
   #policies: ReadonlyMap<string, PolicyContent> = new Map();
+  #index: PolicyIndex | null = null;
   #revisions: ReadonlyMap<string, number> = new Map();
   #folders: ReadonlyMap<string, readonly string[]> = new Map();
   #restrictions: readonly Restriction[] = [];
@@ -100,6 +102,7 @@ export class Rules {
     const before = { policies: this.#policies, links: this.#links, revisions: this.#revisions };
     this.#revisions = new Map(rows.map(({ name, revision }) => [name, revision]));
     this.#policies = new Map(rows.map(({ name, content }) => [name, jsonData(content ?? '{}') as PolicyContent]));
+    this.#index = null;
     this.#folders = foldersOf(this.#policies);
     this.#links = [...this.#policies].flatMap(([consumer, { inherits = [] }]) => inherits.map((source) => ({ consumer, source })));
     this.#consumers = consumersOf(this.#links);
@@ -146,6 +149,12 @@ export class Rules {
   /** The policy of a path, as of the last call of `epoch`. */
   readonly policyOf: PolicyOf = (path) => this.#policies.get(path);
   readonly paths = (): readonly string[] => [...this.#policies.keys()];
+
+  /** The index of the policies, as of the last call of `epoch`. */
+  get index(): PolicyIndex {
+    this.#index ??= new PolicyIndex(this.#policies);
+    return this.#index;
+  }
 
   /** Starts of keys, such as `prod/` in `shop`, below which other policies apply than to the rest of the namespace. */
   folders(namespace: string): readonly string[] {

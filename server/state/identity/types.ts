@@ -95,7 +95,11 @@ export interface PeopleQueries {
   /** Greatest rules epoch that the group has received. In `default` it is the current one. */
   guard: { readonly q: object; readonly a: number };
   /** Newest revisions of all documents of a kind in the order of their names, without deleted ones, and their epoch. */
-  documents: { readonly q: { readonly kind: DocumentKind }; readonly a: { readonly epoch: number; readonly rows: readonly DocumentRow[] } };
+  /** `names` limits the rows. A node of version 0.6.0 ignores it. */
+  documents: {
+    readonly q: { readonly kind: DocumentKind; readonly names?: readonly string[] };
+    readonly a: { readonly epoch: number; readonly rows: readonly DocumentRow[] };
+  };
   /** Revisions of one document below `beforeRevision`, newest first and with deletions. Null starts from the newest. */
   documentHistory: {
     readonly q: { readonly kind: DocumentKind; readonly name: string; readonly beforeRevision: number | null; readonly rowsMax: number };

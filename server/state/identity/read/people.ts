@@ -62,12 +62,16 @@ export function preparePeople(db: BetterSQLite3Database): QueryHandlers {
 
   return {
     guard: epoch,
-    documents: ({ kind }) => {
+    documents: ({ kind, names }) => {
       const rows: DocumentRow[] = [];
       const addNewest = (name: string): void => {
         const row = selectNewest.get({ kind, name });
         if (row !== undefined && row.content !== null) rows.push(documentOf(row));
       };
+      if (names !== undefined) {
+        for (const name of names) addNewest(name);
+        return { epoch: epoch(), rows };
+      }
       // The policy of the whole cluster has an empty name, which comes before all others.
       addNewest('');
       for (let next = nextName.get({ kind, after: '' }); next !== undefined; next = nextName.get({ kind, after: next.name }))
