@@ -20,7 +20,7 @@ import { useTheme } from 'next-themes';
 import { usePathname, useRouter } from 'next/navigation';
 import { type ReactElement, useDeferredValue } from 'react';
 import { useSignOut } from './shell/sign-in/use-sign-out.ts';
-import { MASK } from './policies/secret-masking.tsx';
+import { MASK, SecretsProvider } from './policies/secret-masking.tsx';
 import { snippetOf } from './search/snippet.ts';
 import { ANY_NODE, READ_MODE_LABELS, THEME_LABELS, ZONE_LABELS } from './shell/navigation/preference-labels.ts';
 import { namespaceOfPath, paths } from './shell/paths.ts';
@@ -28,11 +28,10 @@ import { type Command, type CommandGroup, CommandPalette } from './shell/navigat
 import { iconOf } from './shell/navigation/nav-icons.ts';
 import { MAIN_PAGES } from './shell/navigation/nav.ts';
 import { useZoneChoice } from './ui/time.tsx';
-import { policyInForce } from '../lib/contract/policy.ts';
 import { isSecretKey } from '../lib/contract/secrets.ts';
 import { findQuery, matchesName, wordsOf } from './search/find-by-name.ts';
 import { namespacesQuery } from './shell/queries/namespace-lists.ts';
-import { policiesQuery } from './policies/queries.ts';
+import { usePolicyOf } from './policies/environment.tsx';
 import { searchQuery } from './entries/queries/search.ts';
 import { useConsole } from './shell/console-provider.tsx';
 import { focusValueAt } from './entries/editor/focus-value.ts';
@@ -41,7 +40,6 @@ import { useRoleCheck } from './shell/permissions.ts';
 import { environmentsOf, serviceOf } from '../lib/contract/stages.ts';
 import { CLUSTER_TABS, morePages } from './shell/navigation/more-pages.ts';
 import { lazyPart } from './ui/lazy-part.ts';
-import { PoliciesProvider } from './policies/policies-provider.tsx';
 import { useMatchingNamespaces, useNamesAt } from './shell/queries/use-namespace-names.ts';
 
 const NewKey = lazyPart(async () => (await import('./entries/actions/new-key-dialog.tsx')).NewKey);
@@ -74,14 +72,14 @@ export function Palette({ query, onQuery, addingTo, onNewKey, onClose }: Palette
   const isSampling = samples.some(({ isPending }) => isPending);
   const keyMatches = useQuery({ ...findQuery(api, search, sampleNames, RESULTS_MAX), enabled: searching && !isSampling, staleTime: 5000 });
   const valueMatches = useInfiniteQuery({ ...searchQuery(api, search, 'value', RESULTS_MAX), enabled: searching, staleTime: 5000 });
-  const isSecret = useSecretKeys();
+  const policyOf = usePolicyOf((valueMatches.data?.pages[0]?.data.items ?? []).map(({ namespace }) => namespace));
   const actions = useActions(onNewKey);
   const pages = usePages();
   if (addingTo !== null)
     return (
-      <PoliciesProvider>
+      <SecretsProvider>
         <NewKey environments={addingTo} onClose={onClose} />
-      </PoliciesProvider>
+      </SecretsProvider>
     );
 
   const openEntry = (namespace: string, key: string): void => {
@@ -129,7 +127,7 @@ export function Palette({ query, onQuery, addingTo, onNewKey, onClose }: Palette
           id: `value ${namespace} ${key}`,
           label: key,
           hint: namespace,
-          line: isSecret(namespace, key, value) ? MASK : lineOf(value, search),
+          line: isSecretKey(policyOf(namespace), key, value) ? MASK : lineOf(value, search),
           Icon: TextSearch,
           run: () => openEntry(namespace, key),
         })),
@@ -153,20 +151,6 @@ export function Palette({ query, onQuery, addingTo, onNewKey, onClose }: Palette
       onClose={onClose}
     />
   );
-}
-
-/** Returns a function that tells whether the value of a key is hidden. Until the policies are loaded, all values are. */
-function useSecretKeys(): (namespace: string, key: string, value: string) => boolean {
-  const { api } = useConsole();
-  const { data, isPending } = useQuery(policiesQuery(api));
-  const policies = new Map(data?.data.items.map(({ path, policy }) => [path, policy ?? {}]));
-  return (namespace, key, value) =>
-    isPending ||
-    isSecretKey(
-      policyInForce(namespace, (path) => policies.get(path)),
-      key,
-      value,
-    );
 }
 
 /** Returns the line of a value that contains a text. */

@@ -9,7 +9,7 @@ import type { ChangeRequest } from '../../lib/contract/schemas/change-requests.t
 import { isConfmanError } from '../../lib/client/errors.ts';
 import { revertOf } from '../entries/review/edit-messages.ts';
 import { openReview } from '../entries/review/proposal.ts';
-import { type Resolution, useGuardsDeletions } from '../inheritance/use-resolution.ts';
+import { type Resolution, guardsDeletions } from '../inheritance/use-resolution.ts';
 import { mayMissInstances } from '../rollouts/queries.ts';
 import { useReach } from '../rollouts/use-reach.ts';
 import { useRolloutPreviews } from '../rollouts/use-rollout-previews.ts';
@@ -31,6 +31,7 @@ import { planText } from '../policies/plan-input.ts';
 import { useSettled } from '../ui/use-settled.ts';
 import { revertQuery } from './revert-query.ts';
 import { publishModeText } from '../../lib/contract/change-requests.ts';
+import { usePoliciesWithConsumers } from '../policies/environment.tsx';
 
 /** Actions that stop a change do not wait for the diff. */
 const STOPS: ReadonlySet<RequestAction> = new Set(['pause', 'rollback', 'cancelAutoPublish', 'close']);
@@ -118,7 +119,7 @@ function ActionButtons({ request, next, awaitsPreview, awaitsDiff, pending, onCh
 /** Instances drop out while their nodes are unreachable, which must not move another button under the pointer. */
 function useHadInstances(namespace: string, preview: Situation['preview']): boolean {
   const [hadInstances, setHadInstances] = useState(false);
-  const mayHaveInstances = useReach().reachesProduction(namespace) && mayMissInstances(preview);
+  const mayHaveInstances = useReach([namespace]).reachesProduction(namespace) && mayMissInstances(preview);
   if (!hadInstances && (mayHaveInstances || (preview?.instances ?? 0) > 0)) setHadInstances(true);
   return hadInstances;
 }
@@ -132,7 +133,8 @@ export function RequestActions({ resolution, ...props }: RequestProps & { readon
   const [dialogAction, setDialogAction] = useState<RequestAction | null>(null);
   const comment = useCommentDraft(request);
   const deletions = request.changes.filter(({ op }) => op === 'delete');
-  const guarded = useGuardsDeletions(resolution)(namespace, deletions) && deletions.length > 0;
+  const policies = usePoliciesWithConsumers([namespace]);
+  const guarded = guardsDeletions({ ...resolution, policies }, namespace, deletions) && deletions.length > 0;
   const previews = useRolloutPreviews([namespace]);
   const preview = previews.get(namespace) ?? undefined;
   const revert = useQuery({ ...revertQuery(api, request), enabled: state === 'published' }).data ?? null;

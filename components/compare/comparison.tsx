@@ -52,7 +52,7 @@ function samePastTitle(hasRollout = false): string {
 export function Comparison({ sides, at, hasRollout, view, onView }: ComparisonProps): ReactElement {
   const { to } = sides;
   const { rows, notices, failed, read, latestRows } = useComparison(sides, at);
-  const isLinked = usePolicies().get(to)?.inherits !== undefined;
+  const isLinked = usePolicies([to]).get(to)?.inherits !== undefined;
   const canWrite = useHasRole('editor', to);
   const [filter, setFilter] = useState(view.filter);
   const needle = useDeferredValue(filter.trim().toLowerCase());

@@ -8,15 +8,18 @@ import { readState } from '../shell/reads/read-state.ts';
 import { type ComparedRow, comparedRows } from '../../lib/changes/promotion.ts';
 import type { Sides } from './sides.ts';
 import { type PolicyInForce, policyInForce } from '../../lib/contract/policy.ts';
-import { type Policies, usePolicyOf, usePolicies } from '../policies/environment.tsx';
+import { usePolicyOf, usePolicies } from '../policies/environment.tsx';
 import { isConfmanError } from '../../lib/client/errors.ts';
 import type { AnswerMeta } from '../../lib/client/types.ts';
 import { type ComparedEntry, compareEntries } from '../../lib/changes/compare.ts';
 import { resolvedEntries } from '../../lib/changes/resolved-entries.ts';
 import { useMayRead } from '../inheritance/origin.tsx';
 import { POLL_MS, inheritedQuery } from '../inheritance/queries.ts';
-import { LATEST, LATEST_LISTED } from '../shell/queries/console-api.ts';
+import { LATEST_LISTED } from '../shell/queries/console-api.ts';
 import { allEntries, allEntriesQuery } from '../entries/queries/compare.ts';
+import type { LoadedPolicies } from '../policies/loaded-policies.ts';
+import { PoliciesNotice } from '../policies/policies-notice.tsx';
+import { latestPolicies } from '../policies/queries.ts';
 
 const NO_ENTRIES: readonly ComparedEntry[] = [];
 
@@ -36,13 +39,13 @@ interface Side extends Pick<ReadNoticesProps, 'state' | 'queryKey'> {
   readonly entries: readonly ComparedEntry[] | undefined;
   readonly data: { readonly meta: AnswerMeta } | undefined;
   readonly error: Error | null;
-  readonly readLatest: (policies: Policies) => Promise<readonly ComparedEntry[]>;
+  readonly readLatest: (policies: LoadedPolicies) => Promise<readonly ComparedEntry[]>;
 }
 
 /** Reads one side with its inherited values, as clients get it. For a restore, it reads only the namespace's own entries. */
 function useSide(namespace: string, at: string | null, isRestore: boolean): Side {
   const { api } = useConsole();
-  const [sources = [], mayRead] = [usePolicies().get(namespace)?.inherits, useMayRead()];
+  const [sources = [], mayRead] = [usePolicies([namespace]).get(namespace)?.inherits, useMayRead()];
   const usesLayers = !isRestore && sources.length > 0;
   const [ownOptions, layerOptions] = [allEntriesQuery(api, namespace, at), inheritedQuery(api, namespace, sources, 'layers')];
   const ownQuery = useQuery({ ...ownOptions, enabled: !usesLayers });
@@ -69,10 +72,10 @@ function useSide(namespace: string, at: string | null, isRestore: boolean): Side
 
 /** Compares both sides key by key, and updates the result when one of them changes. */
 export function useComparison({ kind, from, to }: Sides, at: string | null): ComparisonState {
-  const { client } = useConsole().api;
+  const { api } = useConsole();
   const isRestore = kind === 'times';
   const [left, right] = [useSide(from, at, isRestore), useSide(to, null, isRestore)];
-  const shownPolicyOf = usePolicyOf();
+  const [shown, shownPolicyOf] = [usePolicies([from, to]), usePolicyOf([from, to])];
   const compare = (
     before: readonly ComparedEntry[],
     after: readonly ComparedEntry[],
@@ -86,9 +89,9 @@ export function useComparison({ kind, from, to }: Sides, at: string | null): Com
   const [before, after] = [left, right].map(({ entries, error }) => (isEmpty(error) ? NO_ENTRIES : entries));
   const rows = useMemo(
     // oxlint-disable-next-line react/memo-dependencies -- as below
-    () => (before === undefined || after === undefined ? null : compare(before, after, shownPolicyOf)),
+    () => (!shown.isLoaded || before === undefined || after === undefined ? null : compare(before, after, shownPolicyOf)),
     // oxlint-disable-next-line react/exhaustive-deps -- `compare` changes only with the sides
-    [before, after, shownPolicyOf, from, to, isRestore],
+    [before, after, shown, shownPolicyOf, from, to, isRestore],
   );
   const unreadySides = [left, right].filter(({ state, error }) => (state.waiting !== null || state.failure !== null) && !isEmpty(error));
   // Both sides usually fail for the same reason, which is said once.
@@ -97,12 +100,19 @@ export function useComparison({ kind, from, to }: Sides, at: string | null): Com
   return {
     rows,
     latestRows: async () => {
-      const policies: Policies = new Map((await client.policies.list(LATEST)).data.items.map(({ path, policy }) => [path, policy ?? {}]));
+      const policies = await latestPolicies(api, [from, to]);
       const entries = await Promise.all([left.readLatest(policies), right.readLatest(policies)]);
       return compare(...entries, (namespace) => policyInForce(namespace, (path) => policies.get(path)));
     },
-    notices: noticeSide === undefined ? null : <ReadNotices {...noticeSide} className="px-4 py-3" />,
-    failed: failedSide !== undefined,
+    notices:
+      noticeSide === undefined ? (
+        shown.hasFailed ? (
+          <PoliciesNotice policies={shown} className="px-4 py-3" />
+        ) : null
+      ) : (
+        <ReadNotices {...noticeSide} className="px-4 py-3" />
+      ),
+    failed: failedSide !== undefined || shown.hasFailed,
     read: right.data?.meta,
   };
 }

@@ -8,23 +8,27 @@ import { type OwnChange, ownChange } from '../shell/reads/own-change.ts';
 import { useHydrated } from '../ui/use-hydrated.ts';
 import type { AnswerMeta } from '../../lib/client/types.ts';
 import { useInherited } from '../inheritance/inherited.tsx';
-import { useLayers } from '../policies/environment.tsx';
+import { useLayers, usePolicies } from '../policies/environment.tsx';
 import { ClientsLink } from '../watch/clients-link.tsx';
+import { PoliciesNotice } from '../policies/policies-notice.tsx';
 
 export interface VersionLineProps {
   /** Response that the page shows. */
   readonly read: AnswerMeta | undefined;
   readonly namespaces: readonly string[];
+  /** Whether one of them is a folder, below which there may be any number of policies. */
+  readonly hasFolder?: boolean;
   /** Content at the right; by default the clients of the namespace. */
   readonly children?: ReactNode;
 }
 
 /** Status bar at the bottom of a page. It says whether the page includes the user's last change. */
-export function VersionLine({ read, namespaces, children }: VersionLineProps): ReactElement {
+export function VersionLine({ read, namespaces, hasFolder = false, children }: VersionLineProps): ReactElement {
   const { clusterId } = useConsole();
   const [namespace] = namespaces;
   const layers = useLayers(namespaces);
-  const isFullyLoaded = useInherited().unknown.length === 0;
+  const policies = usePolicies(namespaces, hasFolder ? 'paths' : 'namespaces');
+  const isFullyLoaded = useInherited().unknown.length === 0 && policies.isLoaded;
   const isKnown = useHydrated() && isFullyLoaded;
   const changeIn = (some: readonly string[]): OwnChange | null =>
     isKnown ? ownChange(read?.token ?? null, lastSaves(clusterId, some)) : null;
@@ -33,6 +37,7 @@ export function VersionLine({ read, namespaces, children }: VersionLineProps): R
   return (
     <div className="mt-auto flex min-h-8 shrink-0 flex-wrap items-center justify-between gap-x-4 border-t bg-surface pr-4 pl-2.5">
       {read === undefined ? <span /> : <FreshnessBadge read={read} own={own} />}
+      <PoliciesNotice policies={policies} />
       {children ??
         (namespace === undefined || namespaces.length > 1 ? null : (
           <ClientsLink namespace={namespace} version={read?.token ?? undefined} />

@@ -130,10 +130,11 @@ function Part({ part, change }: PartProps): ReactElement {
 
 function Write({ part, change }: PartProps): ReactElement {
   const { namespace, links } = part;
-  const sources = usePolicies().get(namespace)?.inherits ?? [];
+  const policies = usePolicies([namespace]);
+  const sources = policies.get(namespace)?.inherits ?? [];
   const sourceWrites = change.parts.filter((one) => one.kind === 'entries' && sources.includes(one.namespace)).toReversed();
   const options = pastWriteQuery(useConsole().api, part, sourceWrites);
-  const query = useQuery(options);
+  const query = useQuery({ ...options, enabled: policies.isLoaded || policies.hasFailed });
   const { edits = [], expired = [] } = query.data ?? {};
   const notes = [
     ['Past the history retention, so these keys cannot be shown or reverted', expired],

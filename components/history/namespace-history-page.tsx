@@ -131,7 +131,7 @@ function Changes({ namespace, namespaces, isService, failure }: ChangesProps): R
           )}
         </div>
       </div>
-      <VersionLine read={pages[0]?.meta} namespaces={namespaces} />
+      <VersionLine read={pages[0]?.meta} namespaces={namespaces} hasFolder={isService} />
     </>
   );
 }

@@ -24,7 +24,7 @@ export interface ExportDialogProps extends FormStateProps {
 
 /** Dialog that exports entries to a file in a selected format. */
 export function ExportDialog({ namespace, count, onSubmit, ...state }: ExportDialogProps): ReactElement {
-  const isLinked = usePolicies().get(namespace)?.inherits !== undefined;
+  const isLinked = usePolicies([namespace]).get(namespace)?.inherits !== undefined;
   const [format, setFormat] = useState<TransferFormat>('yaml');
   return (
     <FormDialog

@@ -10,19 +10,22 @@ import { useConsole } from '../shell/console-provider.tsx';
 import { type ReadState, readState } from '../shell/reads/read-state.ts';
 import { lazyPart } from '../ui/lazy-part.ts';
 import { type InheritedRead, POLL_MS, inheritedQuery } from './queries.ts';
+import { covers } from '../../lib/contract/scope.ts';
 
 const InheritedWarning = lazyPart(async () => (await import('./origin.tsx')).InheritedWarning);
 
 export interface Inherited {
   /** The entries that sources offer, by the `editId` of the consumer's key. Their `namespace` is their origin. */
   readonly entries: ReadonlyMap<string, InheritedEntry>;
-  /** Consumers whose entries are not loaded, so that a key without an own entry may exist or not. */
+  /** The sources of each consumer. */
+  readonly links: ReadonlyMap<string, readonly string[]>;
+  /** Namespaces whose links or inherited entries are not loaded, so that a key without an own entry may exist or not. */
   readonly unknown: readonly string[];
   /** The first read that waits for a lagging node, or has failed. */
   readonly degraded?: (ReadState & { readonly namespace: string; readonly queryKey: QueryKey }) | undefined;
 }
 
-const NOTHING_INHERITED: Inherited = { entries: new Map(), unknown: [] };
+const NOTHING_INHERITED: Inherited = { entries: new Map(), links: new Map(), unknown: [] };
 const Context = createContext(NOTHING_INHERITED);
 
 const isDegraded = ({ waiting, failure }: ReadState): boolean => waiting !== null || failure !== null;
@@ -46,17 +49,27 @@ function combine(results: readonly UseQueryResult<EntriesById>[]): CombinedReads
 
 /** Reads what some namespaces inherit. Those without links cost no request. */
 export function useInheritedIn(namespaces: readonly string[]): Inherited {
-  const { api } = useConsole();
-  const policies = usePolicies();
+  const { api, session } = useConsole();
+  const policies = usePolicies(namespaces);
+  const mayRead = (source: string): boolean => session.grants.some(({ scope }) => covers(scope, source));
   const linked = namespaces.flatMap((namespace) => {
     const sources = policies.get(namespace)?.inherits;
-    return sources === undefined ? [] : { namespace, ...inheritedQuery(api, namespace, sources, 'offered') };
+    return sources === undefined ? [] : { namespace, sources, ...inheritedQuery(api, namespace, sources, 'offered') };
   });
-  const { entries, reads } = useQueries({ queries: linked.map((one) => ({ ...one, refetchInterval: POLL_MS, select })), combine });
-  if (linked.length === 0) return NOTHING_INHERITED;
+  const { entries, reads } = useQueries({
+    queries: linked.map((one) => ({
+      ...one,
+      refetchInterval: ({ state }: { readonly state: { readonly error: Error | null } }) =>
+        state.error === null && one.sources.every(mayRead) ? false : POLL_MS,
+      select,
+    })),
+    combine,
+  });
+  if (linked.length === 0 && policies.isLoaded) return NOTHING_INHERITED;
   const states = linked.map((one, at) => ({ ...one, isLoaded: false, waiting: null, failure: null, ...reads[at] }));
   const unknown = states.filter(({ isLoaded }) => !isLoaded).map(({ namespace }) => namespace);
-  return { entries, unknown, degraded: states.find(isDegraded) };
+  const links = new Map(linked.map(({ namespace, sources }) => [namespace, sources]));
+  return { entries, links, unknown: policies.isLoaded ? unknown : namespaces, degraded: states.find(isDegraded) };
 }
 
 export function InheritedProvider({ value, children }: { readonly value: Inherited; readonly children: ReactNode }): ReactElement {

@@ -1,64 +1,58 @@
 'use client';
 
 import { useQuery } from '@tanstack/react-query';
-import { Fragment, type ReactElement } from 'react';
+import { Fragment, type ReactElement, useState } from 'react';
 import { reachText } from '../../lib/contract/reach-text.ts';
 import { countOf } from '../../lib/kernel/count-of.ts';
 import type { Reach } from '../../lib/contract/schemas/inheritance.ts';
-import { joinTruncated } from '../../lib/kernel/truncate.ts';
-import { usePolicies } from '../policies/environment.tsx';
+import { usePolicies, usePoliciesWithConsumers } from '../policies/environment.tsx';
 import { useConsole } from '../shell/console-provider.tsx';
-import { paths } from '../shell/paths.ts';
 import { keys as queryKeys } from '../shell/queries/keys.ts';
-import { Link } from '../ui/link.tsx';
 import { Notice } from '../ui/notice.tsx';
-import { useMayRead } from './origin.tsx';
+import { AllConsumers, Consumers, FIRST_PAGE, NamespaceLink, filterReach } from './consumers.tsx';
+import { isConfmanError } from '../../lib/client/errors.ts';
+import type { ConsumerFilter } from '../../lib/contract/consumer-filter.ts';
+import { covers } from '../../lib/contract/scope.ts';
+import { changesEntries, dependsOn } from '../shell/queries/depends-on.ts';
 import type { ResolvedEdits } from './resolve-edits.ts';
 
 /** Instances come and go without an event. */
 const POLL_MS = 10_000;
-const KEYS_NAMED_MAX = 5;
+const ONLY_COUNTS: ConsumerFilter = { search: '', limit: 0 };
 
 /** @param keys undefined for all keys of the source */
 function useReach(
   namespace: string,
   keys: readonly string[] | undefined,
+  filter?: ConsumerFilter,
 ): { readonly reach: Reach | undefined; readonly error: Error | null } {
-  const { client } = useConsole().api;
-  const enabled = usePolicies().get(namespace)?.sharedWith !== undefined;
-  const { data, error } = useQuery({
-    queryKey: [...queryKeys.inherited(), namespace, 'reach', keys],
-    queryFn: async ({ signal }) => (await client.inheritance.reach(namespace, { keys, signal })).data,
-    refetchInterval: POLL_MS,
+  const { inheritance } = useConsole().api.client;
+  const sharedWith = usePolicies([namespace]).get(namespace)?.sharedWith;
+  const enabled = sharedWith !== undefined;
+  const hasRows = filter !== ONLY_COUNTS;
+  const { data, error } = useQuery<Reach>({
+    queryKey: [...queryKeys.inherited(), namespace, 'reach', keys, filter],
+    queryFn: async ({ signal }) => {
+      try {
+        return (await inheritance.reach(namespace, { keys, ...filter, signal })).data;
+      } catch (failure) {
+        // A node of version 0.6.0 has no filter.
+        if (filter === undefined || !isConfmanError(failure, 'invalid-body')) throw failure;
+        return filterReach((await inheritance.reach(namespace, { keys, signal })).data, filter);
+      }
+    },
+    meta: dependsOn<Reach>((change, reach) =>
+      change.action.startsWith('policy.')
+        ? covers([namespace, ...(sharedWith ?? [])], change.namespace)
+        : hasRows &&
+          change.action !== 'config.updated' &&
+          changesEntries(change, [namespace, ...(reach?.consumers ?? []).map((one) => one.namespace)]),
+    ),
+    placeholderData: (previous, query) => (filter !== undefined && query?.queryKey[1] === namespace ? previous : undefined),
+    ...(hasRows ? { refetchInterval: POLL_MS } : {}),
     enabled,
   });
   return { reach: enabled ? data : undefined, error };
-}
-
-function NamespaceLink({ namespace }: { readonly namespace: string }): ReactElement {
-  if (!useMayRead()(namespace)) return <span className="font-medium">{namespace}</span>;
-  return (
-    <Link href={paths.namespace(namespace)} className="font-medium underline underline-offset-2">
-      {namespace}
-    </Link>
-  );
-}
-
-function Consumers({ reach: { consumers } }: { readonly reach: Reach }): ReactElement {
-  return (
-    // oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- the list must scroll by keyboard too
-    <ul tabIndex={0} aria-label="Consumers" className="scroll-thin max-h-32 overflow-auto break-words">
-      {consumers.map(({ namespace, instances, overrides, reached }) => (
-        <li key={namespace}>
-          <NamespaceLink namespace={namespace} />:{' '}
-          {[
-            ...(reached ? [countOf(instances, 'instance')] : []),
-            ...(overrides.length === 0 ? [] : [`overrides ${joinTruncated(overrides, KEYS_NAMED_MAX)}`]),
-          ].join('; ')}
-        </li>
-      ))}
-    </ul>
-  );
 }
 
 interface ReachProps extends Pick<ResolvedEdits, 'outcomes'> {
@@ -70,7 +64,7 @@ interface ReachProps extends Pick<ResolvedEdits, 'outcomes'> {
 export function ReachNotice({ namespace, changes, outcomes }: ReachProps): ReactElement | null {
   const keys = changes.map(({ key }) => key);
   const { reach: current, error } = useReach(namespace, keys);
-  const policies = usePolicies();
+  const policies = usePoliciesWithConsumers([namespace]);
   if (error !== null)
     return <Notice variant="warn" title={`${namespace} is shared, and the reach of this change is unknown: ${error.message}`} />;
   if (current === undefined) return null;
@@ -91,17 +85,18 @@ export function ReachNotice({ namespace, changes, outcomes }: ReachProps): React
   return (
     <Notice variant={hasLostKeys ? 'warn' : 'info'} live="polite" title={text}>
       {hasLostKeys ? <p>They lose the deleted keys, unless another of their sources has them.</p> : null}
-      <Consumers reach={reach} />
+      <AllConsumers reach={reach} />
     </Notice>
   );
 }
 
 /** The sources of a consumer, or the consumers of a source. */
 export function LinksBar({ namespace }: { readonly namespace: string }): ReactElement | null {
-  const { inherits = [], sharedWith = [] } = usePolicies().get(namespace) ?? {};
-  const { reach } = useReach(namespace, undefined);
+  const { inherits = [], sharedWith = [] } = usePolicies([namespace]).get(namespace) ?? {};
+  const [filter, setFilter] = useState(ONLY_COUNTS);
+  const { reach, error } = useReach(namespace, undefined, filter);
   if (inherits.length + sharedWith.length === 0) return null;
-  const count = reach === undefined ? null : reach.consumers.length + reach.hidden.namespaces;
+  const count = reach === undefined ? null : (reach.total ?? 0) + reach.hidden.namespaces;
   return (
     <section aria-label="Shared values" className="shrink-0 border-b bg-sunken px-4 py-1.5 text-xs text-ink-soft">
       {inherits.length > 0 ? (
@@ -118,14 +113,15 @@ export function LinksBar({ namespace }: { readonly namespace: string }): ReactEl
       ) : reach === undefined || count === null || count === 0 ? (
         <p>
           Shared with {sharedWith.join(', ')}. {count === 0 ? 'No namespace inherits from it yet.' : null}
+          {error === null ? null : `Its consumers could not be listed: ${error.message}`}
         </p>
       ) : (
-        <details>
+        <details open={filter !== ONLY_COUNTS} onToggle={({ currentTarget }) => setFilter(currentTarget.open ? FIRST_PAGE : ONLY_COUNTS)}>
           <summary className="cursor-pointer">
             Inherited by {countOf(count, 'namespace')}
             {reach.hidden.namespaces === 0 ? null : `, of which you cannot read ${reach.hidden.namespaces}`}
           </summary>
-          <Consumers reach={reach} />
+          {filter === ONLY_COUNTS ? null : <Consumers reach={reach} filter={filter} onFilter={setFilter} />}
         </details>
       )}
     </section>

@@ -3,14 +3,14 @@
 import { type UseQueryResult, useQueries } from '@tanstack/react-query';
 import { useMemo } from 'react';
 import type { Edit } from '../../lib/changes/edit.ts';
-import { DELETIONS_MAX } from '../../lib/contract/policy.ts';
+import { DELETIONS_MAX, policiesOfKeys } from '../../lib/contract/policy.ts';
 import { joinTruncated } from '../../lib/kernel/truncate.ts';
-import { type Policies, useIsProtected, usePolicies } from '../policies/environment.tsx';
+import { type Policies, usePoliciesWithConsumers } from '../policies/environment.tsx';
 import { useConsole } from '../shell/console-provider.tsx';
 import { useMayRead } from './origin.tsx';
 import { type InheritedRead, POLL_MS, inheritedQuery } from './queries.ts';
 import { type ResolvedEdits, resolveEdits } from './resolve-edits.ts';
-import { PENDING_POLICIES } from '../policies/policies-provider.tsx';
+import { POLICIES_FAILED } from '../policies/policies-notice.tsx';
 
 /** Maximum number of unedited consumers that are loaded to preview the effects on them. */
 const EFFECTS_MAX = 20;
@@ -18,6 +18,8 @@ const NAMED_MAX = 5;
 const NO_EDITS: readonly Edit[] = [];
 
 export interface Resolution extends ResolvedEdits {
+  /** Those of the edited namespaces, their sources and their consumers. */
+  readonly policies: Policies;
   readonly isLoading: boolean;
   /** What the preview lacks. */
   readonly gap: string | null;
@@ -40,11 +42,10 @@ function combine(results: readonly UseQueryResult<InheritedRead>[]): Reads {
 }
 
 function consumersOf(policies: Policies, sources: ReadonlySet<string>): readonly string[] {
-  return [...policies].flatMap(([path, { inherits }]) => (inherits?.some((source) => sources.has(source)) === true ? path : []));
+  return [...policies.byPath].flatMap(([path, { inherits }]) => (inherits?.some((source) => sources.has(source)) === true ? path : []));
 }
 
-function useResolvedEdits(loaded: Reads['loaded'], edits: readonly Edit[], otherEdits: readonly Edit[]): ResolvedEdits {
-  const policies = usePolicies();
+function useResolvedEdits(policies: Policies, loaded: Reads['loaded'], edits: readonly Edit[], otherEdits: readonly Edit[]): ResolvedEdits {
   return useMemo(() => {
     const links = new Map(loaded.map(({ namespace, data }) => [namespace, data.sources ?? []]));
     return resolveEdits({ links, entries: loaded.flatMap(({ data }) => data.items) }, (path) => policies.get(path), edits, otherEdits);
@@ -58,7 +59,7 @@ function useResolvedEdits(loaded: Reads['loaded'], edits: readonly Edit[], other
  */
 export function useResolution(edits: readonly Edit[], otherEdits = NO_EDITS, enabled = true): Resolution {
   const { api } = useConsole();
-  const policies = usePolicies();
+  const policies = usePoliciesWithConsumers([...new Set([...otherEdits, ...edits].map(({ namespace }) => namespace))]);
   const mayRead = useMayRead();
   const sourcesOf = (namespace: string): readonly string[] => policies.get(namespace)?.inherits ?? [];
   const edited = new Set((enabled ? [...otherEdits, ...edits] : []).map(({ namespace }) => namespace));
@@ -74,35 +75,40 @@ export function useResolution(edits: readonly Edit[], otherEdits = NO_EDITS, ena
     })),
     combine,
   });
-  const resolved = useResolvedEdits(loaded, edits, otherEdits);
+  const resolved = useResolvedEdits(policies, loaded, edits, otherEdits);
   const [unmet] = resolved.order.unmet;
   const unread = isLoading ? [] : toLoad.filter((one) => !resolved.outcomes.has(one));
   const isUnordered = unmet !== undefined || unread.some((one) => edited.has(one) && consumers.includes(one));
   const unpreviewed = [...unread, ...affected.slice(EFFECTS_MAX)];
   return {
     ...resolved,
-    isLoading: isLoading || policies === PENDING_POLICIES,
+    policies,
+    isLoading: isLoading || !policies.isLoaded,
     gap:
       unpreviewed.length === 0
         ? null
         : `The inherited values of ${joinTruncated(unpreviewed, NAMED_MAX)} are not previewed${failure === undefined ? '' : `: ${failure}`}`,
-    obstacle: isUnordered
-      ? `${unmet?.key ?? 'A key'} could be absent in between. Save in two steps: first only the new keys, then the other changes.`
-      : null,
+    obstacle: policies.hasFailed
+      ? POLICIES_FAILED
+      : isUnordered
+        ? `${unmet?.key ?? 'A key'} could be absent in between. Save in two steps: first only the new keys, then the other changes.`
+        : null,
   };
 }
 
 /** Returns whether deletions have to be confirmed: they take a value from a protected namespace, or may take one from such a consumer. */
-export function useGuardsDeletions({
-  outcomes,
-}: ResolvedEdits): (namespace: string, deletions: readonly { readonly key: string }[]) => boolean {
-  const [policies, isProtected] = [usePolicies(), useIsProtected()];
-  return (namespace, deletions) => {
-    const isMany = deletions.length > DELETIONS_MAX;
-    if (!isMany && outcomes.has(namespace) && deletions.every(({ key }) => outcomes.get(namespace)?.at(key).effect === 'same'))
-      return false;
-    // The user may not see every consumer.
-    if (isMany && policies.get(namespace)?.sharedWith !== undefined) return true;
-    return [namespace, ...consumersOf(policies, new Set([namespace]))].some((one) => isProtected(one, deletions));
-  };
+export function guardsDeletions(
+  { outcomes, policies }: Resolution,
+  namespace: string,
+  deletions: readonly { readonly key: string }[],
+): boolean {
+  if (!policies.isLoaded) return true;
+  const keys = deletions.map(({ key }) => key);
+  const isMany = deletions.length > DELETIONS_MAX;
+  if (!isMany && outcomes.has(namespace) && deletions.every(({ key }) => outcomes.get(namespace)?.at(key).effect === 'same')) return false;
+  // The user may not see every consumer.
+  if (isMany && policies.get(namespace)?.sharedWith !== undefined) return true;
+  return [namespace, ...consumersOf(policies, new Set([namespace]))].some((one) =>
+    policiesOfKeys(one, policies.get, keys).some(({ value }) => value.protected === true),
+  );
 }

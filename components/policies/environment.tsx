@@ -1,44 +1,62 @@
 'use client';
 
+import { type UseQueryResult, useQueries } from '@tanstack/react-query';
 import { ShieldCheck } from 'lucide-react';
-import { type ReactElement, type ReactNode, createContext, useContext, useMemo } from 'react';
-import {
-  type PolicyContent,
-  type PolicyInForce,
-  type SchemaRule,
-  policiesOfKeys,
-  policyInForce,
-  reviewInForce,
-  schemasOfKey,
-} from '../../lib/contract/policy.ts';
+import { type ReactElement, useMemo } from 'react';
+import { type PolicyInForce, type SchemaRule, policyInForce, reviewInForce, schemasOfKey } from '../../lib/contract/policy.ts';
 import { rolloutInForce } from '../../lib/contract/rollouts.ts';
 import { cx } from '../ui/cx.ts';
+import type { Answer } from '../../lib/client/types.ts';
+import { useConsole } from '../shell/console-provider.tsx';
+import { type LoadedPolicies, type Selection, type Subject, combineSelections } from './loaded-policies.ts';
+import { policiesQuery, subjectsOf } from './queries.ts';
 
-/** Policies, by their paths. */
-export type Policies = ReadonlyMap<string, PolicyContent>;
+export interface Policies extends LoadedPolicies {
+  /** Until then, values are masked, and the absence of a rule means nothing. */
+  readonly isLoaded: boolean;
+  /** Whether some are not loaded because a read has failed. It is retried. */
+  readonly hasFailed: boolean;
+}
 
-const noPolicies: Policies = new Map();
-const Context = createContext(noPolicies);
-const ResolverContext = createContext((namespace: string): PolicyInForce => policyInForce(namespace, () => undefined));
+interface Reads extends Pick<Policies, 'isLoaded' | 'hasFailed'> {
+  readonly selections: readonly Selection[];
+}
 
-/** Resolves each namespace once, because every cell of a table asks for it. */
-function createPolicyResolver(policies: Policies): (namespace: string) => PolicyInForce {
-  const cache = new Map<string, PolicyInForce>();
-  return (namespace) => {
-    const policy = cache.get(namespace) ?? policyInForce(namespace, (path) => policies.get(path));
-    cache.set(namespace, policy);
-    return policy;
+function combine(results: readonly UseQueryResult<Answer<Selection>>[]): Reads {
+  const missing = results.filter(({ data }) => data === undefined);
+  return {
+    selections: results.flatMap(({ data }) => data?.data ?? []),
+    isLoaded: missing.length === 0,
+    hasFailed: missing.some(({ errorUpdateCount, failureCount }) => errorUpdateCount + failureCount > 0),
   };
 }
 
-/** Provides the policies of all paths to components that show or change parts of a namespace. */
-export function EnvironmentProvider({ policies, children }: { readonly policies: Policies; readonly children: ReactNode }): ReactElement {
-  const policyOf = useMemo(() => createPolicyResolver(policies), [policies]);
-  return (
-    <Context value={policies}>
-      <ResolverContext value={policyOf}>{children}</ResolverContext>
-    </Context>
-  );
+function useSubjects(subjects: readonly Subject[]): Policies {
+  const { api } = useConsole();
+  const { selections, isLoaded, hasFailed } = useQueries({ queries: subjects.map((subject) => policiesQuery(api, subject)), combine });
+  return useMemo(() => ({ ...combineSelections(selections), isLoaded, hasFailed }), [selections, isLoaded, hasFailed]);
+}
+
+/** Loads the policies of some namespaces and their sources. For a folder, use the filter `paths`, which leaves out everything below it. */
+export function usePolicies(paths: readonly string[], filter: Subject['filter'] = 'namespaces'): Policies {
+  return useSubjects(subjectsOf(filter, paths));
+}
+
+/** Like `usePolicies`, with those of the consumers, which a change of a source concerns too. */
+export function usePoliciesWithConsumers(namespaces: readonly string[]): Policies {
+  const own = usePolicies(namespaces);
+  const sources = namespaces.filter((namespace) => own.get(namespace)?.sharedWith !== undefined);
+  return useSubjects([...subjectsOf('namespaces', namespaces), ...subjectsOf('consumersOf', sources)]);
+}
+
+/** Resolves each namespace once, because every row of a table asks for it. */
+function createPolicyResolver(policies: Policies): (namespace: string) => PolicyInForce {
+  const cache = new Map<string, PolicyInForce>();
+  return (namespace) => {
+    const policy = cache.get(namespace) ?? policyInForce(namespace, policies.get);
+    cache.set(namespace, policy);
+    return policy;
+  };
 }
 
 /**
@@ -46,23 +64,18 @@ export function EnvironmentProvider({ policies, children }: { readonly policies:
  * purpose.
  */
 export function useEnvironment(namespace: string): PolicyInForce {
-  const policyOf = usePolicyOf();
-  return useMemo(() => policyOf(namespace), [namespace, policyOf]);
+  return usePolicyOf([namespace])(namespace);
 }
 
-/** Like `useEnvironment`, for components that deal with several namespaces. */
-export function usePolicyOf(): (namespace: string) => PolicyInForce {
-  return useContext(ResolverContext);
-}
-
-/** Returns the policies of all paths. */
-export function usePolicies(): Policies {
-  return useContext(Context);
+/** Like `useEnvironment`, for several namespaces and their sources. */
+export function usePolicyOf(namespaces: readonly string[]): (namespace: string) => PolicyInForce {
+  const policies = usePolicies(namespaces);
+  return useMemo(() => createPolicyResolver(policies), [policies]);
 }
 
 /** Returns some namespaces and their sources. */
 export function useLayers(namespaces: readonly string[]): readonly string[] {
-  const policies = useContext(Context);
+  const policies = usePolicies(namespaces, 'paths');
   return namespaces.flatMap((namespace) => [namespace, ...(policies.get(namespace)?.inherits ?? [])]);
 }
 
@@ -71,28 +84,21 @@ type KeysTest = (namespace: string, changes?: readonly { readonly key: string }[
 
 const keysOf = (changes: Parameters<KeysTest>[1] = []): readonly string[] => changes.map(({ key }) => key);
 
-/** Returns a function that tells whether deletions have to be confirmed. */
-export function useIsProtected(): KeysTest {
-  const policies = useContext(Context);
-  return (namespace, changes) =>
-    policiesOfKeys(namespace, (path) => policies.get(path), keysOf(changes)).some(({ value }) => value.protected === true);
-}
-
 /** Returns a function that tells whether entries change only through change requests. */
-export function useNeedsApproval(): KeysTest {
-  const policies = useContext(Context);
+export function useNeedsApproval(namespaces: readonly string[]): KeysTest {
+  const policies = usePolicies(namespaces);
   return (namespace, changes) => reviewInForce(namespace, (path) => policies.get(path), keysOf(changes)).review.length > 0;
 }
 
 /** Returns a function that tells whether entries change only through rollouts. */
-export function useNeedsRollout(): KeysTest {
-  const policies = useContext(Context);
+export function useNeedsRollout(namespaces: readonly string[]): KeysTest {
+  const policies = usePolicies(namespaces);
   return (namespace, changes) => rolloutInForce(namespace, (path) => policies.get(path), keysOf(changes)).requiredBy !== null;
 }
 
 /** Returns the schemas that the values of a key must match. */
 export function useSchemas(namespace: string, key: string): readonly SchemaRule['schema'][] {
-  const policies = useContext(Context);
+  const policies = usePolicies([namespace]);
   return useMemo(
     () => schemasOfKey(namespace, (path) => policies.get(path), key).map(({ value }) => value.schema),
     [policies, namespace, key],
@@ -107,7 +113,7 @@ export function EnvironmentBadge({
   readonly namespace: string;
   readonly className?: string | undefined;
 }): ReactElement | null {
-  const { label, colour, protectedBy } = useEnvironment(namespace);
+  const { label, colour, protectedBy } = policyInForce(namespace, usePolicies([namespace], 'paths').get);
   if (label === null) return null;
   return (
     <span

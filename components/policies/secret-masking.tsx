@@ -1,6 +1,7 @@
 'use client';
 
 import { Eye, EyeOff } from 'lucide-react';
+import { usePathname } from 'next/navigation';
 import { type ReactElement, type ReactNode, createContext, useContext, useMemo, useState } from 'react';
 import { isSecretKey, type Masks, secretFinder, secretsOf } from '../../lib/contract/secrets.ts';
 import { groupBy } from '../../lib/kernel/group-by.ts';
@@ -21,7 +22,8 @@ const noNames: ReadonlySet<string> = new Set();
 const Context = createContext<RevealedSecrets>({ names: noNames, show: () => undefined });
 
 /** Remembers which secrets the user has revealed, until another page is opened. */
-export function SecretsProvider({ page, children }: { readonly page: string; readonly children: ReactNode }): ReactElement {
+export function SecretsProvider({ children }: { readonly children: ReactNode }): ReactElement {
+  const page = usePathname();
   const [shown, setShown] = useState({ page, names: noNames });
   const names = shown.page === page ? shown.names : noNames;
   const value = useMemo(() => ({ names, show: (name: string) => setShown({ page, names: new Set([...names, name]) }) }), [page, names]);
@@ -44,7 +46,7 @@ export function SecretsAmong({
   readonly entries: readonly ListedValue[];
   readonly children: ReactNode;
 }): ReactElement {
-  const policyOf = usePolicyOf();
+  const policyOf = usePolicyOf(useMemo(() => [...new Set(entries.map(({ namespace }) => namespace))], [entries]));
   const scan = useMemo(() => incrementalFilter((one: ListedValue) => secretsOf(policyOf(one.namespace), one).length > 0), [policyOf]);
   const secrets = useMemo(() => scan(entries), [scan, entries]);
   const masks = useMemo(() => {

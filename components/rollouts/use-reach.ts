@@ -1,7 +1,8 @@
 'use client';
 
 import { isProduction } from '../../lib/contract/stages.ts';
-import { usePolicies, usePolicyOf } from '../policies/environment.tsx';
+import { usePoliciesWithConsumers } from '../policies/environment.tsx';
+import { policyInForce } from '../../lib/contract/policy.ts';
 
 interface Reach {
   /** A namespace, and those that inherit from it. */
@@ -9,13 +10,16 @@ interface Reach {
   readonly reachesProduction: (namespace: string) => boolean;
 }
 
-/** Tells whose instances get the changes of a namespace. */
-export function useReach(): Reach {
-  const policies = usePolicies();
-  const policyOf = usePolicyOf();
-  const reachOf: Reach['reachOf'] = (one) => [one, ...[...policies.keys()].filter((path) => policies.get(path)?.inherits?.includes(one))];
+/** Tells whose instances get the changes of some namespaces. */
+export function useReach(namespaces: readonly string[]): Reach {
+  const policies = usePoliciesWithConsumers(namespaces);
+  const reachOf: Reach['reachOf'] = (one) => [
+    one,
+    ...[...policies.byPath.keys()].filter((path) => policies.get(path)?.inherits?.includes(one)),
+  ];
   return {
     reachOf,
-    reachesProduction: (one) => reachOf(one).some((name) => isProduction(name) || isProduction(policyOf(name).label?.value ?? '')),
+    reachesProduction: (one) =>
+      reachOf(one).some((name) => isProduction(name) || isProduction(policyInForce(name, policies.get).label?.value ?? '')),
   };
 }

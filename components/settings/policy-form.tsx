@@ -163,7 +163,7 @@ function Schemas(props: PolicyFormProps): ReactElement {
 /** Links apply to single namespaces, so a service has these fields for each environment. */
 function SharedValues({ namespaces, ...props }: PolicyFormProps & { readonly namespaces: readonly string[] }): ReactElement {
   const { path, drafts } = props;
-  const policies = usePolicies();
+  const policies = usePolicies(namespaces, 'sharedWith').byPath;
   const lead = useRef<HTMLParagraphElement>(null);
   useEffect(() => {
     if (location.hash === '#shared-values') focusField(lead.current?.parentElement?.querySelector('input'));

@@ -22,6 +22,8 @@ import { focusField } from './section.tsx';
 import { VersionLine } from '../entries/version-line.tsx';
 import { policiesQuery } from '../policies/queries.ts';
 import { lacksLeader } from '../shell/writes/write-failure.ts';
+import { PoliciesNotice } from '../policies/policies-notice.tsx';
+import { SkeletonLines } from '../ui/skeleton.tsx';
 
 const ROWS_MAX = 50;
 
@@ -42,10 +44,10 @@ function useRestrictParameter(path: string, { isLoaded, textOf, set }: PolicyDra
 /** The rules in force in the environments of a path, and the path's own policy. */
 export function SettingsPage({ path }: { readonly path: string }): ReactElement {
   const isAdmin = useHasRole('admin', path);
-  const readMeta = useQuery(policiesQuery(useConsole().api)).data?.meta;
+  const readMeta = useQuery(policiesQuery(useConsole().api, { filter: 'paths', path })).data?.meta;
   const names = useNamesAt(path) ?? [];
   const environments = environmentsOf(path, names);
-  const drafts = usePolicyDrafts(path, isAdmin);
+  const drafts = usePolicyDrafts(path, environments, isAdmin);
   const saving = usePolicySave(drafts);
   useRestrictParameter(path, drafts);
   // The status strip reports a missing leader, and the read is retried.
@@ -56,7 +58,10 @@ export function SettingsPage({ path }: { readonly path: string }): ReactElement 
       <PathHeader path={path} current="Settings" environments={names.includes(path) ? undefined : environments} />
       <div className="scroll-thin relative min-h-0 flex-1 overflow-auto bg-ground p-4">
         <fieldset disabled={saving.isPending} className="mx-auto flex max-w-6xl min-w-0 flex-col gap-3">
-          {environments.length === 0 && isAdmin ? (
+          <PoliciesNotice policies={drafts.listed} />
+          {!drafts.listed.isLoaded ? (
+            <SkeletonLines />
+          ) : environments.length === 0 && isAdmin ? (
             drafts.isLoaded && <RuleSwitches {...form} />
           ) : (
             <Panel flush>

@@ -1,14 +1,16 @@
 'use client';
 
 import { useQueries } from '@tanstack/react-query';
+import { useState } from 'react';
 import { type PolicyOf, bindingPolicies } from '../../lib/contract/policy.ts';
 import type { Policy } from '../../lib/contract/schemas/policies.ts';
-import { usePolicies } from '../policies/environment.tsx';
+import { type Policies, usePolicies } from '../policies/environment.tsx';
 import { useConsole } from '../shell/console-provider.tsx';
 import { keys } from '../shell/queries/keys.ts';
 import { LATEST } from '../shell/queries/console-api.ts';
 import { useStoredDraft } from '../shell/use-stored-draft.ts';
 import { type FieldName, FIELDS, type MergeResult, merge, ON, type PolicyDraft, withInheritedPlan } from './policy-fields.ts';
+import { dependsOn } from '../shell/queries/depends-on.ts';
 
 /** A policy with unsaved changes. */
 export interface EditedPolicy extends MergeResult {
@@ -20,6 +22,8 @@ export interface EditedPolicy extends MergeResult {
 
 export interface PolicyDrafts {
   readonly isLoaded: boolean;
+  /** The stored policies of the path, its ancestors and its environments. */
+  readonly listed: Policies;
   /** Whether all policies with a draft are loaded. */
   readonly isComplete: boolean;
   readonly error: Error | null;
@@ -36,18 +40,23 @@ export interface PolicyDrafts {
 }
 
 /** Unsaved changes to the policies of a path and of its environments. They follow concurrent changes, and survive a reload. */
-export function usePolicyDrafts(page: string, enabled: boolean): PolicyDrafts {
+export function usePolicyDrafts(page: string, environments: readonly string[], enabled: boolean): PolicyDrafts {
   const { client } = useConsole().api;
-  const listedPolicies = usePolicies();
   const [savedDrafts, updateDrafts] = useStoredDraft<Readonly<Record<string, PolicyDraft>>>(`settings/${page}`);
   const drafts = new Map(Object.entries(savedDrafts ?? {}));
   const paths = enabled ? [...new Set([page, ...drafts.keys()])] : [];
+  const listed = usePolicies([page, ...environments, ...paths], 'paths');
+  const listedPolicies = listed.byPath;
+  // The form stays while the policy of a new environment is loaded.
+  const [wasListed, setWasListed] = useState(false);
+  if (listed.isLoaded && !wasListed) setWasListed(true);
   // The list omits what a policy says about namespaces that the user may not read, so it must not be the source of an edit.
   const reads = useQueries({
     queries: paths.map((path) => ({
       queryKey: [...keys.policies(), path],
       queryFn: async () => (await client.policies.get(path, LATEST)).data.own,
       staleTime: 0,
+      meta: dependsOn(({ action, namespace }) => action.startsWith('policy.') && namespace === path),
     })),
   });
   const ownPolicies = new Map(paths.map((path, at) => [path, reads[at]?.data]));
@@ -77,8 +86,9 @@ export function usePolicyDrafts(page: string, enabled: boolean): PolicyDrafts {
       return remainingDrafts.length === 0 ? null : Object.fromEntries(remainingDrafts);
     });
   return {
-    isLoaded: ownPolicies.get(page) !== undefined,
-    isComplete: reads.every(({ data }) => data !== undefined),
+    listed,
+    isLoaded: wasListed && ownPolicies.get(page) !== undefined,
+    isComplete: listed.isLoaded && reads.every(({ data }) => data !== undefined),
     error: reads.find(({ error }) => error !== null)?.error ?? null,
     edited: merged.filter(({ changed }) => changed.length > 0),
     policyOf: (path) => merged.find((one) => one.path === path)?.policy ?? listedPolicies.get(path),

@@ -7,7 +7,7 @@ import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
 import { useIdempotent } from '../shell/writes/use-idempotent.ts';
 import { keys } from '../shell/queries/keys.ts';
 import { useConsole } from '../shell/console-provider.tsx';
-import { useLayers, usePolicies } from '../policies/environment.tsx';
+import { usePolicies } from '../policies/environment.tsx';
 import { paths } from '../shell/paths.ts';
 import { agentExamplesOf } from './agent-examples.ts';
 import { snippetsOf } from './code-snippets.ts';
@@ -25,6 +25,7 @@ import { mayReveal } from '../../lib/contract/restricted.ts';
 import { useIsClusterAdmin } from '../shell/permissions.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
 import { joinTruncated } from '../../lib/kernel/truncate.ts';
+import { PoliciesNotice } from '../policies/policies-notice.tsx';
 
 const PATTERNS_SHOWN_MAX = 8;
 
@@ -45,14 +46,13 @@ const TAB_HINTS = {
   client: 'Install @confman/client (npm run package builds it), save this as app.mjs, and run node app.mjs.',
 } as const;
 
-/** Snippets that read an environment. Administrators can create a key for them on the spot. */
-export function ConnectDialog({
-  environments,
-  onClose,
-}: {
+interface ConnectDialogProps {
   readonly environments: readonly string[];
   readonly onClose: () => void;
-}): ReactElement {
+}
+
+/** Snippets that read an environment. Administrators can create a key for them on the spot. */
+export function ConnectDialog({ environments, onClose }: ConnectDialogProps): ReactElement {
   const {
     api: { client },
     command,
@@ -66,6 +66,7 @@ export function ConnectDialog({
   const key = apiKeys.get(namespace) ?? '';
   const setKey = (next: string): void => setApiKeys((before) => new Map(before).set(namespace, next));
   const { restricted, sources, reveals, setReveals } = useReveal(namespace);
+  const policies = usePolicies([namespace]);
   const [uncopied, setUncopied] = useState<readonly string[]>([]);
   const idempotent = useIdempotent();
   const create = useMutation({
@@ -100,6 +101,7 @@ export function ConnectDialog({
     <Dialog open losesSecret={losesSecret} onOpenChange={onClose} initialFocus={field} size="medium" title="Connect an application">
       <DialogBody className="flex flex-col gap-3">
         <h3 className="font-semibold">1. Set the credentials</h3>
+        <PoliciesNotice policies={policies} />
         {reveals === null ? null : (
           <RevealOffer
             patterns={restricted}
@@ -129,7 +131,7 @@ export function ConnectDialog({
             className="min-w-48 flex-1"
           />
           {isAdmin ? (
-            <Button variant="primary" disabled={create.isPending || key !== ''} onClick={() => create.mutate()}>
+            <Button variant="primary" disabled={!policies.isLoaded || create.isPending || key !== ''} onClick={() => create.mutate()}>
               Create read-only key
             </Button>
           ) : session.actor.kind === 'person' ? (
@@ -159,10 +161,10 @@ interface Reveal {
 }
 
 function useReveal(namespace: string): Reveal {
-  const layers = useLayers([namespace]);
-  const policies = [...usePolicies()];
+  const { byPath } = usePolicies([namespace]);
+  const layers = [namespace, ...(byPath.get(namespace)?.inherits ?? [])];
   const patternsOf = (layer: string): readonly string[] =>
-    policies.flatMap(([path, { restricted = [] }]) => {
+    [...byPath].flatMap(([path, { restricted = [] }]) => {
       const prefix = keyPrefixBelow(path, layer);
       return prefix === null ? [] : restricted.map((pattern) => prefix + pattern);
     });

@@ -36,19 +36,3 @@ export function resolveLayers<E extends { readonly key: string; readonly namespa
 export function inKeyOrder<E extends { readonly key: string }>(entries: Iterable<E>): readonly E[] {
   return [...entries].toSorted((a, b) => compareKeys(a.key, b.key));
 }
-
-export interface ConsumerFilter {
-  readonly search: string;
-  readonly limit: number;
-}
-
-/** Returns the first consumers whose names contain a text, in natural order, and the number of all that do. */
-export function selectConsumers<T>(
-  consumers: readonly T[],
-  nameOf: (consumer: T) => string,
-  { search, limit }: ConsumerFilter,
-): { readonly items: T[]; readonly matching: number } {
-  const collator = new Intl.Collator('en', { numeric: true });
-  const found = consumers.filter((one) => nameOf(one).toLowerCase().includes(search.trim().toLowerCase()));
-  return { items: found.toSorted((a, b) => collator.compare(nameOf(a), nameOf(b))).slice(0, limit), matching: found.length };
-}

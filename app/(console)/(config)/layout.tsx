@@ -1,6 +1,5 @@
 import { headers } from 'next/headers';
 import type { ReactElement, ReactNode } from 'react';
-import { policiesQuery } from '@/components/policies/queries.ts';
 import { FIRST_NAMESPACES, namespacesQuery } from '@/components/shell/queries/namespace-lists.ts';
 import { namespaceOfPath } from '@/components/shell/paths.ts';
 import { levelSelection, levelsTo } from '@/components/entries/tree/tree-levels.ts';
@@ -16,6 +15,6 @@ export default async function ConfigLayout({ children }: { readonly children: Re
     await Promise.all(levelsTo(namespaceOfPath(address)).map(async (path) => queries.query(namespacesQuery(api, levelSelection(path)))));
   };
   // Failures are ignored here, because the tree itself shows that it is still waiting.
-  await Promise.all([failureOf(readTree()), failureOf(queries.query(policiesQuery(api)))]);
+  await failureOf(readTree());
   return hydrate(<TreeLayout>{children}</TreeLayout>);
 }

@@ -2,8 +2,7 @@ import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
 import { auditFilterFrom } from '@/components/audit/filter.ts';
 import { auditQuery } from '@/components/audit/queries.ts';
-import { policiesQuery } from '@/components/policies/queries.ts';
-import { PoliciesProvider } from '@/components/policies/policies-provider.tsx';
+import { SecretsProvider } from '@/components/policies/secret-masking.tsx';
 import { failureOf, startPrefetch } from '@/app/_server/prefetch.tsx';
 import { AuditPage } from '@/components/audit/audit-page.tsx';
 
@@ -20,13 +19,10 @@ export default async function Page({ searchParams }: Props): Promise<ReactElemen
     return typeof value === 'string' ? value : value?.[0];
   });
   const { api, queries, hydrate } = await startPrefetch();
-  const [failure] = await Promise.all([
-    failureOf(queries.infiniteQuery(auditQuery(api, filter))),
-    failureOf(queries.query(policiesQuery(api))),
-  ]);
+  const failure = await failureOf(queries.infiniteQuery(auditQuery(api, filter)));
   return hydrate(
-    <PoliciesProvider>
+    <SecretsProvider>
       <AuditPage failure={failure} />
-    </PoliciesProvider>,
+    </SecretsProvider>,
   );
 }

@@ -1,6 +1,6 @@
 import type { ReactElement, ReactNode } from 'react';
-import { PoliciesProvider } from '@/components/policies/policies-provider.tsx';
+import { SecretsProvider } from '@/components/policies/secret-masking.tsx';
 
 export default function RequestsLayout({ children }: { readonly children: ReactNode }): ReactElement {
-  return <PoliciesProvider>{children}</PoliciesProvider>;
+  return <SecretsProvider>{children}</SecretsProvider>;
 }

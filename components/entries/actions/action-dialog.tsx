@@ -85,7 +85,7 @@ type Props = Omit<ActionDialogProps, 'work'>;
 function Import({ namespace, onClose }: Props): ReactElement {
   const { source, setSource, ...preview } = useImport(namespace);
   const [overwrite, setOverwrite] = useState(true);
-  const policies = usePolicies();
+  const policies = usePolicies([namespace]);
   const { separator } = preview;
   const edits = useMemo(
     () => importEdits(namespace, preview.plan, { overwrite, separator, policies }),

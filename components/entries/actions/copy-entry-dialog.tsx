@@ -10,7 +10,7 @@ import { addPattern } from '../../policies/policy-writes.ts';
 import { useRoleCheck } from '../../shell/permissions.ts';
 import { useNamesAt, useSuggestedNames } from '../../shell/queries/use-namespace-names.ts';
 import { type Edit, storedContentOf } from '../../../lib/changes/edit.ts';
-import { usePolicyOf } from '../../policies/environment.tsx';
+import { usePolicies, usePolicyOf } from '../../policies/environment.tsx';
 import { nearNames } from '../near-names.ts';
 import { paths } from '../../shell/paths.ts';
 import { NameField, type NameFieldProps } from '../../ui/form-fields.tsx';
@@ -40,9 +40,11 @@ export interface CopyEntryProps {
 export function CopyEntry({ rename, namespace, environments, entryKey, onChanged, onClose }: CopyEntryProps): ReactElement {
   const router = useRouter();
   const queries = useQueryClient();
-  const policyOf = usePolicyOf();
   const [key, setKey] = useState(entryKey);
   const [target, setTarget] = useState(namespace);
+  const origins = environments ?? [namespace];
+  const involved = [namespace, target, ...origins];
+  const [{ isLoaded }, policyOf] = [usePolicies(involved), usePolicyOf(involved)];
   const may = useRoleCheck();
   const { data: found = [], notice } = useSnapshot(async (api) => {
     if (environments === undefined) return [(await api.client.config.get(namespace, entryKey, LATEST_LISTED)).data];
@@ -54,10 +56,10 @@ export function CopyEntry({ rename, namespace, environments, entryKey, onChanged
   const edits: Edit[] = [];
   const isNamed = isKey(key) && isNamespace(target) && (key !== entryKey || target !== namespace);
   // An environment that restricts the old key restricts the new one too, even if it has no value yet.
-  const losing = (isNamed ? (environments ?? [namespace]) : [])
+  const losing = (isNamed ? origins : [])
     .filter((one) => isRestrictedKey(policyOf(one), entryKey))
     .map((one) => (rename ? one : target))
-    .filter((into) => !isRestrictedKey(policyOf(into), key));
+    .filter((into) => isLoaded && !isRestrictedKey(policyOf(into), key));
   const toRestrict = losing.filter((into) => may('admin', into));
   const marks = toRestrict.map((into): readonly [string, Mark] => [into, 'restricted']);
   for (const entry of isNamed ? entries : []) {
@@ -102,6 +104,7 @@ export function CopyEntry({ rename, namespace, environments, entryKey, onChanged
     <Review
       {...(rename ? renameTexts(entryKey, key) : duplicateTexts(namespace, entryKey, key))}
       edits={edits}
+      isChecking={!isLoaded}
       indivisible
       hasVisibility={rename}
       prepare={keepMarks}

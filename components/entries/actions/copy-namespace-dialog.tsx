@@ -46,25 +46,24 @@ export interface CopyNamespaceProps {
 export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps): ReactElement {
   const router = useRouter();
   const queries = useQueryClient();
-  const policyOf = usePolicyOf();
   const recordWrite = useOwnWrite();
   const prefix = namespace.slice(0, namespace.lastIndexOf('/') + 1);
   const [target, setTarget] = useState(prefix);
   const [withSecrets, setWithSecrets] = useState(false);
   const may = useRoleCheck();
   const isAdmin = may('admin', target);
-  const byPath = usePolicies();
-  const isShared = byPath.get(namespace)?.sharedWith !== undefined;
+  const both = [namespace, target];
+  const byPath = usePolicies(both);
+  const policyOf = usePolicyOf(both);
   const { data, notice } = useSnapshot(async ({ client }) => ({
     about: (await client.namespaces.get(namespace, LATEST)).data,
     policy: (await client.policies.get(namespace, LATEST)).data,
-    isSource: rename && isShared && reachText((await client.inheritance.reach(namespace, { ...LATEST, keys: [] })).data) !== null,
+    isSource: rename && reachText((await client.inheritance.reach(namespace, { ...LATEST, keys: [] })).data) !== null,
     entries: await client.config.list(namespace, { ...LATEST, limit: 1000, restricted: 'omit' }).all(),
   }));
   // The source must not be deleted while its copy is only proposed.
   const underReview =
-    [useNeedsApproval(), useNeedsRollout()].some((needs) => [namespace, target].some((one) => needs(one) || needs(one, data?.entries))) &&
-    rename;
+    [useNeedsApproval(both), useNeedsRollout(both)].some((needs) => both.some((one) => needs(one) || needs(one, data?.entries))) && rename;
   const obstacle = data?.isSource === true ? IS_SOURCE_ERROR : underReview ? UNDER_REVIEW_ERROR : null;
   const existing = useExisting(target);
   const isTaken = data !== undefined && !isTargetFree(target, data.about, existing.data, byPath.get(target));
@@ -118,7 +117,7 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
       {...(rename ? { deletes: namespace, finish } : {})}
       edits={edits}
       ready={data !== undefined && error === null && (isAdmin || edits.length > 0)}
-      isChecking={existing.data === undefined}
+      isChecking={existing.data === undefined || !byPath.isLoaded}
       indivisible
       hasVisibility
       undoable={false}
@@ -174,10 +173,10 @@ function DroppedRules({
   target,
   edits,
 }: Readonly<{ source: string; target: string; edits: readonly Edit[] }>): ReactElement | null {
-  const policies = usePolicies();
+  const policies = usePolicies([source, target]);
   const keepsPatterns = useRoleCheck()('admin', target);
   const dropped = droppedRules({ source, target, keepsPatterns, keys: edits.map(({ key }) => key) }, (path) => policies.get(path));
-  return dropped.length === 0 ? null : (
+  return !policies.isLoaded || dropped.length === 0 ? null : (
     <Notice variant="warn" title={`Rules that are not copied: ${dropped.join(', ')}`}>
       An administrator can add them in the Settings of the copy.
     </Notice>

@@ -4,7 +4,7 @@ import { type ReactElement, useState } from 'react';
 import { Review } from '../review/review.tsx';
 import { type Edit, editId } from '../../../lib/changes/edit.ts';
 import { useInheritedIn } from '../../inheritance/inherited.tsx';
-import { EnvironmentBadge, usePolicyOf } from '../../policies/environment.tsx';
+import { EnvironmentBadge, usePolicies, usePolicyOf } from '../../policies/environment.tsx';
 import { useNewVisibility } from './use-new-visibility.tsx';
 import { suggestsSecret } from '../../../lib/contract/secrets.ts';
 import { leafOf } from '../../../lib/contract/stages.ts';
@@ -31,10 +31,11 @@ export function NewKey({
   const [values, setValues] = useState<ReadonlyMap<string, string>>(new Map());
   const [targets, setTargets] = useState(environments);
   const [firstTarget = ''] = targets;
-  const policyOf = usePolicyOf();
+  const policyOf = usePolicyOf(environments);
   const { entries } = useInheritedIn(environments);
   const inherited = targets.flatMap((namespace) => entries.get(editId({ namespace, key })) ?? []);
   const typedValues = targets.map((namespace) => values.get(namespace));
+  const { isLoaded } = usePolicies(targets);
   const { isRaised, isAdmin, restrictedIn, control: visibilityField, prepare } = useNewVisibility(targets, key, typedValues);
   const samples = typedValues.some(Boolean) ? typedValues.filter(Boolean) : [''];
   const isSecret =
@@ -59,7 +60,7 @@ export function NewKey({
       }))
     : [];
   return (
-    <Review split title="New key" edits={edits} hasVisibility={isAdmin} prepare={prepare} onClose={onClose}>
+    <Review split title="New key" edits={edits} isChecking={!isLoaded} hasVisibility={isAdmin} prepare={prepare} onClose={onClose}>
       <NameField first label="Key" placeholder="db/pool-size" value={key} error={key === '' ? null : keyError(key)} onChange={setKey} />
       <div className={cx('grid gap-3', environments.length > 1 && 'sm:grid-cols-3')}>
         {environments.map((namespace) => (

@@ -20,6 +20,7 @@ import { namespaceError } from '../../../lib/contract/names.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import type { ConsoleApi } from '../../shell/queries/console-api.ts';
 import { showAcknowledged } from '../../shell/writes/show-acknowledged.ts';
+import { PoliciesNotice } from '../../policies/policies-notice.tsx';
 
 /** Creates the environments of a service, optionally from a file, and continues to the Connect dialog. */
 export function NewService({ parent, onClose }: { readonly parent: string; readonly onClose: () => void }): ReactElement {
@@ -36,7 +37,7 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
     [namesText, service],
   );
   const production = environments.filter(isProduction);
-  const policies = usePolicies();
+  const policies = usePolicies(environments);
   // An attempt that has stopped halfway may have left empty environments.
   const conflict = existing?.find(
     ({ namespace, entries }) => (entries > 0 || policies.get(namespace)?.inherits !== undefined) && environments.includes(namespace),
@@ -78,7 +79,7 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
     <Review
       split
       hasVisibility
-      aboveDiff={secretFields}
+      aboveDiff={policies.isLoaded ? secretFields : null}
       title="New service"
       lead={secretsSummary ?? 'Paste a file to give every environment its starting values, or start empty.'}
       edits={edits}
@@ -86,7 +87,7 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
       submit="Create service"
       done={`${service} created`}
       ready={valid && !preview.comparing && preview.fault === null}
-      isChecking={existing === undefined}
+      isChecking={existing === undefined || !policies.isLoaded}
       undoable={false}
       prepare={prepare}
       onDone={() => router.push(`${paths.service(service)}?connect=1`)}
@@ -110,6 +111,7 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
       )}
       <ImportSourceFields source={source} onSource={setSource} />
       <ImportPreview {...preview} />
+      {edits.length === 0 ? <PoliciesNotice policies={policies} /> : null}
       {notice}
     </Review>
   );

@@ -39,7 +39,7 @@ interface NewVisibility {
 /** The visibility of a new key in some namespaces. An administrator can raise it above what policies and detection give. */
 export function useNewVisibility(namespaces: readonly string[], key: string, values: readonly (string | undefined)[]): NewVisibility {
   const queries = useQueryClient();
-  const policyOf = usePolicyOf();
+  const policyOf = usePolicyOf(namespaces);
   const may = useRoleCheck();
   const [chosen, setChosen] = useState<Choice | null>(null);
   const isAdmin = namespaces.every((one) => may('admin', one));

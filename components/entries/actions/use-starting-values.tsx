@@ -31,7 +31,7 @@ export function useStartingValues(
   const [chosenOwner, setOwner] = useState('');
   const [keyTicks, setKeyTicks] = useState<Ticks>(new Map());
   const [environmentTicks, setEnvironmentTicks] = useState<Ticks>(new Map());
-  const [policies, policyOf] = [usePolicies(), usePolicyOf()];
+  const [policies, policyOf] = [usePolicies(environments), usePolicyOf(environments)];
   const owner = environments.find((name) => leafOf(name) === chosenOwner) ?? environments[0] ?? '';
   const { edits, marks, keys, secrets, restricting } = useMemo(() => {
     const all = environments.flatMap((name) => importEdits(name, plan, { overwrite: false, separator, policies }));

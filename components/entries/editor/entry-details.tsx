@@ -63,7 +63,7 @@ function ViewAll({ href, of }: { readonly href: string; readonly of: string }): 
 
 function DescriptionPanel({ entry }: Props): ReactElement {
   const { namespace, key, description = '' } = entry;
-  const needsApproval = useNeedsApproval()(namespace, [entry]);
+  const needsApproval = useNeedsApproval([namespace])(namespace, [entry]);
   const propose = (next: string): void =>
     openReview({ edits: [{ namespace, key, before: storedContentOf(entry), after: storedContentOf(entry), description: next.trim() }] });
   const { api } = useConsole();

@@ -40,7 +40,7 @@ export function useSave(namespace: string, key: string): SaveControls {
   const { api } = useConsole();
   const queries = useQueryClient();
   const [outcome, setOutcome] = useState<SaveOutcome>({ kind: 'idle' });
-  const submit = useSubmit(api.client);
+  const submit = useSubmit(api.client, [namespace]);
 
   const save = async ({ value, type, message, base, draft = false, ...choices }: SaveRequest): Promise<SaveResult | null> => {
     setOutcome({ kind: 'saving' });

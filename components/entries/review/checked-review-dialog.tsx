@@ -4,7 +4,6 @@ import { useQuery } from '@tanstack/react-query';
 import { type ReactElement, useMemo, useState } from 'react';
 import { editId } from '../../../lib/changes/edit.ts';
 import { findHazards, mayHaveRestrictedFields } from '../../../lib/changes/hazards.ts';
-import { usePolicies } from '../../policies/environment.tsx';
 import { CheckField } from '../../ui/form-fields.tsx';
 import { Notice } from '../../ui/notice.tsx';
 import { ReviewDialog, type ReviewDialogProps } from './review-dialog.tsx';
@@ -22,10 +21,9 @@ const loadParser = async () => (await import('../../../lib/values/leaves.ts')).l
 /** A review that saves an edit with a hazard only with consent. That covers the hazards that were listed when it was given. */
 export function CheckedReviewDialog(props: CheckedReviewProps): ReactElement {
   const { resolution } = props;
-  const { entries } = resolution;
-  const policies = usePolicies();
+  const { entries, policies } = resolution;
   const context = useMemo(() => {
-    const links = new Map([...policies].flatMap(([path, { inherits }]) => (inherits === undefined ? [] : [[path, inherits]])));
+    const links = new Map([...policies.byPath].flatMap(([path, { inherits }]) => (inherits === undefined ? [] : [[path, inherits]])));
     return { links, entries, policyOf: (path: string) => policies.get(path) };
   }, [policies, entries]);
   const { toRestrict, notices } = useNewSecrets(props.edits, props.hasVisibility !== true, props.locked);

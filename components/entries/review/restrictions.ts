@@ -6,8 +6,9 @@ import { type Edit, editId } from '../../../lib/changes/edit.ts';
 import { type PolicyOf, isRestrictedKey } from '../../../lib/contract/policy.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { updatePolicy } from '../../policies/policy-writes.ts';
-import { type ConsoleApi, LATEST } from '../../shell/queries/console-api.ts';
+import type { ConsoleApi } from '../../shell/queries/console-api.ts';
 import { currentEntries } from '../queries/change.ts';
+import { latestPolicies } from '../../policies/queries.ts';
 
 export type EntryName = Pick<Edit, 'namespace' | 'key'>;
 
@@ -47,9 +48,12 @@ export function lacksPrecondition(edit: Edit, { hasChangeRecords }: Capabilities
 }
 
 /** Checks the latest policies in place of `ifRestricted`. This is not atomic with the write. */
-export async function requireRestricted({ client }: ConsoleApi, names: readonly EntryName[]): Promise<void> {
+export async function requireRestricted(api: ConsoleApi, names: readonly EntryName[]): Promise<void> {
   if (names.length === 0) return;
-  const policies = new Map((await client.policies.list(LATEST)).data.items.map(({ path, policy }) => [path, policy ?? {}]));
+  const policies = await latestPolicies(
+    api,
+    names.map(({ namespace }) => namespace),
+  );
   const exposed = names.find((name) => !isRestrictedEntry(name, (path) => policies.get(path)));
   if (exposed) throw new Error(`${exposed.key} is not restricted in ${exposed.namespace}. Restrict it in Settings first.`);
 }

@@ -18,7 +18,7 @@ import { countBatches } from '../../../lib/changes/edit-batches.ts';
 import { RolloutNotices, type RolloutPreviews } from '../../rollouts/rollout-notice.tsx';
 import { OutageNotice } from '../../shell/writes/outage-notice.tsx';
 import { ReachNotice } from '../../inheritance/reach.tsx';
-import { type Resolution, useGuardsDeletions } from '../../inheritance/use-resolution.ts';
+import { type Resolution, guardsDeletions } from '../../inheritance/use-resolution.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import { SkeletonLines } from '../../ui/skeleton.tsx';
 import { type SaveOrder, useSaveOrder } from './use-save-order.ts';
@@ -31,6 +31,7 @@ import { useOpenRequests } from '../../shell/queries/use-open-requests.ts';
 import { Link } from '../../ui/link.tsx';
 import { whiteSpaceHints } from '../../../lib/values/masked-hints.ts';
 import { useRolloutChoice } from './use-rollout-choice.tsx';
+import { usePoliciesWithConsumers } from '../../policies/environment.tsx';
 
 const SHOWN_MAX = 5;
 
@@ -116,7 +117,9 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
     sent: locked ? { plan: sentPlan } : null,
   });
   const label = submitLabel(plan === undefined ? props.submit : 'Roll out gradually', proposed.length, groups.length);
-  const isValid = [props.ready, !resolution.isLoading, obstacle === null, unconfirmed === -1, !saving, plan !== null].every(Boolean);
+  // The policies of a typed name are part of its check, for which an early Enter waits.
+  const mayQueue = [!resolution.isLoading, props.isChecking].includes(true);
+  const isValid = [props.ready, mayQueue, obstacle === null, unconfirmed === -1, !saving, plan !== null].every(Boolean);
   const isWaiting = [isLoading, props.isChecking].includes(true);
   const ready = isValid && !isWaiting;
   // The label's count follows the user's typing, and changes no meaning.
@@ -343,12 +346,14 @@ function useConfirmation({ edits, deletes, resolution }: ReviewDialogProps): {
   readonly unconfirmed: number;
   readonly fields: ReactNode;
 } {
-  const isGuarded = useGuardsDeletions(resolution);
+  const policies = usePoliciesWithConsumers([...new Set([deletes ?? [], edits.map(({ namespace }) => namespace)].flat())]);
   const [typedNames, setTypedNames] = useState<ReadonlyMap<string, string>>(new Map());
   const deletions = edits.filter(({ after }) => after === null);
   const deleting = new Set([deletes ?? [], deletions.map(({ namespace }) => namespace)].flat());
   const deletionsIn = (namespace: string): typeof edits => deletions.filter((edit) => edit.namespace === namespace);
-  const guarded = resolution.isLoading ? [] : [...deleting].filter((namespace) => isGuarded(namespace, deletionsIn(namespace)));
+  const guarded = resolution.isLoading
+    ? []
+    : [...deleting].filter((namespace) => guardsDeletions({ ...resolution, policies }, namespace, deletionsIn(namespace)));
   const fields = guarded.map((namespace) => (
     <TypedName
       key={namespace}

@@ -5,7 +5,7 @@ import { undoTitle } from '../../../lib/changes/undo-text.ts';
 import { endRequest, endedRequests, readUndoPlan } from '../../../lib/changes/undo.ts';
 import { fullClient } from '../../../lib/client/create-client.ts';
 import type { UndoPlan, UndoRequest, UndoTarget } from '../../../lib/contract/schemas/undo.ts';
-import { PoliciesProvider } from '../../policies/policies-provider.tsx';
+import { SecretsProvider } from '../../policies/secret-masking.tsx';
 import { LATEST } from '../../shell/queries/console-api.ts';
 import { useSnapshot } from '../../shell/queries/use-snapshot.tsx';
 import { CheckField } from '../../ui/form-fields.tsx';
@@ -14,9 +14,9 @@ import { Review, type ReviewProps } from './review.tsx';
 import { NO_REQUESTS, UndoContext } from './undo-context.ts';
 import { UndoNotices } from './undo-notices.tsx';
 
-/** A review outside the configuration pages, which loads the policies itself. */
+/** A review outside the configuration pages. */
 export function StandaloneReview({ undo, ...props }: ReviewProps): ReactElement {
-  return <PoliciesProvider>{undo === undefined ? <Review {...props} /> : <UndoReview {...props} undo={undo} />}</PoliciesProvider>;
+  return <SecretsProvider>{undo === undefined ? <Review {...props} /> : <UndoReview {...props} undo={undo} />}</SecretsProvider>;
 }
 
 /** Texts for an undo that only ends requests. */

@@ -31,6 +31,7 @@ import {
 import { useCapabilities } from './use-capabilities.ts';
 import { useOwnWrite } from './use-own-write.ts';
 import { toast } from '../../ui/toast.ts';
+import { POLICIES_FAILED } from '../../policies/policies-notice.tsx';
 
 /** Time limit for one batch. It is longer than an election. */
 const TIMEOUT_MS = 15_000;
@@ -54,14 +55,17 @@ interface Submission extends SaveChoices {
 /**
  * Returns the function through which the console hands every reviewed change to the executor. It resolves to false if it was stopped.
  * After a failure or a stop, the next call continues the same change.
+ *
+ * @param targets the namespaces of the edits
  */
-export function useSubmit(client: CoreClient): (submission: Submission) => Promise<boolean> {
-  const [policies, capabilities, showStep] = [usePolicies(), useCapabilities(), useShowStep()];
+export function useSubmit(client: CoreClient, targets: readonly string[]): (submission: Submission) => Promise<boolean> {
+  const [policies, capabilities, showStep] = [usePolicies(targets), useCapabilities(), useShowStep()];
   const unfinished = useRef<ChangeExecutor | null>(null);
   const api = { ...useConsole().api, client };
   const queries = useQueryClient();
   const policyOf: PolicyOf = (path) => policies.get(path);
   return async ({ edits: reviewed, toRestrict = [], message, after, last, beforeBatch, onSaved, ...choices }) => {
+    if (!policies.isLoaded && unfinished.current === null) throw new Error(POLICIES_FAILED);
     const unrestricted = toRestrict.filter((name) => !isRestrictedEntry(name, policyOf));
     if (unrestricted.length > 0) {
       await requireNewKeys(api, unrestricted);

@@ -46,7 +46,8 @@ export function useChangeRun(proposal: Proposal): ChangeRun {
   const { api } = useConsole();
   const queries = useQueryClient();
   const [client] = useState(() => api.client.withChange());
-  const [submit, limits] = [useSubmit(client), useCapabilities()];
+  const targets = proposal.edits.map(({ namespace }) => namespace);
+  const [submit, limits] = [useSubmit(client, targets), useCapabilities()];
   const [saved, setSaved] = useState<readonly SavedBatch[]>([]);
   const [prepared, setPrepared] = useState<readonly string[]>([]);
   const [outcome, setOutcome] = useState<SaveOutcome>({ kind: 'idle' });

@@ -23,7 +23,7 @@ interface NewSecrets {
 
 /** Offers to restrict new secrets in the namespaces that restrict other keys, and warns a user who may not. */
 export function useNewSecrets(edits: readonly Edit[], enabled: boolean, locked: boolean): NewSecrets {
-  const policyOf = usePolicyOf();
+  const policyOf = usePolicyOf(edits.map(({ namespace }) => namespace));
   const { grants } = useConsole().session;
   const [declined, setDeclined] = useState<readonly string[]>([]);
   const { offered, denied, toRestrict } = useMemo(() => {

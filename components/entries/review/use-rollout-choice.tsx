@@ -45,8 +45,8 @@ export function useRolloutChoice(rollouts: RolloutPreviews, { namespaces, fits, 
   // Instances drop out while their nodes are unreachable, which must not turn the rollout into a direct write.
   const [offeredIn, setOfferedIn] = useState<readonly string[]>([]);
   const { isUrgent, rolledBackIn } = useUndo(rollouts);
-  const needsRollout = useNeedsRollout();
-  const { reachOf, reachesProduction } = useReach();
+  const needsRollout = useNeedsRollout(namespaces);
+  const { reachOf, reachesProduction } = useReach(namespaces);
   const changesProduction = (one: string): boolean => !isSame && reachesProduction(one);
   const isPreselected = (one: string): boolean => needsRollout(one) || changesProduction(one);
   // Rollouts that run side by side must not share instances.

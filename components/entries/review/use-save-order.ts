@@ -7,7 +7,6 @@ import type { EditBatch } from '../../../lib/changes/edit.ts';
 import { byNamespace } from '../../../lib/changes/edit-batches.ts';
 import { inWriteOrder } from '../../../lib/changes/steps.ts';
 import type { Resolution } from '../../inheritance/use-resolution.ts';
-import { usePolicies } from '../../policies/environment.tsx';
 import { useLive } from '../../shell/live/live-provider.tsx';
 import { useCapabilities } from './use-capabilities.ts';
 
@@ -19,8 +18,7 @@ export interface SaveOrder extends ProposedNamespaces {
 }
 
 /** How a review's edits will be saved. @param last as in `byNamespace` */
-export function useSaveOrder({ edits: all, order: { after }, obstacle }: Resolution, last: string | undefined): SaveOrder {
-  const policies = usePolicies();
+export function useSaveOrder({ edits: all, order: { after }, obstacle, policies }: Resolution, last: string | undefined): SaveOrder {
   const { hasChangeRecords } = useCapabilities();
   const groups = useMemo(() => inWriteOrder(byNamespace(all, last), after), [all, last, after]);
   const { namespaces, waiting } = useMemo(() => proposedNamespaces(groups, after, (path) => policies.get(path)), [groups, after, policies]);

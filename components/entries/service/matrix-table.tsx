@@ -162,7 +162,7 @@ function ColumnHead({
   canWrite,
   phoneColumn,
 }: MatrixTableProps & { readonly namespace: string; readonly neighbour: string | undefined }): ReactElement {
-  const needsApproval = useNeedsApproval()(namespace);
+  const needsApproval = useNeedsApproval([namespace])(namespace);
   const next = promotionTarget(namespace, environments);
   const promoteLabel = `Promote ${leafOf(namespace)} to ${leafOf(next ?? '')}`;
   return (

@@ -77,11 +77,11 @@ export function ServiceMatrix({ service, environments, RequestsBar, onAction }: 
     return () => clearTimeout(timer);
   }, [requestedOffset]);
   const inherited = useInheritedIn(columns);
-  const policies = usePolicies();
+  const policies = usePolicies(environments);
   const isLinked = columns.some((namespace) => policies.get(namespace)?.inherits !== undefined);
   const options = matrixQuery(api, columns, { search, differences, offset, inherited: isLinked || undefined });
   // `keepPreviousData` would keep a copy of the previous rows, which lacks later saves.
-  const query = useQuery({ ...options, placeholderData: (previous) => previous });
+  const query = useQuery({ ...options, enabled: policies.isLoaded || policies.hasFailed, placeholderData: (previous) => previous });
   const matrix = query.data;
   const { editing, hasEdits, controls } = useCellEditing(environments);
   return (

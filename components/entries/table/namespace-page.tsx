@@ -77,7 +77,7 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
     [deferredFilter],
   );
   const entries = useMemo(() => filterKeys(allEntries), [filterKeys, allEntries]);
-  const { inherits, sharedWith } = usePolicies().get(namespace) ?? {};
+  const { inherits, sharedWith } = usePolicies([namespace]).get(namespace) ?? {};
   const state = readState(list, entriesFailure);
   const isMissing = readState(details, aboutFailure).failure?.code === 'namespace-not-found';
   const canWrite = useHasRole('editor', namespace);

@@ -5,7 +5,6 @@ import { type Edit, editId } from '../../../lib/changes/edit.ts';
 import { isActive } from '../../../lib/contract/rollouts.ts';
 import type { RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
 import { useInherited } from '../../inheritance/inherited.tsx';
-import { usePolicies } from '../../policies/environment.tsx';
 import { useOpenRequests } from '../../shell/queries/use-open-requests.ts';
 import { optionalPart } from '../../ui/lazy-part.ts';
 import type { ProposalLinkProps } from './proposal-link.tsx';
@@ -16,7 +15,7 @@ const ProposalLink = optionalPart(async () => (await import('./proposal-link.tsx
 export type Proposals = (cell: Pick<Edit, 'namespace' | 'key'>, isOwn: boolean) => readonly RequestSummary[] | undefined;
 
 export function useProposals(): Proposals {
-  const [{ entries }, policies] = [useInherited(), usePolicies()];
+  const { entries, links } = useInherited();
   const requests = useOpenRequests();
   const byEditId = useMemo(() => {
     const byEntry = new Map<string, RequestSummary[]>();
@@ -30,7 +29,7 @@ export function useProposals(): Proposals {
   }, [requests]);
   return ({ namespace, key }, isOwn) => {
     const origin = entries.get(editId({ namespace, key }))?.namespace;
-    const layers = [...(isOwn ? [] : (policies.get(namespace)?.inherits ?? [])), namespace];
+    const layers = [...(isOwn ? [] : (links.get(namespace) ?? [])), namespace];
     const perLayer = layers
       .slice(Math.max(0, layers.indexOf(origin ?? '')))
       .map((layer) => byEditId.get(editId({ namespace: layer, key })));

@@ -95,8 +95,10 @@ export function Popup({ trigger, ...row }: RowMenuProps & PopupProps): ReactElem
 /** Actions that move an own value into a source, or lead to the setting that links one. */
 function useSharingActions({ path, entryKey: key, cells, cellName }: RowMenuProps, ownCells: readonly CellValue[]): readonly MenuPart[] {
   const { api } = useConsole();
-  const [may, policies, policyOf, router] = [useRoleCheck(), usePolicies(), usePolicyOf(), useRouter()];
+  const namespaces = cells.map(({ namespace }) => namespace);
+  const [may, policies, policyOf, router] = [useRoleCheck(), usePolicies(namespaces), usePolicyOf(namespaces), useRouter()];
   const canWrite = (namespace: string): boolean => may('editor', namespace);
+  if (!policies.isLoaded) return [];
   if (cells.every(({ namespace }) => (policies.get(namespace)?.inherits ?? policies.get(namespace)?.sharedWith) === undefined))
     return may('admin', path) && !cellName
       ? [action('Share with other services', Share2, () => router.push(`${paths.settings(path)}#shared-values`))]
@@ -117,10 +119,11 @@ function useMarkActions({ path, entryKey: key, cells, environments = [path] }: R
   const { api } = useConsole();
   const queries = useQueryClient();
   const may = useRoleCheck();
-  const policyOf = usePolicyOf();
+  const [{ isLoaded }, policyOf] = [usePolicies(environments), usePolicyOf(environments)];
   const router = useRouter();
   const masks = useContext(MasksContext);
   const inherited = useInherited().entries;
+  if (!isLoaded) return [];
   // A pattern cannot name such a key without matching others.
   if (!may('admin', path) || /^!|\*/.test(key)) return [];
   const saveIn = async (targets: readonly string[], write: (target: string) => Promise<void>, detail?: string): Promise<void> => {

@@ -12,7 +12,7 @@ import { useHasRole } from '../../shell/permissions.ts';
 import type { StoredContent } from '../../../lib/changes/edit.ts';
 import { changedSinceText } from '../review/edit-messages.ts';
 import { editsOfText, toText } from './text-mode.ts';
-import { useEnvironment } from '../../policies/environment.tsx';
+import { useEnvironment, usePolicies } from '../../policies/environment.tsx';
 import { CodeEditor } from '../../ui/editor/code-editor.tsx';
 import { isDirty } from '../editor/draft.ts';
 import { paths } from '../../shell/paths.ts';
@@ -37,11 +37,12 @@ export function TextPage({ namespace }: { readonly namespace: string }): ReactEl
   const { api } = useConsole();
   const options = allEntriesQuery(api, namespace);
   const query = useQuery(options);
+  const { isLoaded } = usePolicies([namespace]);
   return (
     <>
       <PathHeader path={namespace} current="Edit as text" />
       <ReadNotices state={readState(query, null)} queryKey={options.queryKey} className="px-4 py-3" />
-      {query.data === undefined ? (
+      {query.data === undefined || !isLoaded ? (
         query.isError ? null : (
           <SkeletonLines lines={8} className="p-4" />
         )

@@ -10,7 +10,7 @@ import { Button } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';
 import { FIRST_NAMESPACES, namespacesQuery } from '../../shell/queries/namespace-lists.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
-import { PoliciesProvider } from '../../policies/policies-provider.tsx';
+import { SecretsProvider } from '../../policies/secret-masking.tsx';
 import { lazyPart } from '../../ui/lazy-part.ts';
 
 const CreateNamespace = lazyPart(async () => (await import('../actions/create-namespace.tsx')).CreateNamespace);
@@ -34,7 +34,7 @@ export function TreeLayout({ children }: { readonly children: ReactNode }): Reac
     ) : null;
 
   return (
-    <PoliciesProvider>
+    <SecretsProvider>
       <div className="flex min-h-0 flex-1 flex-col">
         <div className="flex items-center border-b bg-surface px-3 py-1.5 md:hidden">
           <Button variant="quiet" size="sm" onClick={() => setTreeOpenAt(treeOpen ? null : path)} aria-expanded={treeOpen}>
@@ -74,7 +74,7 @@ export function TreeLayout({ children }: { readonly children: ReactNode }): Reac
           </Suspense>
         ) : null}
       </div>
-    </PoliciesProvider>
+    </SecretsProvider>
   );
 }
 

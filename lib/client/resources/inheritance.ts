@@ -4,7 +4,7 @@ import type { Reach } from '../../contract/schemas/inheritance.ts';
 import { query } from '../transport/request.ts';
 import type { Answer, ReadOptions } from '../types.ts';
 import { Resource } from './resource.ts';
-import type { ConsumerFilter } from '../../contract/inheritance.ts';
+import type { ConsumerFilter } from '../../contract/consumer-filter.ts';
 
 export interface InheritedOptions extends ReadOptions {
   readonly key?: string | undefined;

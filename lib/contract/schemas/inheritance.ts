@@ -23,7 +23,7 @@ export type OriginChange = z.infer<typeof OriginChange>;
 export const ReachRequest = z
   .strictObject({
     keys: z.array(KeyName).max(REACH_KEYS_MAX).optional().meta({ description: 'By default all that the namespace has' }),
-    search: z.string().max(256).optional().meta({ description: 'Only consumers whose names contain this, without regard to case' }),
+    search: z.string().max(256).optional().meta({ description: 'Only consumers whose names contain these words, without regard to case' }),
     limit: z.int().min(0).optional().meta({ description: 'Only the first consumers, in natural order. 0 only counts them' }),
   })
   .meta({ id: 'ReachRequest' });

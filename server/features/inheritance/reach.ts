@@ -6,7 +6,7 @@ import type { Call, ReadResult } from '../../services/call.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { keysIn } from '../../services/lists/read-layer.ts';
 import type { RolloutServices } from '../rollouts/runtime.ts';
-import { selectConsumers } from '../../../lib/contract/inheritance.ts';
+import { selectConsumers } from '../../../lib/contract/consumer-filter.ts';
 
 /** @param changedKeys the changed keys; undefined for all that the source has */
 export async function reachOf(

@@ -10,6 +10,7 @@ import { historyQuery } from '@/components/entries/queries/history.ts';
 import { type EntryAddress, entryOfAddress } from '@/components/entries/entry-address.ts';
 import { HistoryPage } from '@/components/history/entry-history-page.tsx';
 import { NamespaceHistoryPage } from '@/components/history/namespace-history-page.tsx';
+import { prefetchPolicies } from '@/components/policies/queries.ts';
 
 export async function generateMetadata(address: EntryAddress): Promise<Metadata> {
   const wholeNamespace = await namespaceIfNoKey(address);
@@ -51,6 +52,7 @@ async function EntryHistory(address: EntryAddress): Promise<ReactElement> {
   const [failure] = await Promise.all([
     failureOf(queries.infiniteQuery(historyQuery(api, namespace, key))),
     failureOf(queries.infiniteQuery(auditQuery(api, { namespace, key }))),
+    prefetchPolicies(queries, api, namespace),
   ]);
   return hydrate(<HistoryPage key={`${namespace} ${key}`} namespace={namespace} entryKey={key} failure={failure} />);
 }

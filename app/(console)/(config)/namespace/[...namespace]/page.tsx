@@ -10,6 +10,7 @@ import { namespaceQuery } from '@/components/shell/queries/namespaces.ts';
 import { NamespacePage } from '@/components/entries/table/namespace-page.tsx';
 import { RequestsBar } from '@/components/change-requests/requests-bar.tsx';
 import type { EntryAddress } from '@/components/entries/entry-address.ts';
+import { prefetchPolicies } from '@/components/policies/queries.ts';
 
 export async function generateMetadata({ params }: EntryAddress): Promise<Metadata> {
   return { title: namespaceOfSegments((await params).namespace) };
@@ -22,6 +23,7 @@ export default async function Page({ params }: EntryAddress): Promise<ReactEleme
     failureOf(queries.query(namespaceQuery(api, namespace))),
     failureOf(queries.infiniteQuery(entriesQuery(api, namespace))),
     prefetchNames(api, queries, serviceOf(namespace)),
+    prefetchPolicies(queries, api, namespace),
   ]);
   if (namespaceFailure?.code === 'namespace-not-found' || namespaceFailure?.code === 'forbidden') {
     const childrenPage = api.client.namespaces.list({ ...api.options(), prefix: `${namespace}/`, limit: 1 }).page();

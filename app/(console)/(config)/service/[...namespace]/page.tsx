@@ -1,7 +1,7 @@
 import type { Metadata } from 'next';
 import { redirect } from 'next/navigation';
 import type { ReactElement } from 'react';
-import { prefetchNames } from '@/app/_server/prefetch-names.ts';
+import { prefetchService } from '@/app/_server/prefetch-service.ts';
 import { startPrefetch } from '@/app/_server/prefetch.tsx';
 import { namespaceOfSegments, paths } from '@/components/shell/paths.ts';
 import { ServicePage } from '@/components/entries/service/service-page.tsx';
@@ -21,6 +21,6 @@ export default async function Page({ params, searchParams }: Props): Promise<Rea
   // The address of Settings in 0.2.0.
   if ((await searchParams).settings !== undefined) redirect(paths.settings(path));
   const { api, queries, hydrate } = await startPrefetch();
-  await prefetchNames(api, queries, path);
+  await prefetchService(api, queries, path);
   return hydrate(<ServicePage key={path} service={path} RequestsBar={RequestsBar} />);
 }

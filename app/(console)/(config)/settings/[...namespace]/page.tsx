@@ -1,6 +1,6 @@
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
-import { prefetchNames } from '@/app/_server/prefetch-names.ts';
+import { prefetchService } from '@/app/_server/prefetch-service.ts';
 import { startPrefetch } from '@/app/_server/prefetch.tsx';
 import { namespaceOfSegments } from '@/components/shell/paths.ts';
 import { SettingsPage } from '@/components/settings/settings-page.tsx';
@@ -13,6 +13,6 @@ export async function generateMetadata({ params }: EntryAddress): Promise<Metada
 export default async function Page({ params }: EntryAddress): Promise<ReactElement> {
   const path = namespaceOfSegments((await params).namespace);
   const { api, queries, hydrate } = await startPrefetch();
-  await prefetchNames(api, queries, path);
+  await prefetchService(api, queries, path);
   return hydrate(<SettingsPage key={path} path={path} />);
 }
