@@ -1,4 +1,5 @@
-/** Limits failed sign-ins per address and in total, over a sliding window. All times that one limit gets must be of the same clock. */
+/** Limits failed sign-ins per address and in total, over a sliding window. */
+import type { MonotonicMs } from '../clock/clock.ts';
 
 const WINDOW_MS = 60_000;
 const FAILURES_PER_ADDRESS_MAX = 10;
@@ -27,30 +28,30 @@ export class SignInLimit {
   readonly #allFailures: number[] = [];
 
   /** Milliseconds until this address may try again; 0 if it may now. */
-  waitMs(address: string, timeMs: number): number {
-    const failures = timesInWindow(this.#byAddress.get(sourceOf(address)) ?? [], timeMs);
+  waitMs(address: string, nowMs: MonotonicMs): number {
+    const failures = timesInWindow(this.#byAddress.get(sourceOf(address)) ?? [], nowMs);
     return Math.max(
-      msUntilAllowed(failures, FAILURES_PER_ADDRESS_MAX, timeMs),
-      msUntilAllowed(timesInWindow(this.#allFailures, timeMs), FAILURES_MAX, timeMs),
+      msUntilAllowed(failures, FAILURES_PER_ADDRESS_MAX, nowMs),
+      msUntilAllowed(timesInWindow(this.#allFailures, nowMs), FAILURES_MAX, nowMs),
     );
   }
 
   /** Counts a failed attempt. */
-  recordFailure(address: string, timeMs: number): void {
+  recordFailure(address: string, nowMs: MonotonicMs): void {
     const source = sourceOf(address);
-    const failures = timesInWindow(this.#byAddress.get(source) ?? [], timeMs);
-    failures.push(timeMs);
+    const failures = timesInWindow(this.#byAddress.get(source) ?? [], nowMs);
+    failures.push(nowMs);
     // Moves the source to the end of the map, so that the first one is always the one that failed longest ago.
     this.#byAddress.delete(source);
     this.#byAddress.set(source, failures);
     const [oldest] = this.#byAddress.keys();
     if (this.#byAddress.size > ADDRESSES_MAX && oldest !== undefined) this.#byAddress.delete(oldest);
-    this.#allFailures.push(timeMs);
+    this.#allFailures.push(nowMs);
     if (this.#allFailures.length > FAILURES_MAX) this.#allFailures.shift();
   }
 
   /** Takes back one attempt that was counted at `atMs`, before its outcome was known. Other failures still count. */
-  refund(address: string, atMs: number): void {
+  refund(address: string, atMs: MonotonicMs): void {
     for (const times of [this.#byAddress.get(sourceOf(address)) ?? [], this.#allFailures])
       if (times.includes(atMs)) times.splice(times.indexOf(atMs), 1);
   }
@@ -61,11 +62,11 @@ export class SignInLimit {
   }
 }
 
-function timesInWindow(times: readonly number[], timeMs: number): number[] {
-  return times.filter((time) => timeMs - time < WINDOW_MS);
+function timesInWindow(times: readonly number[], nowMs: MonotonicMs): number[] {
+  return times.filter((time) => nowMs - time < WINDOW_MS);
 }
 
-function msUntilAllowed(times: readonly number[], max: number, timeMs: number): number {
+function msUntilAllowed(times: readonly number[], max: number, nowMs: MonotonicMs): number {
   const blocking = times.at(-max);
-  return blocking === undefined ? 0 : Math.max(0, blocking + WINDOW_MS - timeMs);
+  return blocking === undefined ? 0 : Math.max(0, Math.ceil(WINDOW_MS - (nowMs - blocking)));
 }

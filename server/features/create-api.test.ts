@@ -6,6 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { createApi } from './create-api.ts';
 import { HTTP_SERVER_OPTIONS } from '../http/limits.ts';
 import { LOG_REDACTION } from '../http/logging.ts';
+import { SYSTEM_SOURCES } from '../services/settings.ts';
 import { routeTable } from './route-table.ts';
 import { ENTRY, apiFixture, sendRequest, codeOf } from './testing/api-fixture.ts';
 import { TEST_SETTINGS } from './testing/test-api.ts';
@@ -14,12 +15,12 @@ const start = apiFixture();
 
 describe('limits', () => {
   test('of sign-ins hold per address, for the right key too, until time has passed', async () => {
-    let wallMs = 1_000_000;
+    let nowMs = 1_000_000;
     const {
       app,
       apis: { adminKey },
     } = start({
-      sources: { wallMs: () => wallMs, monotonicMs: () => performance.now(), randomBytes: (count) => new Uint8Array(count).fill(7) },
+      sources: { wallMs: () => Date.now(), monotonicMs: () => nowMs, randomBytes: (count) => new Uint8Array(count).fill(7) },
     });
     const signIn = async (key: string): Promise<number> =>
       (
@@ -32,8 +33,24 @@ describe('limits', () => {
       ).statusCode;
     for (let attempt = 0; attempt < 10; attempt += 1) expect(await signIn('confman_wrong')).toBe(401);
     expect([await signIn('confman_wrong'), await signIn(adminKey)]).toEqual([429, 429]);
-    wallMs += 60_000;
+    nowMs += 60_000;
     expect(await signIn(adminKey)).toBe(200);
+  });
+
+  const hex = 'ab'.repeat(32);
+  test.each([
+    ['session', { key: 'confman_wrong' }, 401],
+    ['cluster/join', { id: 'n3', nonce: hex, proof: hex }, 403],
+    ['keys/recover', { name: 'new', secretHash: hex, proof: hex }, 403],
+  ])('of failures at %s last a minute, however the wall clock is set', async (path, payload, refusal) => {
+    let [wallMs, nowMs] = [Date.now(), 0.25];
+    const { app } = start({ sources: { ...SYSTEM_SOURCES, wallMs: () => wallMs, monotonicMs: () => nowMs } });
+    const attempt = async () => app.inject({ method: 'POST', url: `/api/v1/${path}`, payload });
+    for (let count = 0; count < 10; count += 1) expect((await attempt()).statusCode).toBe(refusal);
+    [wallMs, nowMs] = [wallMs + 3_600_000, nowMs + 0.5];
+    expect(await attempt()).toMatchObject({ statusCode: 429, headers: { 'retry-after': '60' } });
+    [wallMs, nowMs] = [wallMs - 7_200_000, nowMs + 60_000];
+    expect((await attempt()).statusCode).toBe(refusal);
   });
 
   test('of sessions and keys hold by the clock', async () => {

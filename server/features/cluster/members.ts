@@ -115,12 +115,12 @@ export interface JoinDependencies {
  */
 export function handleJoin(services: Services, dependencies: JoinDependencies, body: JoinRequest, address: string): JoinAnswer {
   const { engine, sources } = services;
-  const wallMs = sources.wallMs();
-  const waitMs = dependencies.limit.waitMs(address, wallMs);
+  const nowMs = sources.monotonicMs();
+  const waitMs = dependencies.limit.waitMs(address, nowMs);
   if (waitMs > 0) throw new ServiceError('rate-limited', 'too many wrong proofs: wait before the next one', { retryAfterMs: waitMs });
   const key = dependencies.joinKeys.find((one) => isSameProof(body.proof, requestProof(one, body)));
   if (key === undefined) {
-    dependencies.limit.recordFailure(address, wallMs);
+    dependencies.limit.recordFailure(address, nowMs);
     throw new ServiceError(
       'wrong-cluster-secret',
       `${body.id} does not know the secret of this cluster: give it the cluster-secret of the other nodes`,

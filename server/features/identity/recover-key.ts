@@ -20,11 +20,11 @@ export async function recoverKey(
   { body, address }: { readonly body: RecoverKeyRequest; readonly address: string },
 ): Promise<WriteResult<RecoverKeyAnswer>> {
   const { sources } = services;
-  const waitMs = dependencies.limit.waitMs(address, sources.wallMs());
+  const waitMs = dependencies.limit.waitMs(address, sources.monotonicMs());
   if (waitMs > 0) throw new ServiceError('rate-limited', 'too many wrong proofs: wait before the next one', { retryAfterMs: waitMs });
   const { name, secretHash, proof } = body;
   if (!dependencies.joinKeys.some((key) => isSameProof(proof, recoveryProof(key, body)))) {
-    dependencies.limit.recordFailure(address, sources.wallMs());
+    dependencies.limit.recordFailure(address, sources.monotonicMs());
     throw new ServiceError('wrong-cluster-secret', 'this was not made with the secret of this cluster');
   }
   const id = mintKeyId(sources.randomBytes);

@@ -5,6 +5,7 @@ import type { Authenticator, AuthResult } from '../../auth/authenticate.ts';
 import type { Principal } from '../../auth/principal.ts';
 import { type SessionSealer, sessionCookieName } from '../../auth/session-cookie.ts';
 import type { SignInLimit } from '../../auth/sign-in-limit.ts';
+import type { MonotonicMs } from '../../clock/clock.ts';
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import type { Services } from '../../services/context.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
@@ -65,8 +66,8 @@ function presentedKeyId({ keyId, by }: Principal): string {
   return by !== undefined && 'key' in by ? by.key : keyId;
 }
 
-function requireBelowLimit(limit: SignInLimit, address: string, wallMs: number): void {
-  const retryAfterMs = limit.waitMs(address, wallMs);
+function requireBelowLimit(limit: SignInLimit, address: string, nowMs: MonotonicMs): void {
+  const retryAfterMs = limit.waitMs(address, nowMs);
   if (retryAfterMs > 0) throw new ServiceError('rate-limited', 'too many failed sign-ins: wait before the next one', { retryAfterMs });
 }
 
@@ -87,7 +88,7 @@ export async function signIn(services: Services, tools: SessionTools, secret: st
   const { address } = request;
   const { sources } = services;
   const wallMs = sources.wallMs();
-  requireBelowLimit(tools.limit, address, wallMs);
+  requireBelowLimit(tools.limit, address, sources.monotonicMs());
   const clusterId = clusterIdOf(services);
   if (clusterId === null) throw new ServiceError('node-not-ready', 'this node is not part of a cluster yet', { retryAfterMs: 1000 });
   requireFreshEnough(services.engine.view(CLUSTER_GROUP), services.staleMsMax);
@@ -103,8 +104,8 @@ export async function signIn(services: Services, tools: SessionTools, secret: st
   if (authentication.kind === 'unseeded') throw new ServiceError('node-not-ready', authentication.detail, { retryAfterMs: 1000 });
   if (authentication.kind !== 'known') {
     // Parallel attempts may have reached the limit during the wait.
-    requireBelowLimit(tools.limit, address, sources.wallMs());
-    tools.limit.recordFailure(address, sources.wallMs());
+    requireBelowLimit(tools.limit, address, sources.monotonicMs());
+    tools.limit.recordFailure(address, sources.monotonicMs());
     // An attempt that cannot be confirmed counts too, because a valid key would have succeeded.
     if (authentication.kind === 'late') throw new ServiceError('node-not-ready', authentication.detail, { retryAfterMs: 1000 });
     throw new ServiceError('unauthenticated', authentication.detail);
