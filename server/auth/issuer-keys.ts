@@ -118,8 +118,8 @@ export class IssuerKeys {
     const authorization = keysToken === undefined ? {} : { authorization: `Bearer ${readFileSync(keysToken, 'utf8').trim()}` };
     // Kubernetes serves its keys only as a JWK Set, and its discovery document only as JSON.
     const headers = { accept: 'application/json, application/jwk-set+json', ...authorization };
-    const { fetchWithCa } = await import('./outbound.ts');
-    const response = await fetchWithCa(url, { headers, signal: AbortSignal.timeout(RESPONSE_MS_MAX), redirect: 'manual' }, ca);
+    const { fetchWithCa } = await import('../libraries/outbound/fetch.ts');
+    const response = await fetchWithCa(url, { headers, signal: AbortSignal.timeout(RESPONSE_MS_MAX) }, ca);
     if (response.status !== 200) throw new Error(`${url} responds with ${response.status}`);
     return response.json();
   }

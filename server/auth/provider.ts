@@ -8,7 +8,7 @@ import type { MonotonicMs } from '../clock/clock.ts';
 import type { OidcSettings } from './oidc-settings.ts';
 import { type Claims, claimOf } from './access-rules.ts';
 import { ProviderError } from './provider-error.ts';
-import { fetchWithCa } from './outbound.ts';
+import { fetchWithCa } from '../libraries/outbound/fetch.ts';
 
 /** Time after which a provider without a response counts as down. */
 const RESPONSE_SECONDS_MAX = 10;

@@ -32,6 +32,7 @@ function apiSettings(settings: NodeSettings, isMainThread: boolean): ApiSettings
     localUsers: settings.localUsers,
     trustedProxies: settings.trustedProxies,
     webhookAllow: settings.webhookAllow,
+    webhookProxy: settings.webhookProxy,
     prometheus: settings.prometheus,
     sessionMs: SESSION_MS,
   };

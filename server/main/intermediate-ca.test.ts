@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { fetchWithCa } from '../auth/outbound.ts';
+import { fetchWithCa } from '../libraries/outbound/fetch.ts';
 import { GrpcEndpoint } from '../external-log/etcd/grpc.ts';
 import { tlsOptions } from '../external-log/postgres/credentials.ts';
 import type { PostgresTarget } from '../libraries/config/postgres-url.ts';

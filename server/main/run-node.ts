@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { hashSecret } from '../auth/secret.ts';
 import { readOrCreateSecret } from '../libraries/config/generated-secret.ts';
+import { proxyAdvice } from '../libraries/outbound/proxy.ts';
 import { secretBomAdvice } from '../libraries/config/secret-bom.ts';
 import type { NodeSettings } from '../libraries/config/node-settings.ts';
 import { LogLimiter } from '../peers/log-limiter.ts';
@@ -41,12 +42,18 @@ export function programVersion(): string {
   return version;
 }
 
+function warnAboutSettings(settings: CheckedSettings['settings'], logger: ReturnType<typeof nodeLogger>): void {
+  const bomAdvice = secretBomAdvice(settings.clusterSecret);
+  if (bomAdvice !== null) logger.warn({ advice: bomAdvice }, 'cluster-secret-marked');
+  const advice = proxyAdvice(settings.webhookProxy);
+  if (advice !== null) logger.warn({ advice }, 'proxy-invalid');
+}
+
 /** Starts a node. Resolves when its public port listens; the cluster may still be forming. */
 export async function runNode({ settings, recheck }: CheckedSettings, keyring: Keyring, events: NodeEvents): Promise<RunningNode> {
   const logger = nodeLogger(settings);
   const version = programVersion();
-  const bomAdvice = secretBomAdvice(settings.clusterSecret);
-  if (bomAdvice !== null) logger.warn({ advice: bomAdvice }, 'cluster-secret-marked');
+  warnAboutSettings(settings, logger);
   const secret = settings.clusterSecret ?? readOrCreateSecret(join(settings.data, 'cluster-secret'));
   const generatedKey = settings.adminKey === null ? offeredKey(settings.data) : null;
   const seedKeyHash = hashSecret(settings.adminKey ?? generatedKey ?? '');

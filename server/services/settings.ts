@@ -21,6 +21,8 @@ export interface ServiceSettings {
   readonly streamsMax: number;
   /** Hosts and networks that outbound requests may reach besides public addresses. */
   readonly webhookAllow: readonly string[];
+  /** Whether webhooks and health URLs use `HTTPS_PROXY`. */
+  readonly webhookProxy: boolean;
   readonly prometheus: PrometheusSettings | null;
 }
 

@@ -50,6 +50,7 @@ const SERVICES = [
   'server/libraries/metrics',
   'server/libraries/encryption',
   'server/libraries/schema-match',
+  'server/libraries/outbound',
 ] as const;
 
 /** Table of all modules and the allowed imports between them. It is binding, and `docs/internals/architecture.md` explains it. */
@@ -221,10 +222,15 @@ export const MODULES: readonly Module[] = [
   {
     path: 'server/auth',
     holds: 'keys, sessions, rights',
-    // Identity providers are called with the `fetch` of the client, which trusts the certificate authorities of the system.
-    mayImport: [...LIB, 'lib/client', 'server/engine', 'server/clock'],
+    mayImport: [...LIB, 'lib/client', 'server/engine', 'server/clock', 'server/libraries/outbound'],
     mayImportTypesOf: ['server/state'],
     instead: 'Authentication asks the engine port.',
+  },
+  {
+    path: 'server/libraries/outbound',
+    holds: 'proxies, certificate authorities and errors of requests to other services',
+    mayImport: ['lib/client'],
+    instead: 'It knows no caller: take URLs and files as arguments.',
   },
   {
     path: 'server/libraries/metrics',

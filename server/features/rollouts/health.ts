@@ -7,7 +7,8 @@ const TIMEOUT_MS = 5_000;
 
 /** @returns why the check failed; null if it passed */
 export async function checkHealth({ settings }: Services, url: string, signal: AbortSignal): Promise<string | null> {
-  const result = await send({ url, method: 'GET', timeoutMs: TIMEOUT_MS, signal, allow: settings.webhookAllow, listedOnly: true });
+  const { webhookAllow: allow, webhookProxy: usesProxy } = settings;
+  const result = await send({ url, method: 'GET', timeoutMs: TIMEOUT_MS, signal, allow, usesProxy, listedOnly: true });
   if ('error' in result) return result.error;
   return result.status >= 200 && result.status < 300 ? null : `status ${result.status}`;
 }

@@ -35,6 +35,7 @@ export const TEST_SETTINGS: ApiSettings = {
   localUsers: true,
   trustedProxies: [],
   webhookAllow: [],
+  webhookProxy: false,
   prometheus: null,
   sessionMs: 86_400_000,
 };

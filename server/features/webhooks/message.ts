@@ -103,6 +103,7 @@ export async function deliver(
     timeoutMs: DELIVERY_MS,
     signal,
     allow: settings.webhookAllow,
+    usesProxy: settings.webhookProxy,
     isQueued: true,
   });
   const sent = { id, type, time: timeOf(wallMs) };

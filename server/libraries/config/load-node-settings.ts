@@ -256,6 +256,7 @@ function toNodeSettings({ values, files }: ResolvedSettings<typeof nodeTable>, c
     oidc: oidcOf(values, toAbsolute),
     trustedProxies: values['trusted-proxies'],
     webhookAllow: values['webhook-allow'],
+    webhookProxy: values['webhook-proxy'],
     prometheus: prometheusOf(values, toAbsolute),
     localUsers: values['local-users'] ?? values['oidc-issuer'] === null,
     signInKeys: values['sign-in-keys'],

@@ -57,6 +57,7 @@ export interface NodeSettings {
   /** Addresses and networks of proxies whose `X-Forwarded-For` is trusted. */
   readonly trustedProxies: readonly string[];
   readonly webhookAllow: readonly string[];
+  readonly webhookProxy: boolean;
   readonly prometheus: Readonly<
     { url: string; user?: string | undefined } & Record<'tokenFile' | 'caFile' | 'tenant', string | null>
   > | null;

@@ -225,6 +225,7 @@ export const nodeTable = {
     fallback: [],
     doc: 'Hosts, addresses or networks (CIDR) that webhooks may reach besides public HTTPS addresses, also by plain HTTP.',
   }),
+  'webhook-proxy': booleanSwitch({ fallback: false, doc: 'Reach webhooks and health URLs through the proxy in HTTPS_PROXY.' }),
   ...prometheusTable,
   'oidc-issuer': optional({
     placeholder: 'URL',

@@ -34,6 +34,8 @@ interface Flaws {
   readonly untilMs?: number;
   /** Whether it names another address than 127.0.0.1. */
   readonly otherHost?: boolean;
+  /** A host name that it has in place of an address. */
+  readonly dnsName?: string;
   /** Whether it is good for servers only: its extended key usages leave out the client. */
   readonly serverOnly?: boolean;
 }
@@ -42,13 +44,16 @@ function certificate(
   subject: Identity,
   issuer: { readonly commonName: string; readonly privateKey: KeyObject },
   authority: boolean,
-  { expired = false, untilMs = Date.UTC(2999, 0), otherHost = false, serverOnly = false }: Flaws = {},
+  { expired = false, untilMs = Date.UTC(2999, 0), otherHost = false, dnsName, serverOnly = false }: Flaws = {},
 ): string {
   const extensions = authority
     ? [extension('551d13', sequence(TRUE), true)]
     : [
-        // subjectAltName: IP 127.0.0.1
-        extension('551d11', sequence(der(0x87, Buffer.of(127, 0, 0, otherHost ? 2 : 1)))),
+        // subjectAltName
+        extension(
+          '551d11',
+          sequence(dnsName === undefined ? der(0x87, Buffer.of(127, 0, 0, otherHost ? 2 : 1)) : der(0x82, Buffer.from(dnsName))),
+        ),
         ...(serverOnly ? [extension('551d25', sequence(oid('2b06010505070301')))] : []),
       ];
   const body = sequence(

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { type AddressInfo, isIP } from 'node:net';
+import { type AddressInfo, type Socket, isIP } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { addressErrorOf, urlErrorOf } from './rules.ts';
 import { type Network, send, SYSTEM_NETWORK } from './send.ts';
@@ -40,7 +40,7 @@ test('connects only if every resolved address is allowed', async () => {
   expect(await send({ ...REQUEST, listedOnly: true, allow: ['10.0.0.0/8'] }, open)).toHaveProperty('error');
   expect(await send({ ...REQUEST, url: 'http://hooks.test', allow: ['10.0.0.0/8'] }, open)).toHaveProperty('error');
   expect(await send({ ...REQUEST, timeoutMs: 1 }, { resolve: () => new Promise(() => undefined), connect })).toEqual({
-    error: 'no response within 0.001 s',
+    error: 'hooks.test: no response within 0.001 s',
   });
   expect(connect).not.toHaveBeenCalled();
   expect(await send(REQUEST, open)).toEqual({ status: 204 });
@@ -60,4 +60,25 @@ test('uses the checked address, follows no redirect, and waits for no body', asy
     { ...SYSTEM_NETWORK, resolve: resolving('127.0.0.1') },
   );
   expect([result, seen]).toEqual([{ status: 307 }, [host]]);
+});
+
+test('a silent proxy is named in the timeout, and its connection ends with the request', async () => {
+  const proxy = createServer();
+  await once(proxy.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => {
+    proxy.close();
+    vi.unstubAllEnvs();
+  });
+  const host = `127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+  vi.stubEnv('https_proxy', host).stubEnv('no_proxy', '');
+  const request = { ...REQUEST, url: `https://${host}`, allow: ['127.0.0.1'], usesProxy: true };
+  const stop = new AbortController();
+  const result = send({ ...request, signal: stop.signal });
+  const [, socket] = (await once(proxy, 'connect')) as [unknown, Socket];
+  stop.abort();
+  await once(socket.resume(), 'end');
+  socket.destroy();
+  expect(await result).toEqual({ error: 'cancelled' });
+  proxy.on('connect', (_, silent) => silent.on('error', () => undefined).resume());
+  expect(await send({ ...request, timeoutMs: 1 })).toEqual({ error: `${host} through the proxy ${host}: no response within 0.001 s` });
 });

@@ -3,29 +3,13 @@ import type { LookupAddress } from 'node:dns';
 import { lookup } from 'node:dns/promises';
 import { request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
-import type { LookupFunction } from 'node:net';
-import { defaultTrust } from '../../../lib/client/node/certificate-authorities.ts';
+import { type LookupFunction, isIP } from 'node:net';
+import { secureContextFor } from '../../../lib/client/node/certificate-authorities.ts';
+import { causeOf, failureText, proxyStatusOf } from '../../libraries/outbound/failure.ts';
+import { proxyFor } from '../../libraries/outbound/proxy.ts';
 import { Lookups } from './lookups.ts';
 import { addressErrorOf, hostOf, urlErrorOf } from './rules.ts';
-
-export interface OutboundRequest {
-  readonly url: string;
-  readonly method: 'GET' | 'POST';
-  readonly headers?: Readonly<Record<string, string>>;
-  readonly body?: string;
-  /** Deadline for DNS, connection and response together. */
-  readonly timeoutMs: number;
-  readonly signal: AbortSignal;
-  readonly allow: readonly string[];
-  readonly listedOnly?: boolean;
-  /** Whether its DNS lookup waits for those of other queued requests. */
-  readonly isQueued?: boolean;
-}
-
-interface OutboundResponse {
-  readonly status: number;
-  readonly retryAfter?: string | undefined;
-}
+import type { OutboundRequest, OutboundResponse } from './types.ts';
 
 export type OutboundResult = OutboundResponse | { readonly error: string };
 
@@ -44,8 +28,9 @@ export const SYSTEM_NETWORK: Network = {
       // A second lookup could return an address that was not checked (DNS rebinding).
       const pinnedLookup: LookupFunction = (_host, { all }, done) =>
         setImmediate(() => (all === true ? done(null, [...addresses]) : done(null, addresses[0]?.address ?? '', addresses[0]?.family)));
-      const open = new URL(url).protocol === 'https:' ? httpsRequest : httpRequest;
-      const options = { method, headers, signal, agent: false, lookup: pinnedLookup, ...defaultTrust(new URL(url)) };
+      const [open, trust] =
+        new URL(url).protocol === 'https:' ? [httpsRequest, { secureContext: secureContextFor(undefined) }] : [httpRequest, {}];
+      const options = { method, headers, signal, agent: false, lookup: pinnedLookup, ...trust };
       const request = open(url, options, (response) => {
         resolve({ status: response.statusCode ?? 0, retryAfter: response.headers['retry-after'] });
         response.destroy();
@@ -54,34 +39,57 @@ export const SYSTEM_NETWORK: Network = {
     }),
 };
 
-/** Never rejects. An error names at most the host, because the rest of a URL may be a secret. */
+/** Never rejects. An error has no more of the URL than its host, because the rest may be a secret. */
 export async function send(request: OutboundRequest, network: Network = SYSTEM_NETWORK): Promise<OutboundResult> {
-  const { signal, timeoutMs } = request;
-  if (signal.aborted) return { error: 'cancelled' };
-  const finished = new AbortController();
-  return new Promise((resolve) => {
-    const finish = (result: OutboundResult): void => {
-      clearTimeout(timer);
-      signal.removeEventListener('abort', cancel);
-      resolve(result);
-      finished.abort();
-    };
-    const cancel = (): void => finish({ error: 'cancelled' });
-    const timer = setTimeout(() => finish({ error: `no response within ${timeoutMs / 1000} s` }), timeoutMs);
-    signal.addEventListener('abort', cancel);
-    attempt({ ...request, signal: finished.signal }, network).then(finish, (error: unknown) =>
-      finish({ error: (error as NodeJS.ErrnoException).code ?? 'the connection failed' }),
-    );
-  });
-}
-
-async function attempt(request: OutboundRequest, network: Network): Promise<OutboundResult> {
-  const { allow, listedOnly, signal } = request;
-  const urlError = urlErrorOf(request.url, allow, listedOnly);
+  const urlError = urlErrorOf(request.url, request.allow, request.listedOnly);
   if (urlError !== null) return { error: urlError };
   const url = new URL(request.url);
-  const addresses = await network.resolve(hostOf(url), request);
+  let proxy: URL | null = null;
+  try {
+    if (request.usesProxy === true) proxy = proxyFor(url);
+    return await attemptInTime(request, proxy, network);
+  } catch (error) {
+    const advice = proxy === null ? '' : adviceFor(hostOf(url), request.allow, error);
+    return { error: failureText(url, proxy, causeOf(error) + advice) };
+  }
+}
+
+/** Behind a proxy, nodes often cannot resolve public names, and the proxy often refuses bare addresses. */
+function adviceFor(host: string, allow: readonly string[], error: unknown): string {
+  const needsName = proxyStatusOf(error) === 403 || (error instanceof Error && 'hostname' in error && error.hostname === host);
+  return needsName && isIP(host) === 0 && !allow.includes(host)
+    ? `; to let the proxy resolve the name, add ${host} to the setting webhook-allow`
+    : '';
+}
+
+async function attemptInTime(request: OutboundRequest, proxy: URL | null, network: Network): Promise<OutboundResult> {
+  const { url, signal, timeoutMs } = request;
+  if (signal.aborted) return { error: 'cancelled' };
+  const finished = new AbortController();
+  return new Promise<OutboundResult>((resolve, reject) => {
+    const cancel = (): void => resolve({ error: 'cancelled' });
+    const expire = (): void => resolve({ error: failureText(new URL(url), proxy, `no response within ${timeoutMs / 1000} s`) });
+    const timer = setTimeout(expire, timeoutMs);
+    signal.addEventListener('abort', cancel);
+    finished.signal.addEventListener('abort', () => {
+      clearTimeout(timer);
+      signal.removeEventListener('abort', cancel);
+    });
+    attempt({ ...request, signal: finished.signal }, proxy, network).then(resolve, reject);
+  }).finally(() => finished.abort());
+}
+
+async function attempt(request: OutboundRequest, proxy: URL | null, network: Network): Promise<OutboundResult> {
+  const { allow, listedOnly, signal } = request;
+  const url = new URL(request.url);
+  const host = hostOf(url);
+  // A listed host may have any address. For any other, the proxy gets the checked addresses, because its own lookup could differ.
+  if (proxy !== null && allow.includes(host)) return (await import('./tunnel.ts')).sendThrough(proxy, [host], request);
+  const addresses = await network.resolve(host, request);
   signal.throwIfAborted();
   const error = addresses.map(({ address }) => addressErrorOf(url, address, allow, listedOnly)).find((reason) => reason !== null);
-  return error === undefined ? network.connect(request, addresses) : { error };
+  if (error !== undefined) return { error };
+  if (proxy === null) return network.connect(request, addresses);
+  const ipv4First = addresses.toSorted((a, b) => a.family - b.family).map(({ address }) => address);
+  return (await import('./tunnel.ts')).sendThrough(proxy, ipv4First, request);
 }

@@ -1,0 +1,34 @@
+/** Opens the connections of one request. */
+import { isIP } from 'node:net';
+import { Agent, type Dispatcher, ProxyAgent } from 'undici';
+import { secureContextFor } from '../../../lib/client/node/certificate-authorities.ts';
+
+const RESPONSE_BYTES_MAX = 1024 * 1024;
+
+interface Route {
+  readonly proxy: URL | null;
+  /** The only certificate authorities to trust for the target, in place of the system's. They do not apply to the proxy. */
+  readonly ca?: string | undefined;
+  /** The host that the certificate must name, if the request goes to one of its addresses. */
+  readonly host?: string;
+  /** Closes the connections. The signal of an undici request has no effect while the proxy is silent. */
+  readonly signal?: AbortSignal;
+}
+
+export async function withDispatcher<T>({ proxy, ca, host, signal }: Route, work: (dispatcher: Dispatcher) => Promise<T>): Promise<T> {
+  signal?.throwIfAborted();
+  const tls = { secureContext: secureContextFor(ca), ...(host === undefined || isIP(host) !== 0 ? {} : { servername: host }) };
+  const proxyTls = proxy?.protocol === 'https:' ? { proxyTls: { secureContext: secureContextFor(undefined) } } : {};
+  const dispatcher =
+    proxy === null
+      ? new Agent({ connect: tls, maxResponseSize: RESPONSE_BYTES_MAX })
+      : new ProxyAgent({ uri: proxy.href, requestTls: tls, ...proxyTls, maxResponseSize: RESPONSE_BYTES_MAX });
+  const close = (): void => void dispatcher.destroy();
+  signal?.addEventListener('abort', close);
+  try {
+    return await work(dispatcher);
+  } finally {
+    signal?.removeEventListener('abort', close);
+    await dispatcher.destroy();
+  }
+}
