@@ -31,6 +31,7 @@ test.each([
   ['apply-stalled', 'n2', 0, true],
   ['apply-stalled', 'n2', 5000, false],
   ['node-unreachable', 'n3', 0, false],
+  ['rollout-paused', undefined, 0, true],
   ['storage-low', 'n2', 0, false],
 ])('with %s on %s, and n3 %i ms behind, the lag of n2 is the only problem: %s', (code, node, lagMs, expected) => {
   const status = statusOf({

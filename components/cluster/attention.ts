@@ -1,4 +1,5 @@
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
+import { isAboutUsage } from '../../lib/contract/cluster-health.ts';
 import type { LagSample } from './lag-chart.tsx';
 
 /** Time after which a follower that is behind gets attention. After every write, followers are a few entries behind for a moment. */
@@ -25,7 +26,9 @@ export function needsAttention({ status, samples, nowMs }: Health): boolean {
 export function isOnlyLagOf(id: string, { cluster, groups }: ClusterStatus): boolean {
   return (
     cluster.verdict !== 'unavailable' &&
-    cluster.reasons.every(({ code, node }) => node === id && /apply-stalled|replica-stale/.test(code)) &&
+    cluster.reasons
+      .filter((reason) => !isAboutUsage(reason))
+      .every(({ code, node }) => node === id && /apply-stalled|replica-stale/.test(code)) &&
     groups.every(({ members }) => members.every(({ node, lagMs }) => node === id || (lagMs ?? 0) <= BEHIND_MS))
   );
 }

@@ -96,6 +96,13 @@ groups:
         annotations:
           summary: Node {{ $labels.instance }} has less than 2 GiB of free disk space.
           runbook_url: docs/operating/troubleshooting.md#disk-full
+      - alert: ConfmanStateNearlyFull
+        expr: confman_state_bytes / confman_state_max_bytes > 0.8
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: The state of {{ $labels.instance }} is above 80% of state-bytes-max.
+          runbook_url: docs/operating/troubleshooting.md#the-state-is-nearly-full
       - alert: ConfmanStorageFull
         expr: max by (job, member) (confman_cluster_reason{code="storage-full"})
         for: 1m
@@ -117,6 +124,13 @@ groups:
         annotations:
           summary: Replicas of {{ $labels.group }} hold different states.
           runbook_url: docs/operating/troubleshooting.md#replicas-hold-different-states
+      - alert: ConfmanReplicaNotCompared
+        expr: confman_state_comparisons_missed >= 2
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: The replica of {{ $labels.group }} on {{ $labels.instance }} is left out of comparisons.
+          runbook_url: docs/operating/troubleshooting.md#a-replica-is-not-compared
       - alert: ConfmanEncryptionKeyMissing
         expr: max by (job, member) (confman_cluster_reason{code=~"encryption-key-missing|encryption-keys-not-reloaded"})
         for: 1m
@@ -174,6 +188,14 @@ groups:
         annotations:
           summary: No backup has completed for 13 hours.
           runbook_url: docs/operating/troubleshooting.md#backups-fail
+      # Every node reports all webhooks. One that a user has paused raises no alert.
+      - alert: ConfmanWebhookFailing
+        expr: max by (job) (confman_webhooks{state=~"failing|paused-after-.+"}) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: A webhook delivers no events.
+          runbook_url: docs/operating/troubleshooting.md#a-webhook-fails
   - name: confman-instances
     rules:
       # Every node reports the holds of the whole cluster.
@@ -191,6 +213,13 @@ groups:
         annotations:
           summary: Instances run on last known good values, because the published ones fail.
           runbook_url: docs/operating/troubleshooting.md#instances-run-on-last-known-good-values
+      - alert: ConfmanRolloutPaused
+        expr: max by (job) (confman_rollouts{state="paused"}) > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: A rollout is paused, and waits for a decision.
+          runbook_url: docs/operating/troubleshooting.md#a-rollout-is-paused
   - name: confman-external-log
     rules:
       - alert: ConfmanStoreUnreachable

@@ -4,7 +4,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { OVERLOAD_LINGER_MS } from '../../lib/contract/cluster-health.ts';
+import { isAboutUsage, OVERLOAD_LINGER_MS } from '../../lib/contract/cluster-health.ts';
 import { until } from '../../testing/harness/until.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
@@ -216,7 +216,8 @@ async function untilHealthy(production: Production, tolerated?: string): Promise
   for (const node of cluster.nodes)
     await production.until(`${node.id} is healthy`, async () => {
       const { verdict, reasons } = (await cluster.status(node)).cluster;
-      if (verdict === 'healthy' || (reasons.length > 0 && reasons.every(({ code }) => code === tolerated))) return true;
+      if (verdict === 'healthy' || (reasons.length > 0 && reasons.every((reason) => reason.code === tolerated || isAboutUsage(reason))))
+        return true;
       throw new Error(JSON.stringify(reasons));
     });
 }

@@ -26,6 +26,11 @@ export function overloadedNodes(reasons: readonly Reason[]): ReadonlySet<string>
   return nodesWith('overloaded', reasons);
 }
 
+/** Whether a reason is about the work of users, and says nothing about the nodes. */
+export function isAboutUsage({ code }: Reason): boolean {
+  return /^(?:webhook|rollout)-/.test(code);
+}
+
 /** The number of failures that a cluster tolerates, in words: "1 node failure". */
 export function nodeFailuresText(count: number): string {
   return count === 1 ? '1 node failure' : `${count === 0 ? 'no' : count} node failures`;

@@ -3,7 +3,7 @@ import type { NodeEncryption } from './schemas/encryption.ts';
 
 export type Verdict = 'healthy' | 'degraded' | 'unavailable';
 
-/** Reason why the verdict is not `healthy`. It tells an operator what is wrong and what helps. */
+/** Reason why the verdict is not `healthy`, or a warning that leaves it as it is. It tells an operator what is wrong and what helps. */
 export interface Reason {
   /** Stable code in kebab-case: `no-leader`, `node-unreachable`, `replica-quarantined`, `clock-ahead`, `storage-low`, … */
   readonly code: string;

@@ -78,6 +78,7 @@ export class LogReports {
       cluster: { id: clusterId, lineage: lineages.at(-1)?.id ?? '', name: options.clusterName },
       electionTimeoutMs: options.staleAfterMs,
       startedMs: this.#startedMs,
+      comparisons: this.#dependencies.comparisons,
       reasons: () => [
         ...nodeReasons(this.#nodeFacts()),
         ...this.#replicaReasons(),

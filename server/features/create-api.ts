@@ -52,6 +52,7 @@ import { Selections } from './rollouts/selections.ts';
 import { activeStates } from './rollouts/status.ts';
 import { valueGate } from './restricted/gate.ts';
 import { ReadAudit } from './restricted/read-audit.ts';
+import { WebhookHealth } from './webhooks/health.ts';
 import { checkWrite } from './write-checks.ts';
 import { COMMAND_ENCRYPTION } from './encryption/encrypt-command.ts';
 import { createApp } from '../http/create-app.ts';
@@ -184,6 +185,7 @@ function runtimeOf(
   };
   const pathWaits = new PathWaits(dispatcher, settings.blockingQueriesMax);
   const headers = new VersionHeaders(engine, routing.map);
+  const webhooks = new WebhookHealth(engine, monotonicMs);
   let openapi: string | null = null;
   return {
     pathWaits,
@@ -202,9 +204,9 @@ function runtimeOf(
     signIns: new SignInBuffer(engine.nodeId, monotonicMs),
     joinKeys: [options.sessionSecret, ...(options.acceptedSecrets ?? [])].map(joinKey),
     joinLimit: new SignInLimit(),
-    statuses: new StatusFeed(engine, sources.monotonicMs),
+    statuses: new StatusFeed(engine, sources.monotonicMs, () => webhooks.warnings()),
     readers,
-    metrics: metricsOf(services, pathWaits),
+    metrics: metricsOf(services, pathWaits, webhooks),
     headers,
     staleConnections: new StaleConnections(engine, monotonicMs),
     logger: options.logger,
@@ -228,12 +230,13 @@ function nodeMethodsOf({ instances, lateCredentials, restarts }: RolloutServices
   ]);
 }
 
-function metricsOf(services: RolloutServices, pathWaits: PathWaits): ApiMetrics {
+function metricsOf(services: RolloutServices, pathWaits: PathWaits, webhooks: WebhookHealth): ApiMetrics {
   return new ApiMetrics({
     waiters: () => services.waits.count,
     blockingQueries: () => pathWaits.count,
     rollouts: () => activeStates(services),
     restarts: () => services.restarts.totals(),
+    webhooks: () => webhooks.metrics(),
     readCache: () => services.replicas.cacheUsage(),
     belowFloor: () => services.replicas.acceptedBelowFloor,
   });

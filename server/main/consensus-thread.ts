@@ -84,7 +84,7 @@ async function start(): Promise<void> {
     staleAfterMs: settings.electionTimeoutMs,
     waitersMax: settings.waitersMax,
     services: node,
-    processMetrics: () => [...files.certificates.metrics(), ...files.overload.metrics()],
+    processMetrics: () => [...files.certificates.metrics(), ...files.overload.metrics(), ...files.disk.metrics()],
     journal: (group, index) => node.host?.journal(group, index) ?? null,
     backups: createBackups(data, files, replicasOf(node)),
   });

@@ -1,6 +1,9 @@
 import { readdir, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Reason } from '../../lib/contract/cluster.ts';
+import type { MetricSample } from '../engine/types.ts';
+import { UNLABELLED } from '../node/metrics.ts';
 import type { Logger } from '../node/runtime.ts';
 import type { StateMachine } from '../state/types.ts';
 import type { DiskState } from '../node/threads/node-options.ts';
@@ -16,6 +19,9 @@ const POLLS_PER_SIZE = 20;
 /** Relative change of the state's size after which its contents are measured again. */
 const USAGE_TOLERANCE = 0.02;
 
+/** Share of `state-bytes-max` above which the status warns. The alert `ConfmanStateNearlyFull` has the same threshold. */
+const NEARLY_FULL = 0.8;
+
 const mib = (bytes: number): string => `${Math.round((10 * bytes) / 2 ** 20) / 10} MiB`;
 
 /** Polls the disk a few times a second, so that no request has to wait for it. */
@@ -27,6 +33,7 @@ export class DiskWatch {
   readonly #states = new Map<string, SizedState>();
   #state: DiskState = { freeBytes: Number.MAX_SAFE_INTEGER, dataBytes: 0, full: false };
   #usage = { stateBytes: 0, text: '' };
+  #stateBytes = 0;
   #isMeasuring = false;
   #polls = 0;
   #stopped = false;
@@ -41,6 +48,21 @@ export class DiskWatch {
 
   get state(): DiskState {
     return this.#state;
+  }
+
+  /** Warns before the state reaches its limit. Beyond it, the node reports `storage-full` instead. */
+  warnings(node: string): readonly Reason[] {
+    if (this.#stateBytes <= NEARLY_FULL * this.#stateBytesMax || this.#stateBytes > this.#stateBytesMax) return [];
+    const text = `The state of ${node} has ${mib(this.#stateBytes)}, and writes are refused above ${mib(this.#stateBytesMax)}.`;
+    const help = 'Raise state-bytes-max if the disk has room, or delete entries and free their values with "confman purge".';
+    return [{ code: 'state-nearly-full', node, text, help }];
+  }
+
+  metrics(): readonly MetricSample[] {
+    return [
+      UNLABELLED.gauge('confman_state_bytes', 'Space in use in the states of all groups on this node.', this.#stateBytes),
+      UNLABELLED.gauge('confman_state_max_bytes', 'The setting state-bytes-max.', this.#stateBytesMax),
+    ];
   }
 
   /** Counts a group's state towards `stateBytesMax`. */
@@ -115,6 +137,7 @@ export class DiskWatch {
         const fields = { dir: this.#dir, freeBytes, reserveBytes: this.#reserveBytes, stateBytes, stateBytesMax: this.#stateBytesMax };
         this.#logger(full ? 'error' : 'info', full ? 'storage-full' : 'storage-recovered', fields);
       }
+      this.#stateBytes = stateBytes;
       this.#state = {
         freeBytes,
         dataBytes,

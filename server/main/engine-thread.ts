@@ -212,6 +212,7 @@ export function nodeOptions(data: ConsensusThreadData, files: NodeFiles): Omit<N
     drawId: () => randomBytes(4).toString('hex'),
     disk: () => disk.state,
     processReasons: () => [...files.certificates.reasons(), ...files.overload.reasons()],
+    processWarnings: () => disk.warnings(settings.id),
     backgroundCheckpoint,
     comparing,
   };

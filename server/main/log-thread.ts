@@ -54,7 +54,7 @@ async function start(): Promise<void> {
     staleAfterMs: settings.electionTimeoutMs,
     waitersMax: settings.waitersMax,
     services: node,
-    processMetrics: () => [...files.certificates.metrics(), ...files.overload.metrics()],
+    processMetrics: () => [...files.certificates.metrics(), ...files.overload.metrics(), ...files.disk.metrics()],
     journal: (group) => node.journal(group),
     backups: createBackups(data, files, {
       groups: () => {

@@ -1,5 +1,6 @@
 /** The metrics that every engine has. No keys or namespaces in labels. */
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
+import { reasonSample } from '../engine/reason-sample.ts';
 import type { MetricSample } from '../engine/types.ts';
 import type { PeerTransport } from '../peers/types.ts';
 
@@ -22,6 +23,7 @@ export interface LoopStats {
   /** Comparisons of states; null if the node makes none. */
   readonly comparisons: {
     readonly completed: number;
+    missed(group: string): number;
     verdict(group: string): { readonly kind: 'equal' | 'differ'; readonly index: number } | null;
   } | null;
 }
@@ -56,16 +58,22 @@ function comparisonSamples(groups: readonly string[], comparisons: NonNullable<L
       gauge('confman_state_compared_index', 'Applied index of the last comparison.', verdict.index),
     ];
   });
-  return [total, ...groupSamples];
+  const missed = groups.map((group) =>
+    labelled({ group }).gauge(
+      'confman_state_comparisons_missed',
+      'Comparisons in a row that have left this replica out.',
+      comparisons.missed(group),
+    ),
+  );
+  return [total, ...groupSamples, ...missed];
 }
 
 /** The cluster's status as this node sees it, its disk, and its last backup (wall time; 0 if there was none). */
 export function statusSamples({ cluster, nodes, node: self }: ClusterStatus, backupMs: number): readonly MetricSample[] {
   const verdicts = { name: 'confman_cluster_verdict', type: 'gauge', help: '1 for the current verdict of the cluster status.' } as const;
-  const reasons = { name: 'confman_cluster_reason', type: 'gauge', help: '1 for each reason in the cluster status.', value: 1 } as const;
   const disk = { name: 'confman_disk_free_bytes', type: 'gauge', help: 'Free space on the disk of the data directory.' } as const;
   // Several groups or nodes may report the same reason, but a series must occur once.
-  const distinct = new Map(cluster.reasons.map(({ code, node = '' }) => [`${code} ${node}`, { code, member: node }]));
+  const distinct = new Map(cluster.reasons.map((reason) => [`${reason.code} ${reason.node ?? ''}`, reasonSample(reason)]));
   const freeBytes = nodes.find(({ id }) => id === self)?.diskFreeBytes ?? null;
   return [
     ...['healthy', 'degraded', 'unavailable'].map((verdict) => ({
@@ -73,7 +81,7 @@ export function statusSamples({ cluster, nodes, node: self }: ClusterStatus, bac
       labels: { verdict },
       value: Number(verdict === cluster.verdict),
     })),
-    ...[...distinct.values()].map((labels) => ({ ...reasons, labels })),
+    ...distinct.values(),
     ...(freeBytes === null ? [] : [{ ...disk, value: freeBytes }]),
     UNLABELLED.gauge('confman_cluster_failure_tolerance', 'Node failures that the cluster tolerates.', cluster.canLose),
     UNLABELLED.gauge(

@@ -1,11 +1,12 @@
 /** Collects the reports of all nodes within a time limit, and remembers the last one of each. */
 import { readFileSync } from 'node:fs';
-import type { ClusterStatus } from '../../lib/contract/cluster.ts';
+import type { ClusterStatus, Reason } from '../../lib/contract/cluster.ts';
 import type { PeerTransport } from '../peers/types.ts';
 import { packEnvelope, unpackEnvelope } from './envelope.ts';
 import { KeyExpiryWatch } from './key-expiry-watch.ts';
 import type { NodeGroups } from './node-groups.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
+import { pausedRolloutWarnings } from './paused-rollouts.ts';
 import type { Runtime } from './runtime.ts';
 import { StallWatch } from './stall-watch.ts';
 import { assembleStatus, type KnownReport, type NodeReport, type ReplicaReport, type StatusInput } from './status.ts';
@@ -30,6 +31,8 @@ export interface StatusCollectorOptions {
   readonly disk: () => { readonly freeBytes: number; readonly dataBytes: number };
   readonly encryption?: EncryptionReporter | undefined;
   readonly reasons: () => NodeReport['reasons'];
+  readonly processWarnings?: (() => readonly Reason[]) | undefined;
+  readonly comparisons: { warnings(): readonly Reason[] } | null;
   /** Returns the facts about the store, in clusters with a shared log. */
   readonly store?: (() => StatusInput['store']) | undefined;
 }
@@ -169,6 +172,11 @@ export class StatusCollector {
         ...this.#options.reasons(),
         ...this.#stalls.reasons(self, replicas, runtime.monotonicMs()),
         ...encryptionReasons(self, encryption, state),
+      ],
+      warnings: [
+        ...(this.#options.processWarnings?.() ?? []),
+        ...(this.#options.comparisons?.warnings() ?? []),
+        ...replicas.flatMap((replica) => pausedRolloutWarnings(host, replica)),
       ],
     };
   }

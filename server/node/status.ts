@@ -29,6 +29,8 @@ export interface NodeReport {
   readonly isEncrypted?: boolean | undefined;
   readonly replicas: readonly ReplicaReport[];
   readonly reasons: readonly Reason[];
+  /** Reasons that leave the verdict as it is. Nodes up to 0.6.0 ignore them here, but would count them as failures in `reasons`. */
+  readonly warnings?: readonly Reason[] | undefined;
 }
 
 export interface ReplicaReport {
@@ -60,7 +62,7 @@ export interface StatusInput {
   readonly groups: readonly string[];
   readonly known: ReadonlyMap<string, KnownReport>;
   readonly electionTimeoutMs: number;
-  /** Warnings of this node about the whole cluster. They are in no report, because an earlier version would count them as failures. */
+  /** Warnings of this node about the whole cluster. Every node finds them by itself, so they are in no report. */
   readonly warnings?: readonly Reason[] | undefined;
   /** Store of a shared log, if the cluster has one. There are no votes then, and any node may write. */
   readonly store?: { readonly reachable: boolean; readonly facts: LogStore | null; readonly warnings?: readonly Reason[] } | undefined;
@@ -92,6 +94,7 @@ export function assembleStatus(input: StatusInput): ClusterStatus {
     ...unusedKeyReasons(input, groups),
     ...(store?.warnings ?? []),
     ...(input.warnings ?? []),
+    ...freshReports(input).flatMap(({ warnings = [] }) => warnings),
   ];
   const cannotWrite = new Set(reasons.filter(({ code }) => CANNOT_WRITE.test(code)).map(({ node }) => node));
   const writers = nodes.filter(({ id, state }) => state === 'live' && !cannotWrite.has(id)).length;

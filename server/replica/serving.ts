@@ -87,6 +87,7 @@ export class Serving {
       replica: (group) => replicaReport(this.host, group, electionTimeoutMs),
       cluster: { id: clusterId ?? '', lineage: lineageId ?? '', name: clusterName },
       electionTimeoutMs,
+      comparisons: this.comparisons,
       reasons: () => [
         ...options.reasons(),
         ...this.#addresses.reasons(),

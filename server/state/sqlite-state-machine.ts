@@ -163,6 +163,10 @@ export class SqliteStateMachine implements StateMachine {
     return withStateErrors('read', () => readExpiringKeys(this.#connection, wallMs));
   }
 
+  hasPausedRollout(): boolean {
+    return withStateErrors('read', () => this.#context.statements.rollouts.active.all().some(({ state }) => state === 'paused'));
+  }
+
   registry(): Registry | null {
     if (this.#registry !== undefined) return this.#registry;
     const registry = withStateErrors('read', () => this.#readRegistry());

@@ -215,6 +215,7 @@ export interface StateMachine {
   isSweeping(): boolean;
   /** API keys that are in use and expire soon after a wall time; null if there are none. */
   expiringKeys(wallMs: WallMs): ExpiringKeys | null;
+  hasPausedRollout(): boolean;
   /** The applied registry; null if it has never changed, and in every group but `default`. The object stays the same until it changes. */
   registry(): Registry | null;
   /**

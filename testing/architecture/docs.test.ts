@@ -142,6 +142,9 @@ describe('documents', () => {
       'server/libraries/metrics/api-metrics.ts',
       'server/main/certificate-watch.ts',
       'server/main/overload-watch.ts',
+      'server/main/disk-watch.ts',
+      'server/engine/reason-sample.ts',
+      'server/features/webhooks/health.ts',
     ]
       .map(textOf)
       .join('\n');

@@ -85,6 +85,7 @@ class SqliteSimMachine implements SimMachine {
   level = (): number => this.#inner.level();
   isSweeping = (): boolean => this.#inner.isSweeping();
   expiringKeys: StateMachine['expiringKeys'] = (nowMs) => this.#inner.expiringKeys(nowMs);
+  hasPausedRollout = (): boolean => this.#inner.hasPausedRollout();
   apply = (inputs: readonly ApplyInput[]): readonly Applied[] => this.#inner.apply(inputs);
   checkpoint = (): number | null => this.#inner.checkpoint();
   walBytes = (): number => this.#inner.walBytes();
@@ -234,6 +235,7 @@ class ReferenceMachine implements SimMachine {
   level = (): number => 1;
   isSweeping = (): boolean => false;
   expiringKeys = (): null => null;
+  hasPausedRollout = (): boolean => false;
   checkpoint = (): number | null => this.#applied.index;
   walBytes = (): number => 0;
   sizeBytes = (): number => 0;

@@ -337,6 +337,7 @@ class WatchedMachine implements StateMachine {
   level = (): number => this.inner.level();
   isSweeping = (): boolean => this.inner.isSweeping();
   expiringKeys: StateMachine['expiringKeys'] = (nowMs) => this.inner.expiringKeys(nowMs);
+  hasPausedRollout = (): boolean => this.inner.hasPausedRollout();
   hash = (): string => this.inner.hash();
   sizeBytes = (): number => this.inner.sizeBytes();
   usedBytes = (): number => this.inner.usedBytes();

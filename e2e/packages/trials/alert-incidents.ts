@@ -42,7 +42,7 @@ export interface Incident {
   readonly cause: (site: Site) => Promise<ActiveIncident> | ActiveIncident;
 }
 
-function incident<S extends Site>(
+export function incident<S extends Site>(
   title: string,
   open: (onEnd: OnEnd) => Promise<S>,
   cause: (site: S) => Promise<ActiveIncident> | ActiveIncident,
@@ -51,15 +51,15 @@ function incident<S extends Site>(
 }
 
 const DAY_MS = 86_400_000;
-const instanceOf = ({ url }: NodeProcess): Labels => ({ instance: new URL(url).host });
+export const instanceOf = ({ url }: NodeProcess): Labels => ({ instance: new URL(url).host });
 
 /** Returns the leader, and then the followers. */
-async function roles(cluster: RealCluster): Promise<Nodes> {
+export async function roles(cluster: RealCluster): Promise<Nodes> {
   const leader = await cluster.leader();
   return [leader, ...cluster.others(leader)] as Nodes;
 }
 
-async function restart(node: NodeProcess, meanwhile?: () => unknown): Promise<void> {
+export async function restart(node: NodeProcess, meanwhile?: () => unknown): Promise<void> {
   await node.terminate();
   await meanwhile?.();
   node.start();

@@ -71,6 +71,11 @@ export async function impatientVoters(onEnd: OnEnd): Promise<Site> {
   return monitor(onEnd, await prepare(onEnd, { flags: ['--election-timeout', '500ms'] }), 1);
 }
 
+/** Two voters that compare their states often, and deliver webhooks to loopback. */
+export async function twoVoters(onEnd: OnEnd): Promise<Site> {
+  return monitor(onEnd, await prepare(onEnd, { nodes: 2, flags: ['--compare-interval', '3s', '--webhook-allow', '127.0.0.1'] }));
+}
+
 export async function withReadReplica(onEnd: OnEnd): Promise<Site> {
   const cluster = await prepare(onEnd, { nodes: 2, joining: 1, proxied: true });
   const [voter, replica] = cluster.nodes as Nodes;

@@ -3,6 +3,7 @@ import { afterAll, describe, expect, onTestFailed, test } from 'vitest';
 import { hasPostgres } from '../../../server/external-log/testing/postgres-server.ts';
 import * as incidents from './alert-incidents.ts';
 import { onPostgres, type Site } from './alert-sites.ts';
+import * as warnings from './alert-warnings.ts';
 import { ALERTS, hasPrometheus } from './prometheus.ts';
 
 /** The incidents that raise each alert, or the reason why no test can cause one. Neighbours share a cluster where they can. */
@@ -33,6 +34,10 @@ const CAUSES: Readonly<Record<string, readonly incidents.Incident[] | string>> =
   FrequentElections: [incidents.starvedLeaders],
   ReadReplicaStale: [incidents.replicaCutOff],
   DuplicateNodeName: [incidents.sameName],
+  WebhookFailing: [warnings.receiverFails],
+  RolloutPaused: [warnings.rolloutForgotten],
+  StateNearlyFull: [warnings.stateGrows],
+  ReplicaNotCompared: [warnings.comparisonsMissed],
   BackupMissing: [incidents.noBackup],
   RestartsHeld: [incidents.badPacedWrite],
   InstancesOnFallback: [incidents.badWrite],

@@ -10,12 +10,13 @@ import { requireCluster, requireRight } from '../../services/guards.ts';
 import { clusterWriteEpoch, requireStillAuthorized } from '../../services/reauthorize.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import { CLUSTER_GROUP, wholeGroup } from '../../services/routing/placement.ts';
+import type { StatusFeed } from '../../services/streams/status-feed.ts';
 
 const TRANSFER_MS_MAX = 5_000;
 
-export async function clusterStatus({ engine }: Services, call: Call): Promise<ClusterStatus> {
+export async function clusterStatus(statuses: StatusFeed, call: Call): Promise<ClusterStatus> {
   requireRight(call.principal, 'read');
-  return engine.status();
+  return statuses.current();
 }
 
 /** Recent events of this node's replica of a group. */

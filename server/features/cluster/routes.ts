@@ -17,7 +17,7 @@ export const clusterRoutes = [
     summary: 'Get the cluster status',
     description: 'Health, nodes, groups and replicas as this node sees them.',
     responses: { 200: { description: 'The cluster', schema: cluster.ClusterStatus } },
-    handle: async ({ api, call }) => plainResponse(await clusterStatus(api.services, call)),
+    handle: async ({ api, call }) => plainResponse(await clusterStatus(api.statuses, call)),
   }),
   route<Record<string, never>, cluster.TransferLeaderRequest>({
     id: 'transferLeader',

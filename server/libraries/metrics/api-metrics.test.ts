@@ -6,6 +6,7 @@ const none = () => 0;
 test('the first scrape has the delays of the event loop already, though nothing was measured before', async () => {
   const text = await new ApiMetrics({
     rollouts: () => [],
+    webhooks: () => [],
     restarts: () => ({ holds: 0, counts: {} }),
     waiters: none,
     blockingQueries: none,

@@ -28,6 +28,7 @@ export interface MetricSources {
   readonly blockingQueries: () => number;
   /** The state of each active rollout. */
   readonly rollouts: () => readonly string[];
+  readonly webhooks: () => readonly MetricSample[];
   readonly readCache: () => ReadCacheUsage;
   /** The holds of the cluster, and this node's instances by their condition. */
   readonly restarts: () => { readonly holds: number; readonly counts: Readonly<Record<string, number>> };
@@ -71,7 +72,7 @@ export class ApiMetrics {
   async text(engine: readonly MetricSample[]): Promise<string> {
     this.#processMetrics ??= this.#measureProcess();
     await this.#processMetrics;
-    return renderMetrics([...this.#families(), ...familiesOf(engine)], this.#registry);
+    return renderMetrics([...this.#families(), ...familiesOf([...engine, ...this.#sources.webhooks()])], this.#registry);
   }
 
   #families(): readonly MetricFamily[] {

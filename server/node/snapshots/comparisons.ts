@@ -29,7 +29,9 @@ export interface ComparisonsOptions {
 }
 
 type CompareRequest =
-  | { readonly phase: 'arm' | 'hash' | 'ask'; readonly group: string }
+  | { readonly phase: 'arm' | 'ask'; readonly group: string }
+  /** `index` is that of the empty entry. Leaders up to 0.6.0 omit it. */
+  | { readonly phase: 'hash'; readonly group: string; readonly index?: number }
   | { readonly phase: 'verdict'; readonly group: string; readonly verdict: CompareVerdict };
 
 interface CompareResponse {
@@ -47,6 +49,8 @@ interface HashRun {
   hash: { readonly hash: string; readonly scheme: string } | null;
   tookMs: number;
   ended: boolean;
+  /** Whether it is decided if this replica has taken part. */
+  isCounted: boolean;
 }
 
 const REQUEST_TIMEOUT_MS = 10_000;
@@ -66,6 +70,8 @@ const CHECK_MS = 1_000;
 const SOON_MS = 5_000;
 /** Factor between the time that a hash takes and the shortest pause after it, so that hashing takes at most 1/20 of the time. */
 const PAUSE_FACTOR = 20;
+/** Missed comparisons in a row from which a replica warns. An election or a busy moment can cause a single one. */
+const MISSED_TO_WARN = 2;
 
 export class Comparisons {
   readonly #options: ComparisonsOptions;
@@ -76,6 +82,8 @@ export class Comparisons {
   readonly #requestedGroups = new Set<string>();
   /** Groups that are being compared. There is at most one, because a comparison takes a thread on every member. */
   readonly #runningGroups = new Set<string>();
+  /** Each replica counts its own misses, so that they outlast the leader. */
+  readonly #missed = new Map<string, number>();
   #completedCount = 0;
   #nextCheckMs = 0;
 
@@ -90,6 +98,15 @@ export class Comparisons {
 
   verdict(group: string): CompareVerdict | null {
     return this.#verdicts.get(group) ?? null;
+  }
+
+  /** Comparisons in a row for which this replica has delivered no usable hash; 0 if it is out of service, or the only one. */
+  missed(group: string): number {
+    const { host } = this.#options;
+    const count = this.#missed.get(group) ?? 0;
+    if (count === 0 || host.view(group).condition !== 'ok') return 0;
+    const { voters, others } = host.holders(group);
+    return voters.length + others.length < 2 ? 0 : count;
   }
 
   /** Called at every tick of the node. */
@@ -157,10 +174,13 @@ export class Comparisons {
     );
     const index = armedNodes.length < 2 ? null : host.proposeMarker(group);
     if (index === null) {
+      // No comparison takes place, so this replica misses none.
+      const run = this.#runs.get(group);
+      if (run !== undefined) run.isCounted = true;
       this.#end(group);
       return 0;
     }
-    const responses = await this.#collectReports(group, armedNodes, runtime.monotonicMs() + HASH_MS_MAX);
+    const responses = await this.#collectReports(group, index, armedNodes, runtime.monotonicMs() + HASH_MS_MAX);
     const reports = responses.flatMap(({ report }) => report ?? []);
     const tookMs = Math.max(0, ...responses.map((response) => response.tookMs ?? 0));
     const verdict = compareHashes(reports, index, voters);
@@ -176,12 +196,17 @@ export class Comparisons {
     return tookMs;
   }
 
-  async #collectReports(group: string, armedNodes: readonly string[], deadlineMs: number): Promise<readonly CompareResponse[]> {
+  async #collectReports(
+    group: string,
+    index: number,
+    armedNodes: readonly string[],
+    deadlineMs: number,
+  ): Promise<readonly CompareResponse[]> {
     const { runtime } = this.#options;
     const responses = await Promise.all(
       armedNodes.map(async (name) => {
         while (runtime.monotonicMs() < deadlineMs) {
-          const response = await this.#request(name, { phase: 'hash', group });
+          const response = await this.#request(name, { phase: 'hash', group, index });
           if (response?.report !== undefined) return response;
           if (response === null || response.state === 'none') return null;
           await new Promise<void>((resolve) => runtime.after(POLL_MS, resolve));
@@ -212,7 +237,7 @@ export class Comparisons {
       case 'arm':
         return { armed: await this.#arm(group) };
       case 'hash':
-        return this.#hashResponse(group);
+        return this.#hashResponse(group, request.index);
       case 'verdict':
         this.#applyVerdict(group, request.verdict);
         return {};
@@ -228,8 +253,15 @@ export class Comparisons {
     this.#end(group);
     const applying = host.applying(group);
     if (applying === null || host.view(group).condition !== 'ok') return false;
-    const job = await hashes.prepare(group);
-    const run: HashRun = { job, position: null, hash: null, tookMs: 0, ended: false };
+    let job: HashJob;
+    try {
+      job = await hashes.prepare(group);
+    } catch (error) {
+      this.#options.logger('warn', 'state-not-hashed', { group, error: String(error) });
+      this.#count(group, { isCounted: false }, 'missed');
+      throw error;
+    }
+    const run: HashRun = { job, position: null, hash: null, tookMs: 0, ended: false, isCounted: false };
     this.#end(group);
     this.#runs.set(group, run);
     applying.atMarker(() => this.#begin(group, run));
@@ -267,18 +299,26 @@ export class Comparisons {
       run.hash = hash;
     } catch (error) {
       logger('warn', 'state-not-hashed', { group, error: String(error) });
+      this.#count(group, run, 'missed');
       if (error instanceof StateCorruptionError) host.quarantine(group, error.message);
     }
     cancel();
     run.ended = true;
   }
 
-  #hashResponse(group: string): CompareResponse {
+  #hashResponse(group: string, index: number | undefined): CompareResponse {
     const run = this.#runs.get(group);
     if (run === undefined || (run.ended && run.hash === null)) return { state: 'none' };
     if (run.hash === null || run.position === null) return { state: 'pending' };
     const { hash, scheme } = run.hash;
+    this.#count(group, run, index === undefined || index === run.position.index ? 'delivered' : 'missed');
     return { state: 'done', tookMs: run.tookMs, report: { node: this.#options.self, index: run.position.index, hash, scheme } };
+  }
+
+  #count(group: string, run: Pick<HashRun, 'isCounted'>, outcome: 'delivered' | 'missed'): void {
+    if (run.isCounted) return;
+    run.isCounted = true;
+    this.#missed.set(group, outcome === 'delivered' ? 0 : (this.#missed.get(group) ?? 0) + 1);
   }
 
   #end(group: string): void {
@@ -287,6 +327,7 @@ export class Comparisons {
   }
 
   #endRun(group: string, run: HashRun): void {
+    this.#count(group, run, 'missed');
     if (!run.ended) run.job.cancel();
     run.ended = true;
     if (this.#runs.get(group) !== run) return;
@@ -306,6 +347,19 @@ export class Comparisons {
     const reason = `its state at index ${verdict.index} is not that of the majority (${verdict.sides[0]?.nodes.join(', ') ?? ''})`;
     hashes.markDiverged(group, reason);
     host.quarantine(group, reason);
+  }
+
+  /** Warnings for the cluster status about this node's replicas. */
+  warnings(): readonly Reason[] {
+    const { self, host } = this.#options;
+    const groups = host.groups().filter((group) => this.missed(group) >= MISSED_TO_WARN);
+    return groups.map((group) => ({
+      code: 'replica-not-compared',
+      node: self,
+      group,
+      text: `The replica of group ${group} on ${self} was left out of the last ${this.missed(group)} comparisons: a wrong state would go unnoticed.`,
+      help: `It has to keep up, and hash its state within ${HASH_MS_MAX / 1000} s. Check its lag, disk and CPU, or make the group smaller.`,
+    }));
   }
 
   /** Reasons for the cluster status. Only the leader of a group reports them. */

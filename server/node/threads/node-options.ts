@@ -29,6 +29,8 @@ export interface NodeOptions {
   /** Free and used bytes of the disk, which the caller measures at intervals. */
   readonly disk: () => DiskState;
   readonly processReasons?: (() => readonly Reason[]) | undefined;
+  /** Reasons that leave the verdict as it is. */
+  readonly processWarnings?: (() => readonly Reason[]) | undefined;
   readonly encryption?: EncryptionReporter | undefined;
   readonly relayServer: RelayServer;
   /** Copies most of a large checkpoint on another thread. Without it the consensus thread copies everything. */

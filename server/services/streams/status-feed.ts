@@ -2,7 +2,7 @@
  * Sends the cluster status to all open consoles. It is collected once per interval, however many consoles there are, and not at all if
  * there is none.
  */
-import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
+import type { ClusterStatus, Reason } from '../../../lib/contract/cluster.ts';
 import type { MonotonicMs } from '../../clock/clock.ts';
 import type { Engine } from '../../engine/types.ts';
 
@@ -15,14 +15,23 @@ type Listener = (status: ClusterStatus) => void;
 export class StatusFeed {
   readonly #engine: Engine;
   readonly #monotonicMs: () => MonotonicMs;
+  readonly #warnings: () => readonly Reason[];
   readonly #listeners = new Set<Listener>();
   #timer: NodeJS.Timeout | null = null;
   #isPolling = false;
   #lastSent: { readonly text: string; readonly atMs: number } | null = null;
 
-  constructor(engine: Engine, monotonicMs: () => MonotonicMs) {
+  /** @param warnings returns the reasons that only the API can find, which leave the verdict as it is */
+  constructor(engine: Engine, monotonicMs: () => MonotonicMs, warnings: () => readonly Reason[]) {
+    this.#warnings = warnings;
     this.#engine = engine;
     this.#monotonicMs = monotonicMs;
+  }
+
+  /** The status as users see it. */
+  async current(): Promise<ClusterStatus> {
+    const status = await this.#engine.status();
+    return { ...status, cluster: { ...status.cluster, reasons: [...status.cluster.reasons, ...this.#warnings()] } };
   }
 
   subscribe(listener: Listener): () => void {
@@ -43,7 +52,7 @@ export class StatusFeed {
     if (this.#isPolling) return;
     this.#isPolling = true;
     try {
-      const status = await this.#engine.status();
+      const status = await this.current();
       const text = JSON.stringify(status);
       const nowMs = this.#monotonicMs();
       if (this.#lastSent !== null && this.#lastSent.text === text && nowMs - this.#lastSent.atMs < REPEAT_MS) return;
