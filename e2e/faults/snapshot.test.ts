@@ -137,7 +137,7 @@ test.each(['killed', 'frozen'])('a follower that was %s does not claim to be cur
     const { status } = await rawRequest(`${follower.url}/health/ready`);
     const { json, headers } = await cluster.get(follower, NAMESPACE, outage);
     if (json['value'] === 'old' && /;lag=0\b/.test(String(headers['x-confman-replica']))) claims.add('lag=0');
-    if (json['value'] === 'old' && outage === 'killed' && status === 200) claims.add('ready');
+    if (json['value'] === 'old' && status === 200) claims.add('ready');
     return json['value'] === 'new' && status === 200;
   };
   await until('it has caught up', hasCaughtUp, { timeoutMs: 120_000, intervalMs: 1 });

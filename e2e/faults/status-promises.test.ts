@@ -63,6 +63,21 @@ test('duplicate-cluster, after a restore on every machine', async () => {
   expect((await reports(n2, 'duplicate-cluster')).text).toContain(`${n1.id} at`);
 });
 
+test('duplicate-cluster, at a later join address of a node that has peers', async () => {
+  const { cluster, nodes, reports } = await prepare({ nodes: 3, joining: 1 });
+  const [n1, n2, n3] = nodes;
+  const replaceFlag = (node: typeof n1, old: string, ...flag: readonly string[]): void => {
+    node.spec = { ...node.spec, flags: node.spec.flags.toSpliced(node.spec.flags.indexOf(old), 2, ...flag) };
+  };
+  replaceFlag(n3, '--join', '--initial-cluster', `${n3.id}=${n3.spec.peer}`);
+  for (const node of nodes) node.start();
+  await cluster.ready();
+  await n2.kill();
+  replaceFlag(n2, '--initial-cluster', '--join', `${n1.url},${n3.url}`);
+  n2.start();
+  expect((await reports(n2, 'duplicate-cluster')).text).toContain(`${n3.id} at`);
+});
+
 test('settings-invalid, while a file would stop the next start', async () => {
   const { cluster, nodes, reports, cleared } = await prepare({ nodes: 1 });
   const [node] = nodes;

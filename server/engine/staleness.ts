@@ -6,7 +6,9 @@ import type { GroupView } from './types.ts';
 export const BEHIND_MS_MAX = 4_000;
 
 /** Time that an election may take, with one split vote. Short timeouts do not make disks and connections faster. */
-const ELECTION = { timeouts: 3, msMin: 3_000 } as const;
+export function electionMsMax(electionTimeoutMs: number): number {
+  return Math.max(3_000, 3 * electionTimeoutMs);
+}
 
 function silenceMsMax(role: GroupView['role'], electionTimeoutMs: number): number {
   return electionTimeoutMs * (role === 'read-replica' ? READ_REPLICA_FRESH_TIMEOUTS : 1);
@@ -32,7 +34,7 @@ export function isLongStale(
 ): boolean {
   const cutOffMs = (contactMs ?? openMs) - silenceMsMax(role, electionTimeoutMs);
   const overdueMs = Math.min(stalledMs, openMs) - BEHIND_MS_MAX;
-  return Math.max(cutOffMs, overdueMs) > Math.max(ELECTION.msMin, ELECTION.timeouts * electionTimeoutMs);
+  return Math.max(cutOffMs, overdueMs) > electionMsMax(electionTimeoutMs);
 }
 
 /** Time since a replica was last known to be current; null if it has not been since its start. */

@@ -7,18 +7,20 @@ import { httpFetch } from '../../lib/client/node/http-fetch.ts';
 import { linkedSignal } from '../../lib/kernel/on-abort.ts';
 import { responseProof, isSameProof, joinKey, requestProof } from '../auth/join-proof.ts';
 import type { NodeSettings } from '../libraries/config/node-settings.ts';
+import type { InitialMember } from '../replica/cluster/formation.ts';
 import type { FindPeers } from '../replica/cluster/joining.ts';
 
 const REQUEST_TIMEOUT_MS = 5000;
 const RESPONSE_BYTES_MAX = 64 * 1024;
 
-/** @returns a function that asks one address after the other; it rejects with the responses or errors of all of them */
+/** @returns a function that asks one address after the other; if none names a peer, it rejects with all responses or errors */
 export function findPeers(settings: Pick<NodeSettings, 'id' | 'join' | 'peerTls'>, secret: string): FindPeers {
   const key = joinKey(secret);
-  return async (signal) => {
+  return async (signal, addresses) => {
     // Only a node that joins needs the schemas, which take a while to load.
     const { JoinAnswer } = await import('../../lib/contract/schemas/cluster.ts');
     const errors: string[] = [];
+    const found = new Map<string, InitialMember>();
     const { fetch, close } = httpFetch({ ca: authorities(settings) });
     try {
       for (const base of settings.join) {
@@ -45,7 +47,8 @@ export function findPeers(settings: Pick<NodeSettings, 'id' | 'join' | 'peerTls'
             errors.push(`${base} answers, but does not know this cluster-secret`);
             continue;
           }
-          return peers.map(({ id, peer }) => ({ name: id, peer }));
+          for (const { id, peer } of peers) found.set(`${id}=${peer}`, { name: id, peer });
+          if (addresses === 'first') break;
         } catch (error) {
           errors.push(`${base}: ${describeError(error)}`);
         } finally {
@@ -55,6 +58,7 @@ export function findPeers(settings: Pick<NodeSettings, 'id' | 'join' | 'peerTls'
     } finally {
       await close();
     }
+    if (found.size > 0) return [...found.values()];
     throw new Error(`No way into the cluster: ${errors.join('; ')}.`);
   };
 }

@@ -105,7 +105,7 @@ export class StatusCollector {
       members
         .filter(({ name }) => name !== self)
         .map(async ({ name }) => {
-          const report = await this.#fetchReport(name, timeoutMs);
+          const report = await this.fetchReport(name, timeoutMs);
           const now = runtime.monotonicMs();
           if (report !== null) this.#lastReports.set(name, { report, atMs: now });
           const last = this.#lastReports.get(name);
@@ -136,7 +136,7 @@ export class StatusCollector {
     return [...new Set([...this.#options.host.groups(), ...listed])].toSorted();
   }
 
-  async #fetchReport(node: string, timeoutMs: number): Promise<NodeReport | null> {
+  async fetchReport(node: string, timeoutMs: number): Promise<NodeReport | null> {
     if (this.#options.transport.state(node)?.connected !== true) return null;
     try {
       const response = await this.#options.transport.request(node, METHOD_STATUS, packEnvelope({}), { timeoutMs });

@@ -45,8 +45,6 @@ export class ConsensusNode implements NodeServices {
   #bootstrap: Bootstrap | null = null;
   #phase: NodePhase = 'forming';
   #phaseDetail = '';
-  /** Groups that have to catch up before the node is ready. A new one would make all followers unready at once. */
-  #startGroups: readonly string[] = [];
   /** Groups and tasks of this node; null until it belongs to a cluster. */
   #serving: Serving | null = null;
 
@@ -153,7 +151,6 @@ export class ConsensusNode implements NodeServices {
     this.#serving = serving;
     await serving.open();
     if (this.#stop.signal.aborted) return;
-    this.#startGroups = [...(this.host?.groups() ?? [])];
     this.#phase = 'serving';
     this.#phaseDetail = '';
     this.#bootstrap = null;
@@ -280,8 +277,7 @@ export class ConsensusNode implements NodeServices {
   }
 
   async health(): Promise<readonly HealthCheck[]> {
-    const behind = this.#startGroups.find((group) => this.host?.replica(group)?.isCatchingUp === true);
-    const backlog = behind === undefined ? null : `has not caught up in group ${behind} since its start`;
+    const backlog = (await this.#serving?.readiness.fault()) ?? null;
     return healthChecks(this.#healthInput(), this.#serving?.status.applyStall() ?? backlog);
   }
 

@@ -13,6 +13,7 @@ import { commonMemberLevel } from '../node/levels.ts';
 import { Maintenance } from '../node/maintenance.ts';
 import { MemberAddresses } from './cluster/member-addresses.ts';
 import { DuplicateClusters } from './cluster/duplicate-clusters.ts';
+import { GroupReadiness } from './cluster/group-readiness.ts';
 import { Handover } from './cluster/handover.ts';
 import { Members } from './cluster/members.ts';
 import type { NodeClock } from '../node/node-clock.ts';
@@ -35,6 +36,7 @@ export interface ServingOptions extends ConsensusNodeOptions {
 export class Serving {
   readonly host: ReplicaHost;
   readonly status: StatusCollector;
+  readonly readiness: GroupReadiness;
   readonly comparisons: Comparisons | null;
   readonly #options: ServingOptions;
   readonly #groupManager: GroupManager;
@@ -80,7 +82,13 @@ export class Serving {
     const isStalled = (group: string): boolean => this.status.isStalled(group);
     this.#handover = new Handover({ ...taskOptions, isFull: () => disk().full, isStalled, status, electionTimeoutMs });
     this.#addresses = new MemberAddresses(taskOptions);
-    this.#duplicates = new DuplicateClusters(options);
+    this.#duplicates = new DuplicateClusters(taskOptions);
+    this.readiness = new GroupReadiness({
+      ...taskOptions,
+      electionTimeoutMs,
+      groups: () => this.#groupManager.assignedGroups(),
+      fetchReport: (node, timeoutMs) => this.status.fetchReport(node, timeoutMs),
+    });
     this.status = new StatusCollector({
       ...taskOptions,
       groups: () => this.#groupManager.listedGroups(),
@@ -128,6 +136,7 @@ export class Serving {
     this.#handover.tick();
     this.#addresses.tick();
     this.#duplicates.tick();
+    this.readiness.tick();
     this.status.tick();
   }
 

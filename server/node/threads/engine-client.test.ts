@@ -68,24 +68,6 @@ test('an outage makes a replica stale, but does not count as a stall once contac
   expect(client.view('default')).toMatchObject({ stale: true, longStale: true });
 });
 
-test('a leader that has just stepped down has not long been stale, however long ago it last followed', async () => {
-  let seconds = 1;
-  const clock = vi.spyOn(process, 'hrtime').mockImplementation(() => [seconds, 0]);
-  onTestFinished(() => clock.mockRestore());
-  const view = { term: 1, commitIndex: 1, appliedIndex: 1, commonIndex: 0, role: 'leader', level: 1, leader: null, contactMs: 0 };
-  const host = new EngineHost({ runtime: { monotonicMs: processNowMs }, staleAfterMs: 1, services: { view: () => view } } as never);
-  const { port1 } = new MessageChannel();
-  onTestFinished(() => port1.close());
-  const client = await serving(new SharedStatus(host.connect(port1).sharedStatus));
-  seconds += 60;
-  host.publish('default');
-  Object.assign(view, { role: 'follower', contactMs: 60_000 });
-  host.publish('default');
-  expect(client.view('default')).toMatchObject({ stale: true, longStale: false });
-  seconds += 4;
-  expect(client.view('default').longStale).toBe(true);
-});
-
 test('a replaced state file is not read once the shared status names its successor', async () => {
   const sharedStatus = new SharedStatus();
   const client = await serving(sharedStatus);

@@ -152,7 +152,6 @@ export class EngineClient implements Engine {
     const contactMs = row.contactAtMs === null ? null : Math.max(0, Math.round(nowMs - row.contactAtMs));
     const cutOff = isCutOff(row.role, contactMs, this.#init.staleAfterMs);
     const behindMs = row.behindSinceMs === null ? 0 : Math.max(0, nowMs - row.behindSinceMs);
-    const silentMs = row.ledAtMs === null ? contactMs : Math.min(contactMs ?? Infinity, nowMs - row.ledAtMs);
     const stalledMs = nowMs - (row.stalledSinceMs ?? nowMs);
     return {
       group,
@@ -168,7 +167,7 @@ export class EngineClient implements Engine {
       cutOff,
       behindMs,
       stale: isStale(cutOff, behindMs),
-      longStale: isLongStale({ role: row.role, contactMs: silentMs, stalledMs }, nowMs - openGroup.openedAtMs, this.#init.staleAfterMs),
+      longStale: isLongStale({ role: row.role, contactMs, stalledMs }, nowMs - openGroup.openedAtMs, this.#init.staleAfterMs),
     };
   }
 

@@ -39,7 +39,6 @@ export class EngineHost {
   readonly #backlogs: { readonly backlog: Backlog; contactAtMs: number | null }[] = [];
   /** Likewise, with each commit dated when this node learned of it. */
   readonly #stalls: Backlog[] = [];
-  readonly #ledAtMs: (number | null)[] = [];
   readonly #sharedStatus = new SharedStatus();
   /** Clients by their index in the shared status; null if the thread has exited and its index is free. */
   readonly #clients: (Client | null)[] = [];
@@ -147,7 +146,6 @@ export class EngineHost {
     const contactAtMs = view.contactMs === null ? null : nowMs - view.contactMs;
     const generation = this.#openedGroups.get(group)?.generation ?? 0;
     const { term, commitIndex, appliedIndex, commonIndex, role, condition, level } = view;
-    if (role === 'leader') this.#ledAtMs[slot] = contactAtMs;
     const row = {
       term,
       commitIndex,
@@ -159,7 +157,6 @@ export class EngineHost {
       leader: leader < 0 ? null : leader,
       contactAtMs,
       behindSinceMs: this.#behindSinceMs(slot, view, contactAtMs, nowMs),
-      ledAtMs: this.#ledAtMs[slot] ?? null,
       stalledSinceMs: (this.#stalls[slot] ??= new Backlog()).update(commitIndex, appliedIndex, nowMs),
       generation,
     };

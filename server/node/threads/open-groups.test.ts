@@ -15,7 +15,6 @@ const ROW: SharedStatusRow = {
   contactAtMs: null,
   behindSinceMs: null,
   stalledSinceMs: null,
-  ledAtMs: null,
   generation: 0,
 };
 const OPENED: GroupOpened = { group: 'default', slot: 0, path: null, generation: 0, identity: null };

@@ -12,7 +12,6 @@ const row: SharedStatusRow = {
   contactAtMs: 123,
   behindSinceMs: 456,
   stalledSinceMs: 789,
-  ledAtMs: 12,
   generation: 9,
   level: 3,
 };

@@ -11,7 +11,7 @@ const ROLES = ['leader', 'follower', 'candidate', 'learner', 'read-replica'] as 
 export type SharedStatusRole = (typeof ROLES)[number];
 
 /** Offsets in a slot of fields that need 64 bits. */
-const LONG = { term: 0, commit: 1, applied: 2, common: 3, contactAt: 4, behindSince: 5, stalledSince: 6, ledAt: 7 } as const;
+const LONG = { term: 0, commit: 1, applied: 2, common: 3, contactAt: 4, behindSince: 5, stalledSince: 6 } as const;
 /** Offsets in a slot of fields that fit in 32 bits, which are cheaper to read. */
 const SHORT = { role: 0, condition: 1, leader: 2, generation: 3, level: 4, sequence: 5 } as const;
 
@@ -40,8 +40,6 @@ export interface SharedStatusRow {
   readonly behindSinceMs: number | null;
   /** Like `behindSinceMs`, but from when this replica learned of the commit, so an outage does not count. */
   readonly stalledSinceMs: number | null;
-  /** Its last contact with a quorum as the leader, which `contactAtMs` forgets when it steps down. */
-  readonly ledAtMs: number | null;
   readonly generation: number;
   readonly level: number;
 }
@@ -110,7 +108,6 @@ export class SharedStatus {
   #load(slot: number): SharedStatusRow {
     const [leader, contactAt] = [this.#short(slot, SHORT.leader), this.#long(slot, LONG.contactAt)];
     const behindSince = this.#long(slot, LONG.behindSince);
-    const ledAt = this.#long(slot, LONG.ledAt);
     const stalledSince = this.#long(slot, LONG.stalledSince);
     return {
       term: this.#long(slot, LONG.term),
@@ -122,7 +119,6 @@ export class SharedStatus {
       leader: leader < 0 ? null : leader,
       contactAtMs: contactAt < 0 ? null : contactAt,
       behindSinceMs: behindSince < 0 ? null : behindSince,
-      ledAtMs: ledAt < 0 ? null : ledAt,
       stalledSinceMs: stalledSince < 0 ? null : stalledSince,
       generation: this.generation(slot),
       level: this.level(slot),
@@ -141,7 +137,6 @@ export class SharedStatus {
     if (last.leader !== row.leader) this.#storeShort(slot, SHORT.leader, row.leader ?? -1);
     if (last.contactAtMs !== row.contactAtMs) this.#storeLong(slot, LONG.contactAt, row.contactAtMs);
     if (last.behindSinceMs !== row.behindSinceMs) this.#storeLong(slot, LONG.behindSince, row.behindSinceMs);
-    if (last.ledAtMs !== row.ledAtMs) this.#storeLong(slot, LONG.ledAt, row.ledAtMs);
     if (last.stalledSinceMs !== row.stalledSinceMs) this.#storeLong(slot, LONG.stalledSince, row.stalledSinceMs);
     if (last.generation !== row.generation) this.#storeShort(slot, SHORT.generation, row.generation);
     if (last.level !== row.level) this.#storeShort(slot, SHORT.level, row.level);

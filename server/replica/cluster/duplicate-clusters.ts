@@ -2,14 +2,19 @@
 import type { Reason } from '../../../lib/contract/cluster.ts';
 import type { Runtime } from '../../node/runtime.ts';
 import type { PeerTransport } from '../../peers/types.ts';
+import type { ReplicaHost } from '../loop/host.ts';
 import type { IdentityManager } from '../loop/identity.ts';
+import type { InitialMember } from './formation.ts';
 import type { FindPeers } from './joining.ts';
 
 const PROBE_INTERVAL_MS = 5_000;
+/** A node with peers asks its `join` addresses less often, because it does so for as long as it runs. */
+const LOOK_UP_INTERVAL_MS = 60_000;
 
 interface DuplicateClustersOptions {
   readonly name: string;
-  readonly initialMembers: readonly { readonly name: string; readonly peer: string }[];
+  readonly initialMembers: readonly InitialMember[];
+  readonly host: Pick<ReplicaHost, 'members'>;
   readonly join: FindPeers | null;
   readonly signal: AbortSignal;
   readonly identity: IdentityManager;
@@ -21,6 +26,9 @@ export class DuplicateClusters {
   readonly #options: DuplicateClustersOptions;
   #reasons: readonly Reason[] = [];
   #nextProbeMs = -Infinity;
+  /** The peers that the `join` addresses named last. */
+  #found: readonly InitialMember[] = [];
+  #nextLookUpMs = -Infinity;
 
   constructor(options: DuplicateClustersOptions) {
     this.#options = options;
@@ -35,11 +43,18 @@ export class DuplicateClusters {
   }
 
   async #probeAll(): Promise<void> {
-    const { name: self, initialMembers, join, signal, transport, runtime } = this.#options;
+    const { name: self, initialMembers, host, join, signal, transport, runtime } = this.#options;
     this.#nextProbeMs = Infinity;
     // A node that has joined is alone only after a restore, a recovery or the removal of all others.
-    const peers = join !== null && transport.states().size === 0 ? await join(signal).catch(() => []) : initialMembers;
-    const absent = peers.filter(({ name }) => name !== self && transport.state(name)?.connected !== true);
+    if (join !== null && (transport.states().size === 0 || runtime.monotonicMs() >= this.#nextLookUpMs)) {
+      this.#found = await join(signal, 'all').catch(() => []);
+      this.#nextLookUpMs = runtime.monotonicMs() + LOOK_UP_INTERVAL_MS;
+      if (signal.aborted) return;
+    }
+    const isPresent = ({ name }: InitialMember): boolean => name === self || transport.state(name)?.connected === true;
+    // The other cluster may use the same names.
+    const isMember = ({ name, peer }: InitialMember): boolean => host.members().some((one) => one.name === name && one.peer === peer);
+    const absent = [...initialMembers.filter((one) => !isPresent(one)), ...this.#found.filter((one) => !isPresent(one) || !isMember(one))];
     this.#reasons = (await Promise.all(absent.map(async ({ name, peer }) => this.#probe(name, peer)))).flat();
     this.#nextProbeMs = runtime.monotonicMs() + PROBE_INTERVAL_MS;
   }

@@ -36,8 +36,8 @@ export type JoinReply =
   /** The node has to keep asking. The reason may disappear by itself, or an administrator may remove it. */
   | { readonly kind: 'wait'; readonly detail: string };
 
-/** Finds the peer ports of the cluster. Rejects with a reason for people to read. */
-export type FindPeers = (signal: AbortSignal) => Promise<readonly InitialMember[]>;
+/** Finds the peer ports that the first responding `join` address names, or that all of them name. Rejects with a reason for people to read. */
+export type FindPeers = (signal: AbortSignal, addresses: 'first' | 'all') => Promise<readonly InitialMember[]>;
 
 export interface JoiningOptions extends Omit<FormationOptions, 'clusterName' | 'list'> {
   readonly find: FindPeers;
@@ -83,7 +83,7 @@ export class Joining {
   async #lookUpPeers(): Promise<void> {
     const { find, transport, self, signal } = this.#options;
     try {
-      this.#peers = (await find(signal)).filter(({ name }) => name !== self.name);
+      this.#peers = (await find(signal, 'first')).filter(({ name }) => name !== self.name);
       transport.setPeers(this.#peers.map(({ name, peer }) => ({ name, address: peer })));
     } catch (error) {
       if (!signal.aborted && this.#peers.length === 0) this.#reportWaiting(error instanceof Error ? error.message : String(error));

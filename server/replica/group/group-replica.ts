@@ -8,7 +8,7 @@
 import { assert } from '../../../lib/kernel/assert.ts';
 import type { ProposeOutcome, ReplicaCondition } from '../../engine/types.ts';
 import type { GroupLog, GroupWrite } from '../../log/types.ts';
-import { isMember } from '../../raft/confchange.ts';
+import { isMember, quorumIndex } from '../../raft/confchange.ts';
 import { RawNode } from '../../raft/raw-node.ts';
 import type {
   ConfChange,
@@ -125,6 +125,8 @@ export class GroupReplica {
   readonly #pace: ApplyPace;
   #stagedSnapshot: StagedState | null = null;
   readonly #contact: LeaderContact;
+  /** When each peer last responded to this replica as the leader of its term. */
+  readonly #respondedMs = new Map<PeerId, number>();
   /** Time at which this replica last had applied everything that it knew to be committed. */
   #caughtUpMs: number;
   #lastRole: string;
@@ -238,6 +240,8 @@ export class GroupReplica {
     for (const message of messages) {
       this.#core.step(message);
       if (message.type === 'app' || message.type === 'heartbeat' || message.type === 'snap') this.#noteContact(message);
+      else if ((message.type === 'app-resp' || message.type === 'heartbeat-resp') && message.term === this.#core.term)
+        this.#respondedMs.set(message.from, this.#runtime.monotonicMs());
     }
   }
 
@@ -245,8 +249,18 @@ export class GroupReplica {
     if (this.#core.leader !== message.from) return;
     // A replica that awaits its first state serves nothing, and a read replica has its `Freshness`.
     if (!isMember(this.#core.confState, this.#self) || this.isReadReplica) return this.#contact.confirm(0);
-    const request = this.#contact.onMessage(message.type === 'app' ? message.commit : 0);
-    if (request !== null) this.reads.push(request);
+    this.#request(this.#contact.onMessage(message.type === 'app' ? message.commit : 0));
+  }
+
+  /** Keeps the contact of a leader, from which it goes on counting once it is deposed. */
+  #noteQuorum(): void {
+    const nowMs = this.#runtime.monotonicMs();
+    const atMs = quorumIndex(this.#core.confState, (id) => (id === this.#self ? nowMs : (this.#respondedMs.get(id) ?? 0)));
+    this.#request(this.#contact.onMessage(0, atMs));
+  }
+
+  #request(read: PendingRead | null): void {
+    if (read !== null) this.reads.push(read);
   }
 
   /**
@@ -260,8 +274,9 @@ export class GroupReplica {
     this.#core.tick(isHeartbeatDue);
     for (let missed = 1; missed < due && this.#core.role === 'leader'; missed += 1) this.#core.tick();
     const { isReadReplica } = this;
-    const request = isReadReplica ? this.#freshness.nextRequest(this.#runtime.monotonicMs(), this.machine.applied().index) : null;
-    if (request !== null) this.reads.push(request);
+    if (this.#core.role === 'leader') this.#noteQuorum();
+    if (isReadReplica) this.#request(this.#freshness.nextRequest(this.#runtime.monotonicMs(), this.machine.applied().index));
+    else if (isMember(this.#core.confState, this.#self)) this.#request(this.#contact.poll(this.#core.commit));
     if (this.proposals.queued + this.proposals.pending + this.reads.size === 0) return;
     const now = this.#runtime.monotonicMs();
     this.proposals.expire(now, (proposal) => Math.max(0, now - proposal.deadlineMs));
@@ -312,6 +327,11 @@ export class GroupReplica {
     if (!this.serving) return;
     this.#core.reportSnapshot(peer, ok);
     this.#callbacks.wake();
+  }
+
+  /** Records that a snapshot begins to arrive. Its entries are committed. */
+  expectSnapshot(index: number): void {
+    if (index > this.#core.commit && this.machine.applied().index > 0 && !this.isReadReplica) this.#contact.onSnapshot(index);
   }
 
   /** Takes a snapshot that has arrived completely. The core decides whether it is still needed. */
@@ -409,7 +429,8 @@ export class GroupReplica {
 
   #onRoleChanged(role: string): void {
     if (role === 'candidate' && this.#lastRole !== 'candidate') this.#counters.elections += 1;
-    if (role === 'leader') this.#contact.onElected();
+    this.#respondedMs.clear();
+    if (role === 'leader') this.#noteQuorum();
     this.#lastRole = role;
     this.#counters.leaderChanges += 1;
     const { term, leader } = this.#core;
@@ -450,6 +471,7 @@ export class GroupReplica {
     this.#stagedSnapshot = null;
     this.#storage.install(this.group, staged, this.#state, (state) => {
       this.#state = state;
+      this.#contact.onSnapshot(snapshot.index);
       this.applying.markCommitted(snapshot.index);
       this.proposals.skipTo(snapshot.index);
       this.#core.appliedTo(snapshot.index);
@@ -533,10 +555,14 @@ export class GroupReplica {
     return Math.max(this.#core.commit, this.#contact.commitIndex);
   }
 
-  /** Whether it may still lack entries that were committed before its start. False until it has known a leader. */
+  /** Whether it is in contact with its leader or quorum, and has applied what it missed. Not for read replicas. */
+  get isCurrent(): boolean {
+    return this.#contact.isInContact && this.#contact.hasCaughtUp(this.machine.applied().index);
+  }
+
+  /** Whether it is in contact, but not current yet. */
   get isCatchingUp(): boolean {
-    const hasKnownLeader = this.#core.leader !== null || this.#contact.ageMs() !== null;
-    return this.serving && hasKnownLeader && !this.#contact.hasCaughtUp(this.machine.applied().index);
+    return this.#contact.isInContact && !this.isCurrent;
   }
 
   lagMs(): number {

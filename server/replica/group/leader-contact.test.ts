@@ -26,5 +26,13 @@ test('follows the commit index of appends, but does not trust those that come af
   const request = contact.onMessage(61);
   expect(contact.ageMs()).toBe(1001);
   request!.settle({ kind: 'ok', index: 900, term: 2 });
-  expect([contact.ageMs(), contact.commitIndex, contact.hasCaughtUp(60)]).toEqual([0, 900, true]);
+  expect([contact.ageMs(), contact.commitIndex, contact.hasCaughtUp(60)]).toEqual([0, 900, false]);
+});
+
+test('ignores a response that it reads after a freeze', () => {
+  const { clock, contact } = started();
+  const request = contact.onMessage(0);
+  clock.nowMs = 60_000;
+  request!.settle({ kind: 'ok', index: 50, term: 2 });
+  expect([contact.ageMs(), contact.hasCaughtUp(50)]).toEqual([null, false]);
 });

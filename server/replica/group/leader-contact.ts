@@ -1,6 +1,7 @@
 /**
- * What a follower knows of its leader. A heartbeat names no commit index beyond the follower's own log, so it hides a backlog or a pending
- * snapshot. After a start or a silence, contact therefore resumes only once a read index has shown how far the leader is.
+ * What a follower knows of its leader, and a leader of its quorum. A heartbeat names no commit index beyond the follower's own log, so it
+ * hides a backlog or a pending snapshot, and a process that was frozen reads old messages. After a start or a silence, contact therefore
+ * resumes only once a read index has shown how far the group is.
  */
 import type { MonotonicMs } from '../../clock/clock.ts';
 import type { PendingRead } from '../../node/read-index-queue.ts';
@@ -10,8 +11,8 @@ export class LeaderContact {
   readonly #monotonicMs: () => MonotonicMs;
   #contactMs: number | null = null;
   #commitIndex = 0;
-  /** The leader's commit index at the first contact; null before it. */
-  #startIndex: number | null = null;
+  /** The first read index after the last start, silence or snapshot; null until it is known. */
+  #catchUpIndex: number | null = null;
   #isRequesting = false;
 
   constructor(timeoutMs: number, monotonicMs: () => MonotonicMs) {
@@ -28,41 +29,56 @@ export class LeaderContact {
     return this.#isRequesting;
   }
 
+  get isInContact(): boolean {
+    return (this.ageMs() ?? Infinity) <= this.#timeoutMs;
+  }
+
   /** Time since the last contact; null if there was none. */
   ageMs(): number | null {
     return this.#contactMs === null ? null : this.#monotonicMs() - this.#contactMs;
   }
 
-  /** Whether the replica has applied what was committed before its start. */
+  /** Whether the replica has applied what it missed before its last start, silence or snapshot. */
   hasCaughtUp(appliedIndex: number): boolean {
-    return appliedIndex >= (this.#startIndex ?? Infinity);
+    return appliedIndex >= (this.#catchUpIndex ?? Infinity);
   }
 
-  /** A leader has every committed entry in its log. */
-  onElected(): void {
-    this.#startIndex ??= 0;
+  /** Records that a snapshot begins to arrive, or was installed. */
+  onSnapshot(index: number): void {
+    this.#commitIndex = Math.max(this.#commitIndex, index);
+    this.#catchUpIndex = null;
   }
 
-  /** Records a message of the leader. @returns the read index request to send, if one is due */
-  onMessage(commitIndex: number): PendingRead | null {
-    if ((this.ageMs() ?? Infinity) <= this.#timeoutMs) {
-      this.confirm(commitIndex);
-      return null;
-    }
+  /** Records a message of the leader, or the responses of a quorum. @returns the read index request to send, if one is due */
+  onMessage(commitIndex: number, atMs: MonotonicMs = this.#monotonicMs()): PendingRead | null {
+    if (!this.isInContact) return this.#request();
+    this.confirm(commitIndex, atMs);
+    return null;
+  }
+
+  /** The read index request to send at this tick, if one is due. A replica whose log lacks committed entries may get only heartbeats. */
+  poll(loggedCommitIndex: number): PendingRead | null {
+    return (this.#catchUpIndex === null || loggedCommitIndex < this.#commitIndex) && this.isInContact ? this.#request() : null;
+  }
+
+  #request(): PendingRead | null {
     if (this.#isRequesting) return null;
     this.#isRequesting = true;
+    const deadlineMs = this.#monotonicMs() + this.#timeoutMs;
     return {
-      deadlineMs: this.#monotonicMs() + this.#timeoutMs,
+      deadlineMs,
       settle: (outcome) => {
         this.#isRequesting = false;
-        if (outcome.kind === 'ok') this.confirm(outcome.index);
+        // A process that was frozen can read the response before it expires the request.
+        if (outcome.kind !== 'ok' || this.#monotonicMs() > deadlineMs) return;
+        if (this.#catchUpIndex === null || !this.isInContact) this.#catchUpIndex = outcome.index;
+        this.confirm(outcome.index);
       },
     };
   }
 
-  confirm(commitIndex: number): void {
-    this.#contactMs = this.#monotonicMs();
+  confirm(commitIndex: number, atMs: MonotonicMs = this.#monotonicMs()): void {
+    this.#contactMs = Math.max(this.#contactMs ?? atMs, atMs);
     this.#commitIndex = Math.max(this.#commitIndex, commitIndex);
-    this.#startIndex ??= commitIndex;
   }
 }

@@ -124,6 +124,16 @@ export class GroupManager {
     return this.#list;
   }
 
+  /** The groups that the applied registry assigns to this node, including those that it has yet to open. */
+  assignedGroups(): readonly string[] {
+    const { host, lister, name } = this.#options;
+    const main = host.replica(DEFAULT_GROUP);
+    const listed = main?.serving === true ? lister.list(main.machine).groups : [];
+    // A successor or a restored node can hold a group that names other nodes.
+    const isOurs = ({ id, members }: ListedGroup): boolean => members?.includes(name) !== false || host.condition(id) === 'ok';
+    return [DEFAULT_GROUP, ...listed.filter((group) => !group.removed && isOurs(group)).map(({ id }) => id)];
+  }
+
   #listedEpoch(): number {
     const main = this.#options.host.replica(DEFAULT_GROUP);
     return main?.serving === true ? this.#options.lister.epoch(main.machine) : this.#epoch;

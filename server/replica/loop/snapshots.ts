@@ -156,6 +156,7 @@ export async function receiveSnapshot(
     const { term, index } = message.snapshot;
     throw new PeerReplyError('of-a-later-term', `the copy is at ${term}:${index}, but was announced in term ${message.term}`);
   }
+  host.replica(group)?.expectSnapshot(message.snapshot.index);
   const staged = await storage.stage(group, message.snapshot, stream.chunks, sizeBytes).catch((error: unknown) => {
     throw error instanceof SnapshotSpaceError ? new PeerReplyError('no-space', error.message) : error;
   });
