@@ -26,6 +26,7 @@ export const NIGHTLY = {
   'e2e/rollouts/upgrade.test.ts': 'it builds and upgrades a release; the API tests of permits send its requests',
   'e2e/faults/status-advice.test.ts': 'it starts five clusters to follow the advice of the status',
   'e2e/faults/status-advice-changes.test.ts': 'the same, for changes of members and versions',
+  'e2e/faults/status-warnings.test.ts': 'the same, for warnings',
   'e2e/failover/lagging-journey.spec.ts': 'the tutorial on a lagging node; held-follower and acknowledged-steps test that promise',
   'e2e/failover/shared-values.spec.ts': 'it combines sharing with a second group and lag, on its own cluster',
   'e2e/failover/demo.spec.ts': 'the demo data; other files test its reviews and rollouts',

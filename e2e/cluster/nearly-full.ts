@@ -4,7 +4,7 @@ import type { NodeProcess } from './node-process.ts';
 
 /** Restarts a node with a `state-bytes-max` of which its state takes 85%. @returns that limit */
 export async function makeNearlyFull(cluster: RealCluster, node: NodeProcess): Promise<number> {
-  const size = async (): Promise<number> => Number(await cluster.metric(node, 'confman_state_bytes'));
+  const size = async (): Promise<number> => cluster.metric(node, 'confman_state_bytes');
   const before = await size();
   // The limit cannot be below 1 MiB.
   await until('it is written', async () => (await cluster.put(node, 'large', 'k', 'x'.repeat(900_000))).status < 300);
