@@ -1,7 +1,8 @@
 /**
  * `npm run bench:console` checks the console's budgets on a production build and a real cluster: the JavaScript that the first load of an
- * entry list needs, a table of 50 000 entries, and the cost of a satisfied token for a page.
+ * entry list needs, a table of 50 000 entries, the cost of a satisfied token for a page, and pages among thousands of services.
  */
+import { parseArgs } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import { type Browser, type Page, chromium } from '@playwright/test';
 import { paths } from '../components/shell/paths.ts';
@@ -10,6 +11,8 @@ import { type ConfmanClient, createClient } from '../lib/client/create-client.ts
 import { ensureBuilt, PARTS } from '../scripts/build.mjs';
 import { systemChromium } from '../scripts/browser.mjs';
 import { spreadOf } from './stats.ts';
+import { measureScale } from './parts/console-scale.ts';
+import { type Finding, signedIn } from './parts/console-session.ts';
 
 const ENTRIES = 50_000;
 const BATCH = 128;
@@ -17,13 +20,6 @@ const NAMESPACE = 'bench/many';
 const SMALL = 'bench/few';
 const SERVER_ROUNDS = 40;
 const SCROLL_STEPS = 120;
-
-interface Finding {
-  readonly what: string;
-  readonly value: string;
-  readonly budget: string;
-  readonly met: boolean;
-}
 
 async function fill(client: ConfmanClient): Promise<void> {
   for (let from = 0; from < ENTRIES; from += BATCH) {
@@ -34,13 +30,6 @@ async function fill(client: ConfmanClient): Promise<void> {
     await client.config.batch(NAMESPACE, { operations });
   }
   for (let at = 0; at < 20; at += 1) await client.config.put(SMALL, `key-${at}`, { value: 'x' });
-}
-
-async function signedIn(browser: Browser, url: string, key: string): Promise<Page> {
-  const context = await browser.newContext({ viewport: { width: 1280, height: 800 } });
-  const response = await context.request.post(`${url}/api/v1/session`, { data: { key }, headers: { origin: url } });
-  if (response.status() !== 200) throw new Error(`signing in answered ${response.status()}`);
-  return context.newPage();
 }
 
 /** Measures what the browser loads before anybody uses the page. */
@@ -141,20 +130,43 @@ async function tokenCost(page: Page, url: string, client: ConfmanClient): Promis
   };
 }
 
-await ensureBuilt(PARTS);
-const cluster = await Cluster.start();
-const executablePath = systemChromium();
-const browser = await chromium.launch({ args: ['--no-sandbox'], ...(executablePath === null ? {} : { executablePath }) });
-try {
-  const { url } = cluster.node('n1');
-  const client = createClient({ endpoints: [url], key: cluster.adminKey });
-  await fill(client);
-  const page = await signedIn(browser, url, cluster.adminKey);
-  const findings = [await firstLoad(page, url), ...(await largeTable(page, url)), await tokenCost(page, url, client)];
+async function measureEntries(browser: Browser): Promise<readonly Finding[]> {
+  const cluster = await Cluster.start();
+  try {
+    const { url } = cluster.node('n1');
+    const client = createClient({ endpoints: [url], key: cluster.adminKey });
+    await fill(client);
+    const page = await signedIn(browser, url, cluster.adminKey);
+    const findings = [await firstLoad(page, url), ...(await largeTable(page, url)), await tokenCost(page, url, client)];
+    await page.context().close();
+    return findings;
+  } finally {
+    await cluster.stop();
+  }
+}
+
+function report(findings: readonly Finding[]): void {
   for (const { what, value, budget, met } of findings)
     process.stdout.write(`${met ? 'ok  ' : 'OVER'}  ${what}: ${value} (budget ${budget})\n`);
   if (findings.some(({ met }) => !met)) process.exitCode = 1;
+}
+
+const { only, services } = parseArgs({
+  options: { only: { type: 'string' }, services: { type: 'string', default: '50,500,5000' } },
+}).values;
+const sizes = services
+  .split(',')
+  .map(Number)
+  .toSorted((a, b) => a - b);
+if (!sizes.every((size) => Number.isInteger(size) && size >= 50)) throw new Error('--services takes numbers from 50, such as 50,500');
+if (only !== undefined && only !== 'entries' && only !== 'services') throw new Error('--only takes entries or services');
+
+await ensureBuilt(PARTS);
+const executablePath = systemChromium();
+const browser = await chromium.launch({ args: ['--no-sandbox'], ...(executablePath === null ? {} : { executablePath }) });
+try {
+  if (only !== 'services') report(await measureEntries(browser));
+  if (only !== 'entries') report(await measureScale(browser, sizes));
 } finally {
   await browser.close();
-  await cluster.stop();
 }
