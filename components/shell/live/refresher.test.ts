@@ -97,7 +97,7 @@ class Tab {
   async settle(): Promise<void> {
     await this.run('wait');
     for (let round = 0; round < 50 && this.responses.length > 0; round += 1) await this.run('respond', 'wait');
-    expect(this.responses).toEqual([]);
+    if (this.responses.length > 0) throw new Error('the reads do not end');
   }
 }
 

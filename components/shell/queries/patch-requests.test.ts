@@ -37,7 +37,7 @@ test.each([
     async () => first.act('ann', '2/publish'),
   ]) {
     await step();
-    const { data } = await stream.next(({ event }) => event === 'summaries');
+    const { data } = (await stream.next(({ event }) => event === 'summaries'))!;
     list = (await update!(changesOf('summaries', data), list))!;
     expect(list.pages[0]?.data).toEqual((await read()).pages[0]?.data);
   }
