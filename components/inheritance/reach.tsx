@@ -67,7 +67,7 @@ export function ReachNotice({ namespace, changes, outcomes }: ReachProps): React
   const policies = usePoliciesWithConsumers([namespace]);
   if (error !== null)
     return <Notice variant="warn" title={`${namespace} is shared, and the reach of this change is unknown: ${error.message}`} />;
-  if (current === undefined) return null;
+  if (current === undefined || !policies.isLoaded) return null;
   const consumers = current.consumers.map((consumer) => {
     const [outcome, layers] = [
       outcomes.get(consumer.namespace),

@@ -63,7 +63,9 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
   }));
   // The source must not be deleted while its copy is only proposed.
   const underReview =
-    [useNeedsApproval(both), useNeedsRollout(both)].some((needs) => both.some((one) => needs(one) || needs(one, data?.entries))) && rename;
+    [useNeedsApproval(both), useNeedsRollout(both)].some((needs) =>
+      [namespace, target].some((one) => needs(one) || needs(one, data?.entries)),
+    ) && rename;
   const obstacle = data?.isSource === true ? IS_SOURCE_ERROR : underReview ? UNDER_REVIEW_ERROR : null;
   const existing = useExisting(target);
   const isTaken = data !== undefined && !isTargetFree(target, data.about, existing.data, byPath.get(target));

@@ -17,14 +17,13 @@ import { paths } from '../../shell/paths.ts';
 import { cx } from '../../ui/cx.ts';
 import { Link } from '../../ui/link.tsx';
 
-/** Adds a key to one or more environments. One whose field is empty gets the value of the first, unless that is a secret. */
-export function NewKey({
-  environments,
-  onClose,
-}: {
+interface NewKeyProps {
   readonly environments: readonly string[];
   readonly onClose: () => void;
-}): ReactElement {
+}
+
+/** Adds a key to one or more environments. One whose field is empty gets the value of the first, unless that is a secret. */
+export function NewKey({ environments, onClose }: NewKeyProps): ReactElement {
   const [key, setKey] = useState('');
   const [description, setDescription] = useState('');
   const [chosenType, setType] = useState<EntryType | ''>('');
