@@ -9,6 +9,7 @@ import { type ConfmanClient, createClient } from '../../lib/client/create-client
 import { memoryMbOf, untilIdle } from '../usage.ts';
 import { type Finding, signedIn } from './console-session.ts';
 import { Organisation, serviceName } from './organisation.ts';
+import { Shell } from '../../e2e/pages/shell.ts';
 
 const LATENCY_MS = 150;
 const WRITE_MS = 100;
@@ -50,8 +51,10 @@ async function load(page: Page, url: string): Promise<Load> {
     running.delete(requestId);
     seen.lastMs = performance.now();
   });
-  await page.goto(url);
-  await page.getByRole('heading', { level: 1 }).waitFor();
+  await Promise.all([page.waitForResponse('**/api/v1/events?*'), page.goto(url)]);
+  // The page begins its own reads once it is hydrated, which takes seconds on a busy machine.
+  await new Shell(page).strip.filter({ hasText: 'live' }).waitFor();
+  seen.lastMs = performance.now();
   const endMs = performance.now() + LOAD_MS_MAX;
   while (performance.now() < endMs && (running.size > 0 || performance.now() - seen.lastMs < QUIET_MS)) await pause(WRITE_MS);
   return { bytes: seen.bytes, 'DOM nodes': await page.locator('*').count() };
