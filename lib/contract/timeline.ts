@@ -39,9 +39,18 @@ export function keysOf({ parts }: Pick<TimelineChange, 'parts'>): readonly strin
   return [...new Set(parts.toReversed().flatMap(({ keys }) => keys.map(({ key }) => key)))];
 }
 
+/** A value on one line, with its line breaks marked. Quotes show where it ends, unless it is one word or has its own brackets. */
+function quoted(value: string): string {
+  const hasBrackets = /^(?:\{.*\}|\[.*\])\n?$/s.test(value);
+  const line = (hasBrackets ? value.trimEnd().replaceAll(/\s*\n\s*/g, ' ') : value.replaceAll(/\r?\n/g, '↵')).replaceAll(
+    /[\p{Cc}\p{Bidi_Control}]/gu,
+    '•',
+  );
+  return hasBrackets || /^[^\s,("][^\s,]*$/.test(value) ? line : `"${line}"`;
+}
+
 function previewText({ key, before, after, withheld }: TimelinePreview): string {
   if (withheld !== null) return `${key} (${withheld})`;
-  const quoted = (value: string): string => (/^[^\s,("][^\s,]*$/.test(value) ? value : JSON.stringify(value));
   return `${key} ${before === null ? '(none)' : quoted(before)} → ${after === null ? '(deleted)' : quoted(after)}`;
 }
 

@@ -71,6 +71,8 @@ test('a row has no secret, restricted or long value, and tells nothing about a r
   const long = 'x'.repeat(65);
   const cases = [
     ['pool', 'two words', 'pool 40 → "two words"'],
+    ['limits', '{\n  "burst": 5\n}\n', 'limits (none) → { "burst": 5 }'],
+    ['motd', 'a: 1\nb: \u202e2', 'motd (none) → "a: 1↵b: •2"'],
     ['pool', long, 'pool'],
     ['password', 'hunter-22', 'password (masked)'],
     ['dsn', 'app/hunter-22', 'dsn (masked)'],
