@@ -2,7 +2,7 @@
 
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { useSearchParams } from 'next/navigation';
-import type { ReactElement } from 'react';
+import { type ReactElement, useEffect } from 'react';
 import { useConsole } from '../shell/console-provider.tsx';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import { readState } from '../shell/reads/read-state.ts';
@@ -13,17 +13,21 @@ import { paths } from '../shell/paths.ts';
 import { pluralize } from '../ui/format.ts';
 import { RequestBadge } from './request-badge.tsx';
 import { Ago } from '../ui/time.tsx';
-import { Button } from '../ui/button.tsx';
 import { LinkTabs } from '../ui/link-tabs.tsx';
 import { Link } from '../ui/link.tsx';
 import { Page, Panel } from '../ui/page.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { useHydrated } from '../ui/use-hydrated.ts';
 import { requestsQuery } from '../shell/queries/requests.ts';
+import { NoMatches, ShowMore, useListFilter } from '../ui/list-filter.tsx';
+import { nameFilter } from '../../lib/contract/name-order.ts';
 
 const FILTER_LABELS = { waiting: 'Waiting for me', open: 'Open', draft: 'Drafts', published: 'Published', closed: 'Closed' } as const;
 
 const FILTERS = ['waiting', 'open', 'draft', 'published', 'closed'] as const;
+
+/** A filter loads older requests until it has found this many. */
+const MATCHES_MIN = 20;
 
 /** The inbox of change requests. */
 export function InboxPage(): ReactElement {
@@ -35,7 +39,14 @@ export function InboxPage(): ReactElement {
   const options = requestsQuery(api, filter);
   const list = useInfiniteQuery(options);
   const more = useLoadMore(list, options.queryKey);
-  const requests = hydrated ? list.data?.pages.flatMap(({ data }) => data.items) : undefined;
+  const loaded = hydrated ? list.data?.pages.flatMap(({ data }) => data.items) : undefined;
+  const { search, renderField } = useListFilter('Filter requests');
+  const matches = nameFilter(search);
+  const requests = loaded?.filter(({ title, namespace, number, author }) => matches(`${title} ${namespace} #${number} ${author.name}`));
+  const isSearching = search !== '' && list.hasNextPage && !list.isError && (requests?.length ?? 0) < MATCHES_MIN;
+  useEffect(() => {
+    if (isSearching && !more.isLoading) more.load?.();
+  }, [isSearching, more]);
   return (
     <Page
       title="Change requests"
@@ -53,8 +64,13 @@ export function InboxPage(): ReactElement {
       }
     >
       <ReadNotices state={readState(list, null)} queryKey={options.queryKey} />
-      {requests === undefined ? (
+      {renderField(loaded?.length ?? 0)}
+      {requests === undefined || (isSearching && requests.length === 0) ? (
         <SkeletonLines />
+      ) : requests.length === 0 && search !== '' ? (
+        list.hasNextPage ? null : (
+          <NoMatches />
+        )
       ) : requests.length === 0 ? (
         <EmptyState
           title="No change requests here"
@@ -81,11 +97,7 @@ export function InboxPage(): ReactElement {
           </ul>
         </Panel>
       )}
-      {more.load === null ? null : (
-        <Button className="mt-3" disabled={more.isLoading} onClick={more.load}>
-          Show more
-        </Button>
-      )}
+      <ShowMore {...more} />
     </Page>
   );
 }

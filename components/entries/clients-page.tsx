@@ -32,10 +32,12 @@ import { useClients } from '../watch/clients-link.tsx';
 import { PathHeader } from './path-header.tsx';
 import { bareVersion } from '../shell/reads/freshness-badge.tsx';
 import { VersionLine } from './version-line.tsx';
+import { MatchingRows, useListFilter } from '../ui/list-filter.tsx';
 
 const TONES = { has: 'ok', told: 'neutral', behind: 'warn', stalled: 'bad', waiting: 'accent', held: 'warn', fallback: 'bad' } as const;
 
 const CANDIDATES_MAX = 1000;
+const SEARCH_REFRESH_MS = 5000;
 
 /** Returns, by the name of each client that runs the candidate of a rollout here or in a source, the name of its change request. */
 function useCandidates(namespace: string, key: string | undefined): ReadonlyMap<string, string> {
@@ -63,6 +65,18 @@ export function ClientsPage({ namespace, requestsBar }: { readonly namespace: st
   const key = useSearchParams().get('key') ?? undefined;
   const query = useClients(namespace, key, undefined);
   const list = query.data?.data;
+  const { search, renderField } = useListFilter('Filter clients');
+  const total = list === undefined ? 0 : list.counts.has + list.counts.told + list.counts.behind;
+  const isPartial = total > (list?.readers.length ?? 0);
+  // Only the node can find the clients that its list leaves out.
+  const found = useQuery({
+    queryKey: ['client-search', namespace, key, search],
+    queryFn: async ({ signal }) => api.client.readers.list(namespace, { ...api.options(), key, search, signal }),
+    enabled: isPartial && search !== '',
+    refetchInterval: SEARCH_REFRESH_MS,
+    gcTime: 0,
+  });
+  const foundRows = isPartial && found.isSuccess ? found.data.data.readers : undefined;
   const candidates = useCandidates(namespace, key);
   const unavailable = new Map(useQuery(restartsQuery(api, namespace)).data?.data.unavailable?.map((one) => [one.name, one]));
   return (
@@ -86,21 +100,32 @@ export function ClientsPage({ namespace, requestsBar }: { readonly namespace: st
         <div className="scroll-thin min-h-0 flex-1 overflow-auto">
           <div className="flex min-h-13 flex-wrap items-center gap-3 border-b px-4 py-2 text-sm">
             {key === undefined ? null : <span className="font-mono font-medium">{key}</span>}
+            {renderField(list.readers.length, 'w-56')}
             <ReadersCount list={list} />
+            {isPartial && foundRows === undefined ? (
+              <span className="text-xs text-ink-faint">
+                Only {formatNumber(list.readers.length)} are listed.{' '}
+                {found.isError ? 'The others could not be searched.' : 'The filter finds the others.'}
+              </span>
+            ) : null}
             {key === undefined ? null : (
               <Link href={paths.clients(namespace)} className={cx(buttonStyle({ size: 'sm' }), 'ml-auto')}>
                 Show all keys
               </Link>
             )}
           </div>
-          <Table label="Clients" className="whitespace-nowrap">
-            <TableHead columns={['Client', 'Status', 'In use', 'Since', 'Last report']} />
-            <tbody>
-              {list.readers.map((row) => (
-                <ClientRow key={row.name} row={row} candidate={candidates.get(row.name)} unavailable={unavailable.get(row.name)} />
-              ))}
-            </tbody>
-          </Table>
+          <MatchingRows rows={foundRows ?? list.readers} search={search} textsOf={({ name }) => [name]}>
+            {(shown) => (
+              <Table label="Clients" className="whitespace-nowrap">
+                <TableHead columns={['Client', 'Status', 'In use', 'Since', 'Last report']} />
+                <tbody>
+                  {shown.map((row) => (
+                    <ClientRow key={row.name} row={row} candidate={candidates.get(row.name)} unavailable={unavailable.get(row.name)} />
+                  ))}
+                </tbody>
+              </Table>
+            )}
+          </MatchingRows>
         </div>
       )}
       {requestsBar}

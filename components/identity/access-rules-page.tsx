@@ -16,6 +16,9 @@ import { readState } from '../shell/reads/read-state.ts';
 import { useChangeRule } from './use-change-rule.ts';
 import { ConsolePage } from '../shell/console-page.tsx';
 import { fullClient } from '../../lib/client/create-client.ts';
+import { MatchingRows, useListFilter } from '../ui/list-filter.tsx';
+import { bySegment } from '../../lib/contract/name-order.ts';
+import { conditionText } from '../../lib/contract/conditions.ts';
 
 const RuleDialog = lazyPart(async () => (await import('./rule-dialog.tsx')).RuleDialog);
 const TestAccessDialog = lazyPart(async () => (await import('./test-access-dialog.tsx')).TestAccessDialog);
@@ -44,7 +47,8 @@ export function AccessRulesPage(): ReactElement {
     },
   );
   const ruleTest = useMutation({ mutationFn: async (body: TryAccessRequest) => fullClient(api.client).accessRules.try(body) });
-  const rules = list.data?.data.items;
+  const rules = list.data?.data.items.toSorted((a, b) => bySegment(a.name, b.name));
+  const { search, renderField } = useListFilter('Filter rules');
   return (
     <ConsolePage
       title="Access rules"
@@ -61,6 +65,7 @@ export function AccessRulesPage(): ReactElement {
       }
     >
       <ReadNotices state={readState(list, null)} queryKey={keys.accessRules()} />
+      {renderField(rules?.length ?? 0)}
       {rules === undefined ? (
         list.error === null ? (
           <Panel>
@@ -71,7 +76,9 @@ export function AccessRulesPage(): ReactElement {
         <p className="text-ink-soft">No access rules yet: everybody uses an API key.</p>
       ) : (
         <Panel flush>
-          <RulesTable rules={rules} onChange={(rule) => (change.reset(), setEditedRule(rule))} />
+          <MatchingRows rows={rules} search={search} textsOf={textsOf}>
+            {(shown) => <RulesTable rules={shown} onChange={(rule) => (change.reset(), setEditedRule(rule))} />}
+          </MatchingRows>
         </Panel>
       )}
       <Suspense>
@@ -126,4 +133,8 @@ export function AccessRulesPage(): ReactElement {
       </Suspense>
     </ConsolePage>
   );
+}
+
+function textsOf({ name, rule }: AccessRuleDocument): readonly string[] {
+  return [name, rule.issuer, rule.role, ...(rule.namespaces ?? []), ...rule.when.map((condition) => conditionText(condition))];
 }

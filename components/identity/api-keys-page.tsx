@@ -1,11 +1,10 @@
 'use client';
 
-import { useInfiniteQuery } from '@tanstack/react-query';
+import { keepPreviousData, useInfiniteQuery } from '@tanstack/react-query';
 import { KeyRound, Plus } from 'lucide-react';
-import { type ReactElement, useEffect, useState } from 'react';
+import { type ReactElement, useState } from 'react';
 import { grantLines } from '../shell/grant-lines.ts';
 import { pluralize } from '../ui/format.ts';
-import { isInForce, isLastAdmin, sortKeys } from './key-state.ts';
 import { KeysTable } from './keys-table.tsx';
 import { useNow } from '../ui/time.tsx';
 import { Button } from '../ui/button.tsx';
@@ -18,6 +17,8 @@ import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import { type FirstFailure, readState } from '../shell/reads/read-state.ts';
 import { useKeyDialogs } from './use-key-dialogs.tsx';
 import { ConsolePage } from '../shell/console-page.tsx';
+import { NoMatches, ShowMore, useListFilter } from '../ui/list-filter.tsx';
+import { useLoadMore } from '../shell/queries/use-load-more.ts';
 
 const LEAD = 'API keys for services and scripts. Each key has a role and can be limited to certain namespaces.';
 
@@ -27,21 +28,17 @@ const AGE_REFRESH_MS = 60_000;
 /** Page with the API keys of the cluster. */
 export function ApiKeysPage({ failure }: { readonly failure: FirstFailure | null }): ReactElement {
   const { api, session } = useConsole();
-  const options = apiKeysQuery(api);
-  const list = useInfiniteQuery(options);
-  const nowMs = useNow(AGE_REFRESH_MS);
+  const { search, renderField } = useListFilter('Filter API keys');
   const [showInactive, setShowInactive] = useState(false);
+  const options = apiKeysQuery(api, search, !showInactive);
+  const list = useInfiniteQuery({ ...options, placeholderData: keepPreviousData });
+  const more = useLoadMore(list, options.queryKey);
+  const nowMs = useNow(AGE_REFRESH_MS);
   const state = readState(list, failure);
-
-  const { hasNextPage, isFetching, fetchNextPage } = list;
-  useEffect(() => {
-    if (hasNextPage && !isFetching) void fetchNextPage();
-  }, [hasNextPage, isFetching, fetchNextPage]);
-
-  const allKeys = sortKeys(list.data?.pages.flatMap(({ data }) => data.items) ?? [], nowMs);
-  const activeKeys = allKeys.filter((key) => isInForce(key, nowMs));
-  const { openCreate, openRevoke, dialogs } = useKeyDialogs('keys', (key) => isLastAdmin(key, allKeys, nowMs));
-  const inactiveCount = allKeys.length - activeKeys.length;
+  const { openCreate, openRevoke, dialogs } = useKeyDialogs('keys');
+  const pages = list.data?.pages ?? [];
+  const keysById = new Map(pages.flatMap(({ data }) => data.items).map((key) => [key.id, key]));
+  const { active: activeCount = 0, inactive: inactiveCount = 0 } = pages[0]?.data.counts ?? {};
   return (
     <ConsolePage
       title="API keys"
@@ -55,6 +52,7 @@ export function ApiKeysPage({ failure }: { readonly failure: FirstFailure | null
       }
     >
       <ReadNotices state={state} queryKey={options.queryKey} className="mb-3" />
+      {renderField(activeCount + inactiveCount)}
       {list.data === undefined ? (
         state.failure === null ? (
           <Panel>
@@ -64,7 +62,7 @@ export function ApiKeysPage({ failure }: { readonly failure: FirstFailure | null
       ) : (
         <Panel
           flush
-          title={pluralize(activeKeys.length, 'active key', 'active keys')}
+          title={pluralize(activeCount, 'active key', 'active keys')}
           actions={
             inactiveCount === 0 ? null : (
               <Button size="sm" variant="quiet" aria-pressed={showInactive} onClick={() => setShowInactive(!showInactive)}>
@@ -75,9 +73,14 @@ export function ApiKeysPage({ failure }: { readonly failure: FirstFailure | null
             )
           }
         >
-          <KeysTable keys={showInactive ? allKeys : activeKeys} ownKeyId={session.key.id} nowMs={nowMs} onRevoke={openRevoke} />
+          {keysById.size === 0 && search !== '' ? (
+            <NoMatches />
+          ) : (
+            <KeysTable keys={[...keysById.values()]} ownKeyId={session.key.id} nowMs={nowMs} onRevoke={openRevoke} />
+          )}
         </Panel>
       )}
+      <ShowMore {...more} />
       {dialogs}
     </ConsolePage>
   );

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { ApiKey } from '../../lib/contract/model.ts';
-import { expiryOf, isLastAdmin, keyState, parseNames, sortKeys } from './key-state.ts';
+import { expiryOf, keyState, parseNames } from './key-state.ts';
 
 const NOW = Date.parse('2026-03-01T12:00:00.000Z');
 
@@ -29,29 +29,11 @@ test.each([
   expect(keyState(key('k', more), NOW)).toBe(state);
 });
 
-test('recognizes the last cluster-wide admin key', () => {
-  const only = key('only');
-  const others = [
-    key('viewer', { role: 'viewer' }),
-    key('limited', { scope: ['teams'] }),
-    key('old', { expiresAt: '2026-01-01T00:00:00.000Z' }),
-    key('gone', { revokedAt: '2026-01-01T00:00:00.000Z' }),
-  ];
-  expect(isLastAdmin(only, [only, ...others], NOW)).toBe(true);
-  expect(isLastAdmin(only, [only, key('second')], NOW)).toBe(false);
-  expect(others.some((other) => isLastAdmin(other, [only, ...others], NOW))).toBe(false);
-});
-
 test('computes when a key expires', () => {
   expect(expiryOf('never', '', NOW)).toBeNull();
   expect(expiryOf('week', '', NOW)).toBe('2026-03-08T12:00:00.000Z');
   expect(expiryOf('date', '2026-03-01', NOW)).toBe('2026-03-01T23:59:59.999Z');
   for (const day of ['2026-02-28', '', '2026-02-31', 'soon']) expect(expiryOf('date', day, NOW)).toBeUndefined();
-});
-
-test('shows keys in force first, in order of name', () => {
-  const all = [key('b'), key('gone', { revokedAt: '2026-01-01T00:00:00.000Z' }), key('a10'), key('a2')];
-  expect(sortKeys(all, NOW).map(({ name }) => name)).toEqual(['a2', 'a10', 'b', 'gone']);
 });
 
 test('reads namespaces line by line', () => {

@@ -12,18 +12,6 @@ export function keyState({ expiresAt, revokedAt }: Pick<ApiKey, 'expiresAt' | 'r
   return leftMs <= 0 ? 'expired' : leftMs <= EXPIRES_SOON_MS ? 'soon' : 'active';
 }
 
-export function isInForce(key: Pick<ApiKey, 'expiresAt' | 'revokedAt'>, nowMs: number): boolean {
-  const state = keyState(key, nowMs);
-  return state === 'active' || state === 'soon';
-}
-
-/** Whether a key is the only one in force with which the whole cluster can be managed. The node checks this again. */
-export function isLastAdmin(key: ApiKey, keys: readonly ApiKey[], nowMs: number): boolean {
-  const isClusterAdmin = (each: ApiKey): boolean =>
-    each.owner === undefined && each.role === 'admin' && each.scope === null && isInForce(each, nowMs);
-  return isClusterAdmin(key) && keys.filter(isClusterAdmin).length === 1;
-}
-
 export type Lifetime = 'never' | 'week' | 'month' | 'quarter' | 'year' | 'date';
 
 const DAYS: Readonly<Record<Exclude<Lifetime, 'never' | 'date'>, number>> = { week: 7, month: 30, quarter: 90, year: 365 };
@@ -42,12 +30,6 @@ export function expiryOf(lifetime: Lifetime, day: string, nowMs: number): string
   const expiry = new Date(end).toISOString();
   // JavaScript moves a day that the month does not have, such as 31 June, into the next month.
   return expiry.startsWith(day) ? expiry : undefined;
-}
-
-/** Sorts keys: those in force first, then by name, and revoked keys last. */
-export function sortKeys(keys: readonly ApiKey[], nowMs: number): readonly ApiKey[] {
-  const byName = new Intl.Collator('en', { numeric: true }).compare;
-  return keys.toSorted((a, b) => Number(isInForce(b, nowMs)) - Number(isInForce(a, nowMs)) || byName(a.name, b.name));
 }
 
 /** Reads names of namespaces or groups from a text, separated by white space or commas. Each is returned once. */

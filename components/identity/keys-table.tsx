@@ -8,8 +8,9 @@ import { Badge } from '../ui/badge.tsx';
 import { Button } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
 import { Table, Td, Th, TableHead, ActionsTh } from '../ui/table.tsx';
-import { type KeyState, isInForce, keyState } from './key-state.ts';
+import { type KeyState, keyState } from './key-state.ts';
 import { tableStyle } from '../ui/table-style.ts';
+import { isInForce } from '../../lib/contract/api-key-search.ts';
 
 const KEY_STATE_LABELS = { active: 'active', expired: 'expired', revoked: 'revoked', soon: 'expires soon' } as const;
 

@@ -2,7 +2,7 @@
 
 import { useQuery } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
-import { isInForce } from './key-state.ts';
+import { isInForce } from '../../lib/contract/api-key-search.ts';
 import { KeysTable } from './keys-table.tsx';
 import { useNow } from '../ui/time.tsx';
 import { Button } from '../ui/button.tsx';

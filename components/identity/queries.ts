@@ -4,19 +4,32 @@ import type { ApiKeyList } from '../../lib/contract/schemas/access.ts';
 import { keys } from '../shell/queries/keys.ts';
 import type { ConsoleApi } from '../shell/queries/console-api.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
+import { isConfmanError } from '../../lib/client/errors.ts';
+import { searchApiKeys } from '../../lib/contract/api-key-search.ts';
+import { dependsOn } from '../shell/queries/depends-on.ts';
 
-/** Largest page that the API allows, so that all keys fit in one. */
-const PAGE_SIZE = 1000;
+const PAGE_SIZE = 50;
 
-/** Query for the API keys, including revoked ones. For administrators whose key is not limited to namespaces. */
-export function apiKeysQuery(api: ConsoleApi) {
+/** Query for the API keys that match a filter, by name. For administrators whose key is not limited to namespaces. */
+export function apiKeysQuery(api: ConsoleApi, search = '', active = true) {
   return infiniteQueryOptions({
-    queryKey: keys.apiKeys(),
+    queryKey: [...keys.apiKeys(), search, active],
     initialPageParam: undefined as string | undefined,
-    queryFn: ({ pageParam, signal }): Promise<Answer<ApiKeyList>> =>
-      fullClient(api.client)
-        .keys.list({ ...api.options(), limit: PAGE_SIZE, cursor: pageParam, signal })
-        .page(),
+    queryFn: async ({ pageParam, signal }): Promise<Answer<ApiKeyList>> => {
+      const resource = fullClient(api.client).keys;
+      const options = { ...api.options(), signal };
+      try {
+        return await resource.list({ ...options, search, active, limit: PAGE_SIZE, cursor: pageParam }).page();
+      } catch (error) {
+        if (!isConfmanError(error, 'invalid-parameter')) throw error;
+        // A node up to 0.6.0 cannot search. Its one page repeats the keys of earlier pages.
+        const first = await resource.list({ ...options, limit: 1000 }).page();
+        const { items, nextCursor: cursor } = first.data;
+        const rest = cursor === null ? [] : await resource.list({ ...options, limit: 1000, cursor }).all();
+        return { ...first, data: { ...searchApiKeys([...items, ...rest], { search, active }, Date.now()), nextCursor: null } };
+      }
+    },
     getNextPageParam: (last: Answer<ApiKeyList>) => last.data.nextCursor ?? undefined,
+    meta: dependsOn(({ action }) => action.startsWith('key.')),
   });
 }

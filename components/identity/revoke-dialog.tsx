@@ -4,29 +4,17 @@ import type { ReactElement } from 'react';
 import type { ApiKey } from '../../lib/contract/model.ts';
 import { Ago } from '../ui/time.tsx';
 import { FormDialog, type FormStateProps } from '../shell/writes/form-dialog.tsx';
-import { InfoDialog } from '../ui/info-dialog.tsx';
 import { Notice } from '../ui/notice.tsx';
 
 export interface RevokeDialogProps extends FormStateProps {
   readonly apiKey: ApiKey;
   readonly own: boolean;
-  /** Whether nobody could manage the cluster without this key. */
-  readonly lastAdmin: boolean;
   readonly onRevoke: () => void;
 }
 
-/** Asks for confirmation before a key is revoked, or explains why it cannot be. */
-export function RevokeDialog({ apiKey, own, lastAdmin, pending, error, onRevoke, onClose }: RevokeDialogProps): ReactElement {
+/** Asks for confirmation before a key is revoked. */
+export function RevokeDialog({ apiKey, own, pending, error, onRevoke, onClose }: RevokeDialogProps): ReactElement {
   const { name, lastUsedAt } = apiKey;
-  if (lastAdmin)
-    return (
-      <InfoDialog title={`Revoke ${name}?`} onClose={onClose}>
-        <Notice
-          variant="warn"
-          title="This is the last active admin key. Create another one first, or nobody will be able to manage this cluster."
-        />
-      </InfoDialog>
-    );
   return (
     <FormDialog
       title={`Revoke ${name}?`}

@@ -30,7 +30,7 @@ interface KeyDialogs {
 }
 
 /** Dialogs that create and revoke keys. A repeated request keeps its idempotency key, so it creates at most one key. */
-export function useKeyDialogs(list: KeyList, isLastAdmin?: (key: ApiKey) => boolean): KeyDialogs {
+export function useKeyDialogs(list: KeyList): KeyDialogs {
   const { api, session } = useConsole();
   const queries = useQueryClient();
   const idempotent = useIdempotent();
@@ -74,7 +74,6 @@ export function useKeyDialogs(list: KeyList, isLastAdmin?: (key: ApiKey) => bool
           <RevokeDialog
             apiKey={keyToRevoke}
             own={keyToRevoke.id === sessionKeyId}
-            lastAdmin={isLastAdmin?.(keyToRevoke) ?? false}
             pending={revoke.isPending}
             error={writeFailure(revoke.error)}
             onRevoke={() => revoke.mutate(keyToRevoke.id)}

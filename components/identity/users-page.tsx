@@ -31,6 +31,8 @@ import { writeFailure } from '../shell/writes/write-failure.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
 import { warnOfPendingNodes } from './warn-of-pending-nodes.ts';
 import { tableStyle } from '../ui/table-style.ts';
+import { MatchingRows, useListFilter } from '../ui/list-filter.tsx';
+import { bySegment } from '../../lib/contract/name-order.ts';
 
 const USER_ACTION_LABELS = {
   end: 'End sessions',
@@ -130,6 +132,7 @@ export function UsersPage(): ReactElement {
   });
   const { open, setOpen, invitation, setInvitation, removed, setRemoved, end, change, invite, update, revoke, confirmed, show } =
     useUserChanges();
+  const { search, renderField } = useListFilter('Filter users');
   const people = list.data?.users;
   useInviteLink(list.data?.canInvite, () => show('invite'));
   return (
@@ -145,6 +148,7 @@ export function UsersPage(): ReactElement {
       }
     >
       <ReadNotices state={readState(list, null)} queryKey={keys.people()} />
+      {renderField(people?.length ?? 0)}
       {people === undefined ? (
         list.error === null ? (
           <Panel>
@@ -155,7 +159,11 @@ export function UsersPage(): ReactElement {
         <p className="text-ink-soft">No users yet.</p>
       ) : (
         <Panel flush>
-          <UsersTable users={people} onAction={(action, user) => (action === 'end' ? end.mutate(user) : show({ action, user }))} />
+          <MatchingRows rows={people} search={search} textsOf={textsOf}>
+            {(shown) => (
+              <UsersTable users={shown} onAction={(action, user) => (action === 'end' ? end.mutate(user) : show({ action, user }))} />
+            )}
+          </MatchingRows>
         </Panel>
       )}
       <Suspense>
@@ -209,7 +217,11 @@ function userRows(people: readonly Person[], local: readonly LocalUser[]): reado
   return [
     ...people.filter(({ issuer }) => issuer !== LOCAL_ISSUER),
     ...local.map((user) => ({ ...user, signedInAt: signIns.get(user.id) ?? null })),
-  ].toSorted((a, b) => a.name.localeCompare(b.name));
+  ].toSorted((a, b) => bySegment(a.name, b.name));
+}
+
+function textsOf(user: UserRow): readonly string[] {
+  return [user.name, ...('username' in user ? [user.username, ...user.groups] : [user.email ?? '']), ...grantLines(user.grants)];
 }
 
 interface UsersTableProps {

@@ -18,6 +18,8 @@ import { WebhookCard } from './webhook-card.tsx';
 import { ConsolePage } from '../shell/console-page.tsx';
 import { writeFailure } from '../shell/writes/write-failure.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
+import { MatchingRows, useListFilter } from '../ui/list-filter.tsx';
+import { bySegment } from '../../lib/contract/name-order.ts';
 
 const CONFIRMATIONS = {
   rotate: {
@@ -63,7 +65,8 @@ export function WebhooksPage(): ReactElement {
     change.reset();
     setOpen(next);
   };
-  const hooks = list.data?.data.items;
+  const hooks = list.data?.data.items.toSorted((a, b) => bySegment(a.name, b.name));
+  const { search, renderField } = useListFilter('Filter webhooks');
   return (
     <ConsolePage
       title="Webhooks"
@@ -79,11 +82,16 @@ export function WebhooksPage(): ReactElement {
       <ReadNotices state={readState(list, null)} queryKey={QUERY_KEY} />
       {list.isPending ? <SkeletonLines lines={4} /> : null}
       {hooks?.length === 0 ? <p className="text-ink-soft">No webhooks yet.</p> : null}
-      <div className="flex flex-col gap-4">
-        {hooks?.map((hook) => (
-          <WebhookCard key={hook.name} hook={hook} onOpen={(kind) => show({ kind, hook })} onChanged={onChanged} />
-        ))}
-      </div>
+      {renderField(hooks?.length ?? 0)}
+      <MatchingRows rows={hooks ?? []} search={search} textsOf={(hook) => [hook.name, hook.host, hook.state, hook.namespaces].flat()}>
+        {(shown) => (
+          <div className="flex flex-col gap-4">
+            {shown.map((hook) => (
+              <WebhookCard key={hook.name} hook={hook} onOpen={(kind) => show({ kind, hook })} onChanged={onChanged} />
+            ))}
+          </div>
+        )}
+      </MatchingRows>
       <Suspense>
         {open?.kind === 'edit' ? (
           <WebhookDialog

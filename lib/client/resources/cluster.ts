@@ -103,9 +103,12 @@ export class Cluster extends Resource {
 
 /** Methods of `/keys`, for administrators. */
 export class Keys extends Resource {
-  list(options: ReadOptions & PageOptions = {}): Listing<ApiKey, ApiKeyList> {
-    const { limit } = options;
-    return this.listing((cursor) => `/api/v1/keys${query({ limit, cursor })}`, { options });
+  /** With `search` or `active`, which nodes up to 0.6.0 refuse, keys are sorted by name. */
+  list(
+    options: ReadOptions & PageOptions & { readonly search?: string | undefined; readonly active?: boolean | undefined } = {},
+  ): Listing<ApiKey, ApiKeyList> {
+    const { limit, search, active } = options;
+    return this.listing((cursor) => `/api/v1/keys${query({ search, active, limit, cursor })}`, { options });
   }
 
   /** Creates a key. Only this response contains the secret, which is null if the response is a replay. */

@@ -9,9 +9,12 @@ export type ReaderUsage = Pick<ReportReaderRequest, 'keys' | 'pinned' | 'fallbac
 /** Methods of `/readers`: the programs that follow a namespace, and the version that each has reached. */
 export class Readers extends Resource {
   /** Lists the readers of a namespace. With `key`, shows for each reader whether it has the present value of that entry. */
-  async list(namespace: string, options: ReadOptions & { readonly key?: string | undefined } = {}): Promise<Answer<ReaderList>> {
-    const { key, ...rest } = options;
-    return this.read(`/api/v1/readers${query({ namespace, key })}`, { options: rest, expects: 'readers' });
+  async list(
+    namespace: string,
+    options: ReadOptions & { readonly key?: string | undefined; readonly search?: string | undefined } = {},
+  ): Promise<Answer<ReaderList>> {
+    const { key, search, ...rest } = options;
+    return this.read(`/api/v1/readers${query({ namespace, key, search })}`, { options: rest, expects: 'readers' });
   }
 
   /** Reports that this program uses the namespace as it was at `version`. */

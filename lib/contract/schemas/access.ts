@@ -4,6 +4,7 @@ import type * as model from '../model.ts';
 import { ACTOR_KINDS } from '../names.ts';
 import { Grant, ScopePattern } from './people.ts';
 import { KeyLabel, Role, SCOPE_PREFIXES_MAX, Time, Version, pageOf, Reveal } from './common.ts';
+import { PageQuery } from './queries.ts';
 
 const keyFields = {
   id: z.string(),
@@ -24,8 +25,29 @@ const keyFields = {
 export const ApiKey = z.object(keyFields).meta({ id: 'ApiKey' }) satisfies z.ZodType<model.ApiKey>;
 export type ApiKey = model.ApiKey;
 
-export const ApiKeyList = pageOf(ApiKey).meta({ id: 'ApiKeyList' });
-export type ApiKeyList = { readonly items: readonly ApiKey[]; readonly nextCursor: string | null };
+export const ApiKeysQuery = PageQuery.extend({
+  search: z
+    .string()
+    .max(500)
+    .optional()
+    .meta({ description: 'Only the key with this id, or keys with all these words in their name, scope or creator, ignoring case' }),
+  active: z
+    .enum(['true', 'false'], { error: 'it must be true or false' })
+    .optional()
+    .meta({ description: '`true`: leave out revoked and expired keys' }),
+});
+export type ApiKeysQuery = z.infer<typeof ApiKeysQuery>;
+
+const KeyCounts = z.object({ active: z.int(), inactive: z.int() });
+
+export const ApiKeyList = pageOf(ApiKey)
+  .extend({ counts: KeyCounts.optional().meta({ description: 'Of all keys that match `search`. Only with `search` or `active`' }) })
+  .meta({ id: 'ApiKeyList' });
+export type ApiKeyList = {
+  readonly items: readonly ApiKey[];
+  readonly nextCursor: string | null;
+  readonly counts?: z.infer<typeof KeyCounts> | undefined;
+};
 
 export const CreateKeyRequest = z
   .strictObject({

@@ -99,6 +99,11 @@ export const ReadersQuery = z.strictObject({
   namespace: z.string().max(600).optional(),
   key: z.string().max(600).optional(),
   since: z.string().max(8000).optional().meta({ description: 'An earlier `revision`, to get `changed`' }),
+  search: z
+    .string()
+    .max(500)
+    .optional()
+    .meta({ description: 'Only readers with all these words in their name. The counts cover all readers' }),
 });
 export type ReadersQuery = z.infer<typeof ReadersQuery>;
 

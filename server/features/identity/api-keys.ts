@@ -1,6 +1,6 @@
 /** Lists, creates and revokes API keys. Only administrators of the whole cluster may do so. */
 import { PEOPLE_LEVEL } from '../../../lib/contract/command-levels.ts';
-import type { ApiKeyList, CreateKeyAnswer, CreateKeyRequest, RevokeKeyAnswer } from '../../../lib/contract/schemas/access.ts';
+import type { ApiKeyList, ApiKeysQuery, CreateKeyAnswer, CreateKeyRequest, RevokeKeyAnswer } from '../../../lib/contract/schemas/access.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
 import { BACKUP_SECRET_PREFIX, hashSecret, isBackupOnly, mintKeyId, mintSecret } from '../../auth/secret.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/call.ts';
@@ -15,12 +15,13 @@ import { propagateEpoch } from '../../services/rules/documents.ts';
 import type { ApiKey } from '../../../lib/contract/model.ts';
 import type { Claims } from '../../auth/access-rules.ts';
 import { limitGrants, summaryOf, revealField } from '../../auth/principal.ts';
-import type { ApiKeyRow } from '../../state/types.ts';
+import type { ApiKeyRow, QueryResult } from '../../state/types.ts';
 import { requireMayIssue, requireScopeLevel } from '../../services/credential-guards.ts';
 import { pendingNodes } from './pending-nodes.ts';
-import type { PageQuery } from '../../../lib/contract/schemas/queries.ts';
+import { byKeyName, searchApiKeys } from '../../../lib/contract/api-key-search.ts';
 
 const GROUP = CLUSTER_GROUP;
+const SCAN_ROWS = 1000;
 
 /** A key as the API shows it: without its hash, and for a personal access token with its owner and effective permissions. */
 export function describeKey({ engine, accessRules }: Services, { secretHash: _secretHash, person, ...key }: ApiKeyRow): ApiKey {
@@ -36,8 +37,9 @@ export function describeKey({ engine, accessRules }: Services, { secretHash: _se
   };
 }
 
-export async function listKeys(services: Services, call: Call, input: PageQuery): Promise<ReadResult<ApiKeyList>> {
+export async function listKeys(services: Services, call: Call, input: ApiKeysQuery): Promise<ReadResult<ApiKeyList>> {
   requireCluster(call.principal);
+  if (input.search !== undefined || input.active !== undefined) return searchKeys(services, call, input);
   const { engine, reads } = services;
   const listKey = ['keys'];
   const cursor = input.cursor === null ? null : decodeCursor(engine, listKey, input.cursor, isText);
@@ -50,6 +52,30 @@ export async function listKeys(services: Services, call: Call, input: PageQuery)
   const last = rows.at(-1);
   const nextCursor = more && last !== undefined ? encodeCursor(services, GROUP, listKey, read.applied, last.id) : null;
   return { ...read, data: { items: rows.map((row) => describeKey(services, row)), nextCursor } };
+}
+
+function isNameAndId(value: unknown): value is readonly [string, string] {
+  return Array.isArray(value) && value.length === 2 && value.every(isText);
+}
+
+/** Names have no index, so each page reads all keys. It has the version of the first read. */
+async function searchKeys(services: Services, call: Call, input: ApiKeysQuery): Promise<ReadResult<ApiKeyList>> {
+  const filter = { search: input.search ?? '', active: input.active === 'true' };
+  const listKey = ['keys', filter.search, filter.active];
+  const cursor = input.cursor === null ? null : decodeCursor(services.engine, listKey, input.cursor, isNameAndId);
+  const readAfter = async (after: string | null): Promise<ReadResult<QueryResult<'keys'>>> =>
+    services.reads.readCluster({ type: 'keys', rowsMax: SCAN_ROWS, after }, withCursorVersion(call, cursor), 'scan');
+  const first = await readAfter(null);
+  const rows = [...first.data.rows];
+  for (let { data } = first; data.more;) {
+    ({ data } = await readAfter(rows.at(-1)?.id ?? null));
+    rows.push(...data.rows);
+  }
+  const { items, counts } = searchApiKeys(rows, filter, services.sources.wallMs());
+  const rest = cursor === null ? items : items.filter((key) => byKeyName(key, { name: cursor.position[0], id: cursor.position[1] }) > 0);
+  const last = rest.length > input.limit ? rest[input.limit - 1] : undefined;
+  const nextCursor = last === undefined ? null : encodeCursor(services, GROUP, listKey, first.applied, [last.name, last.id]);
+  return { ...first, data: { items: rest.slice(0, input.limit).map((row) => describeKey(services, row)), nextCursor, counts } };
 }
 
 export async function createKey(services: Services, call: WriteCall, body: CreateKeyRequest): Promise<WriteResult<CreateKeyAnswer>> {

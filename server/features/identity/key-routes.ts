@@ -1,6 +1,5 @@
 /** Routes of API keys and sessions. */
 import * as access from '../../../lib/contract/schemas/access.ts';
-import * as queries from '../../../lib/contract/schemas/queries.ts';
 import { isOwnOrigin } from '../../auth/origin.ts';
 import type { Principal } from '../../auth/principal.ts';
 import { cookieValue, sessionCookieName, setCookie } from '../../auth/session-cookie.ts';
@@ -60,15 +59,15 @@ function whoSignsOut(api: IdentityRuntime, { headers }: ApiRequest): Principal |
 }
 
 export const keyRoutes = [
-  identityRoute<queries.PageQuery>({
+  identityRoute<access.ApiKeysQuery>({
     id: 'listKeys',
     method: 'GET',
     path: '/api/v1/keys',
     right: 'admin',
     kind: 'read',
     summary: 'List API keys',
-    description: 'Secrets are never returned.',
-    query: queries.PageQuery,
+    description: 'Secrets are never returned. Keys are sorted by id or, with `search` or `active`, by name.',
+    query: access.ApiKeysQuery,
     responses: { 200: { description: 'A page of keys', schema: access.ApiKeyList } },
     handle: async ({ api, call, query }) => readResponse(await listKeys(api.services, call, query)),
   }),

@@ -18,6 +18,7 @@ import { withRestricted } from '../../services/reveal-permission.ts';
 import type { Query, QueryResult } from '../../state/types.ts';
 import { CHANGES_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
+import { nameFilter } from '../../../lib/contract/name-order.ts';
 
 /** Longest time that another node may take to respond. Nodes that take longer are named in the result. */
 const RELAY_TIMEOUT_MS = 1_000;
@@ -33,6 +34,8 @@ export interface ReadersInput {
   readonly key: string | null;
   /** An earlier revision, to learn what has changed since. */
   readonly since?: string | undefined;
+  /** Words that the names of the listed readers contain. */
+  readonly search?: string | undefined;
   /** Finds the instances that do not run the current values. */
   readonly restarts?: ((namespace: string) => Promise<Pick<Restarts, 'instances'>>) | undefined;
 }
@@ -60,6 +63,7 @@ export async function listReaders(services: Services, readers: Subscribers, call
   const conditions = new Map(restarts?.instances.toReversed().map(({ name, condition, failure }) => [name, { condition, failure }]));
   const compared = latest === null ? all.map(toRelayedRow) : await compareReaders(services, call, latest, affected);
   const rows = compared.map((row): ReaderRow => ({ ...row, ...conditions.get(row.name) }));
+  const matches = nameFilter(input.search ?? '');
   const count = (state: ReaderRow['state']): number => rows.filter((row) => row.state === state).length;
   const order = (row: ReaderRow): number =>
     row.stalled || row.lockedOut === true || row.condition === 'fallback' ? -1 : ['behind', 'told', 'has'].indexOf(row.state ?? 'has');
@@ -71,7 +75,10 @@ export async function listReaders(services: Services, readers: Subscribers, call
     stalled: rows.filter(({ stalled }) => stalled).length,
     counts: { has: count('has'), told: count('told'), behind: count('behind') },
     // The node that collects the parts truncates the whole list to its limit.
-    readers: rows.toSorted((a, b) => order(a) - order(b) || (a.name < b.name ? -1 : 1)).slice(0, isPeerRequest ? rows.length : ROWS_MAX),
+    readers: rows
+      .filter(({ name }) => matches(name))
+      .toSorted((a, b) => order(a) - order(b) || (a.name < b.name ? -1 : 1))
+      .slice(0, isPeerRequest ? rows.length : ROWS_MAX),
     missing: responses.filter(({ list }) => list === null).map(({ node }) => node),
     revision: [readers.revision, ...responses.map(({ list }) => list?.revision ?? '')].join(),
     changed: input.since === undefined ? undefined : changedPaths(readers, call, input.since, responses),

@@ -62,6 +62,7 @@ export const readerRoutes = [
       }
       return plainResponse(
         await listReaders(api.services, api.readers, call, {
+          search: query.search,
           namespace: query.namespace ?? null,
           key: query.key ?? null,
           since: query.since,

@@ -55,6 +55,10 @@ test('every node lists who has the current entry, who was only sent it, and who 
   }, PATIENCE);
   // The third reader has no valid name, so it has the name of its API key.
   expect((await list()).readers.map(({ name }) => name)).toEqual(['admin', 'shop/a', 'shop/b']);
+  expect((await client(2).readers.list('shop', { key: 'k', search: '/B' })).data).toMatchObject({
+    readers: [{ name: 'shop/b' }],
+    counts: { told: 3 },
+  });
 
   await client(2, 'shop/gone').readers.report('shop', first.data.version);
   const { data } = await writer.config.put('shop', 'k', { value: '2' });
