@@ -11,7 +11,7 @@ import { type ComparedRow, countStates, isDifference, isPromotable, promotionEdi
 import { type Sides, promoteLabel, recheck } from './sides.ts';
 import { EmptyState } from '../ui/empty-state.tsx';
 import { Button } from '../ui/button.tsx';
-import { NativeSelect, FilterInput } from '../ui/field.tsx';
+import { NativeSelect } from '../ui/field.tsx';
 import { lazyPart } from '../ui/lazy-part.ts';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { toast } from '../ui/toast.ts';
@@ -20,6 +20,8 @@ import { MissingKey } from '../entries/missing-key.tsx';
 import { VersionLine } from '../entries/version-line.tsx';
 import { type ComparisonState, useComparison } from './use-comparison.tsx';
 import { Options } from '../ui/form-fields.tsx';
+import { KeyFilter } from '../entries/table/toolbar.tsx';
+import { MissingPermission } from '../shell/missing-permission.tsx';
 
 const VIEW_LABELS = { differences: 'Differences', all: 'All keys' } as const;
 
@@ -75,8 +77,8 @@ export function Comparison({ sides, at, hasRollout, view, onView }: ComparisonPr
   return (
     <>
       <div className="flex min-h-13 shrink-0 flex-wrap items-center gap-2 border-b px-4 py-2">
-        <FilterInput
-          label="Filter keys"
+        <KeyFilter
+          isApplied={needle === filter.trim().toLowerCase() && rows !== null}
           value={filter}
           onChange={(event) => setFilter(event.target.value)}
           className="w-56 max-sm:flex-[1_1_6rem]"
@@ -101,9 +103,7 @@ export function Comparison({ sides, at, hasRollout, view, onView }: ComparisonPr
           </Button>
         ) : (
           <p className="ml-auto text-sm text-ink-soft">
-            {isRestore
-              ? 'You can look back, but you do not have permission to change this namespace.'
-              : `You can compare, but you do not have permission to change ${to}.`}
+            <MissingPermission namespace={to} needs="editor" />
           </p>
         )}
       </div>

@@ -1,4 +1,4 @@
-import type { ReactElement, ReactNode } from 'react';
+import type { ReactElement } from 'react';
 import type { EntryType } from '../../lib/contract/model.ts';
 import { oneLine } from './one-line.ts';
 
@@ -7,19 +7,16 @@ const SHOWN_CHARS = 200;
 export interface PlainValueProps {
   readonly value: string;
   readonly type: EntryType;
-  /** Renders the line so that it is cut off elsewhere than at its end. */
-  readonly shorten?: ((line: string) => ReactNode) | undefined;
+  /** Renders the line in another way. `isWhole` is false if it may be only the start of the value. */
+  readonly shorten?: ((line: string, isWhole: boolean) => ReactElement) | undefined;
 }
 
 /** A value on one line of a table, which is cut off if it does not fit. */
 export function PlainValue({ value, type, shorten }: PlainValueProps): ReactElement {
   const marked = type === 'text' && value.trim() !== '' ? value.replaceAll(/^\s|\s$/g, (end) => (end === '\n' ? '↵' : '␣')) : value;
   const line = oneLine(marked.trimStart().slice(0, SHOWN_CHARS), type);
-  return line === '' ? (
-    <BlankValue value={value} />
-  ) : (
-    <span className="block truncate font-mono text-xs text-ink-soft">{shorten?.(line) ?? line}</span>
-  );
+  if (line === '') return <BlankValue value={value} />;
+  return shorten?.(line, value.length < SHOWN_CHARS) ?? <span className="block truncate font-mono text-xs text-ink-soft">{line}</span>;
 }
 
 /** Stands for a value that cannot be seen, because it is empty or has only white space. */

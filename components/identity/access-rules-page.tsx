@@ -3,7 +3,7 @@
 import { useMutation, useQuery } from '@tanstack/react-query';
 import { Plus } from 'lucide-react';
 import { type ReactElement, Suspense, useState } from 'react';
-import { RulesTable } from './rules-table.tsx';
+import { RulesTable, type RulesTableProps } from './rules-table.tsx';
 import { Button } from '../ui/button.tsx';
 import { lazyPart } from '../ui/lazy-part.ts';
 import { Panel } from '../ui/page.tsx';
@@ -47,8 +47,7 @@ export function AccessRulesPage(): ReactElement {
     },
   );
   const ruleTest = useMutation({ mutationFn: async (body: TryAccessRequest) => fullClient(api.client).accessRules.try(body) });
-  const rules = list.data?.data.items.toSorted((a, b) => bySegment(a.name, b.name));
-  const { search, renderField } = useListFilter('Filter rules');
+  const rules = list.data?.data.items;
   return (
     <ConsolePage
       title="Access rules"
@@ -65,7 +64,6 @@ export function AccessRulesPage(): ReactElement {
       }
     >
       <ReadNotices state={readState(list, null)} queryKey={keys.accessRules()} />
-      {renderField(rules?.length ?? 0)}
       {rules === undefined ? (
         list.error === null ? (
           <Panel>
@@ -75,11 +73,7 @@ export function AccessRulesPage(): ReactElement {
       ) : rules.length === 0 ? (
         <p className="text-ink-soft">No access rules yet: everybody uses an API key.</p>
       ) : (
-        <Panel flush>
-          <MatchingRows rows={rules} search={search} textsOf={textsOf}>
-            {(shown) => <RulesTable rules={shown} onChange={(rule) => (change.reset(), setEditedRule(rule))} />}
-          </MatchingRows>
-        </Panel>
+        <FilteredRules rules={rules} onChange={(rule) => (change.reset(), setEditedRule(rule))} />
       )}
       <Suspense>
         {editedRule === null ? null : (
@@ -132,6 +126,20 @@ export function AccessRulesPage(): ReactElement {
         ) : null}
       </Suspense>
     </ConsolePage>
+  );
+}
+
+function FilteredRules({ rules, onChange }: RulesTableProps): ReactElement {
+  const { search, renderField } = useListFilter('Filter rules');
+  return (
+    <>
+      {renderField(rules.length)}
+      <Panel flush>
+        <MatchingRows rows={rules.toSorted((a, b) => bySegment(a.name, b.name))} search={search} textsOf={textsOf}>
+          {(shown) => <RulesTable rules={shown} onChange={onChange} />}
+        </MatchingRows>
+      </Panel>
+    </>
   );
 }
 

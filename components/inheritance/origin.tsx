@@ -1,6 +1,6 @@
 'use client';
 
-import { Link2 } from 'lucide-react';
+import { Link2, Link2Off } from 'lucide-react';
 import type { QueryKey } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { covers } from '../../lib/contract/scope.ts';
@@ -10,7 +10,8 @@ import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import type { ReadState } from '../shell/reads/read-state.ts';
 import { Link } from '../ui/link.tsx';
 
-const LABEL = 'max-w-1/2 shrink-0 truncate font-sans text-2xs leading-6 text-ink-faint @max-[8.5rem]:hidden';
+const LABEL = 'max-w-1/2 shrink-0 truncate font-sans text-2xs leading-6 text-ink-faint';
+const MARK = '-mr-1.5 flex size-6 shrink-0 items-center justify-center text-ink-faint';
 
 /** Returns whether the user may open a namespace. A user who can read a consumer may not know its sources. */
 export function useMayRead(): (namespace: string) => boolean {
@@ -36,38 +37,37 @@ export interface OriginProps {
   readonly isOverridden?: boolean | undefined;
   /** null inside another link. */
   readonly tabIndex?: number | null | undefined;
+  /** Shows an icon, and the text only to screen readers. */
+  readonly isMark?: boolean;
 }
 
 /** Names the source of a value, and links to its entry there. */
-export function Origin({ consumer, entry: { namespace, key }, isOverridden = false, tabIndex }: OriginProps): ReactElement {
+export function Origin({ consumer, entry: { namespace, key }, isOverridden = false, tabIndex, isMark = false }: OriginProps): ReactElement {
   const text = `${isOverridden ? 'overrides' : 'from'} ${shortName(namespace, consumer)}`;
   const title = `${isOverridden ? 'Overrides' : 'Inherited from'} ${namespace}`;
+  const Icon = isOverridden ? Link2Off : Link2;
+  const style = isMark ? MARK : LABEL;
+  const content = isMark ? (
+    <>
+      <Icon className="size-3.5" aria-hidden />
+      <span className="sr-only">{text}</span>
+    </>
+  ) : (
+    text
+  );
   return useMayRead()(namespace) && tabIndex !== null ? (
     <Link
       href={paths.entry(namespace, key)}
       title={title}
       tabIndex={tabIndex}
-      className={`${LABEL} relative z-1 underline underline-offset-2 hover:text-accent`}
+      className={`${style} relative z-1 underline underline-offset-2 hover:text-accent`}
     >
-      {text}
+      {content}
     </Link>
   ) : (
-    <span title={title} className={LABEL}>
-      {text}
+    <span title={title} className={`${style} relative`}>
+      {content}
     </span>
-  );
-}
-
-/** The origin in a cell of a table. A narrow one has room only for an icon. */
-export function CellOrigin(props: OriginProps): ReactElement {
-  return (
-    <>
-      <span className="ml-auto pl-3 @max-[8.5rem]:hidden" />
-      <Origin {...props} />
-      {props.isOverridden === true ? null : (
-        <Link2 aria-label="Inherited" className="hidden size-3 shrink-0 text-ink-faint @max-[8.5rem]:block" />
-      )}
-    </>
   );
 }
 

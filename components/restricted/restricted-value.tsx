@@ -9,6 +9,7 @@ import { copyText } from '../ui/copy-text.ts';
 import { Notice } from '../ui/notice.tsx';
 import { useHydrated } from '../ui/use-hydrated.ts';
 import { type RevisionName, mayReveal } from '../../lib/contract/restricted.ts';
+import { MissingPermission } from '../shell/missing-permission.tsx';
 
 export interface RestrictedValueProps {
   /** Give the component a new `key` when this changes. */
@@ -41,9 +42,8 @@ export function RestrictedValue({ of: { namespace, key, revision }, children }: 
             <RestrictedTag />
           </p>
           <p className="text-sm text-ink-soft">
-            {isPermitted
-              ? 'This value is restricted. Revealing it is recorded in the audit log.'
-              : 'This value is restricted, and you do not have the reveal permission.'}
+            This value is restricted.{' '}
+            {isPermitted ? 'Revealing it is recorded in the audit log.' : <MissingPermission namespace={namespace} needs="reveal" />}
           </p>
         </div>
         {value === null ? null : <Button onClick={() => void copyText(value)}>Copy</Button>}

@@ -45,7 +45,7 @@ test('promotes five values from staging to production in one change, unless some
 
   const viewer = await as('viewer');
   await viewer.goto(paths.compare(staging, production));
-  await expect(viewer.getByText('you do not have permission to change')).toBeVisible();
+  await expect(viewer.getByText('you need the Editor role')).toBeVisible();
   await expect(viewer.getByRole('checkbox')).toHaveCount(0);
 });
 

@@ -35,7 +35,7 @@ test('the filter of the inbox finds a request beyond the first page', async ({ a
     await requests.create(namespace, {
       title: number === 1 ? 'Oldest' : 'Later',
       draft: true,
-      changes: [{ op: 'put', key: `k${number}`, value: '1' }],
+      operations: [{ op: 'put', key: `k${number}`, value: '1' }],
     });
   const page = await as('admin', { at: `${paths.requests}?show=draft` });
   await page.getByLabel('Filter requests').fill(`oldest ${namespace}`);

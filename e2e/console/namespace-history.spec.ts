@@ -73,7 +73,7 @@ test('shows the past of a deleted namespace, and says when history ends', async 
   const viewer = await as('viewer');
   await viewer.goto(paths.changes(namespace, '2000-01-01T00:00:00.000Z'));
   await expect(viewer.getByRole('button', { name: 'only: Added since' })).toBeVisible();
-  await expect(viewer.getByText('you do not have permission to change')).toBeVisible();
+  await expect(viewer.getByText('you need the Editor role')).toBeVisible();
 });
 
 test('the timeline of a service has its environments, links and inherited changes', async ({ as, api, namespace }) => {

@@ -109,14 +109,14 @@ test('seven environments with long keys can be told apart, and the menus fit', a
   ]) {
     await page.setViewportSize(size);
     await expect.poll(async () => visibleText(page.getByRole('link', { name: POOL, exact: true }))).toMatch(/^SPRING.*MAXIMUM_POOL_SIZE$/);
-    await expect.poll(async () => visibleText(service.cell('URL in prod-us'))).toContain('prod-us');
+    await expect.poll(async () => visibleText(service.cell('URL in prod-us'))).toMatch(/prod-us.internal:5432\/checkout$/);
     await page.getByRole('button', { name: 'Actions for URL' }).click();
     await expect(page.getByRole('menuitem', { name: /^Delete/ })).toBeInViewport({ ratio: 0.9 });
     await page.locator('[role=menu]:focus-within').press('Escape');
     await expect(page.getByRole('menu')).toBeHidden();
   }
   await page.getByRole('button', { name: 'Replace PASSWORD in qa' }).hover();
-  await page.getByRole('link', { name: 'Open PASSWORD in qa' }).click({ trial: true });
+  await page.getByRole('button', { name: 'Show the value of PASSWORD in qa' }).click({ trial: true });
   await page.getByRole('button', { name: 'Collapse sidebar' }).click();
   await expect(page.getByLabel('Filter namespaces')).toBeHidden();
   await expectAccessible(page);
@@ -132,6 +132,21 @@ test('seven environments with long keys can be told apart, and the menus fit', a
   await expect(service.cell('DB in prod-us')).toContainText('prod-us');
   await expect(page.getByRole('link', { name: 'URL', exact: true })).toBeHidden();
   expect(await api.entry(`${namespace}/dev`, 'DB')).toMatchObject({ value: expect.stringContaining('.dev.') });
+});
+
+test('Down leads from the filter to the first match, and a lock says what is missing and whom to ask', async ({ as, api, namespace }) => {
+  const prod = `${namespace}/prod`;
+  await api.client.namespaces.put(prod, { owner: 'Payments team' });
+  await api.fill(prod, { a: 1, pool: 5 });
+  const page = await as('viewer');
+  for (const address of [paths.service(namespace), paths.namespace(prod)]) {
+    await page.goto(address);
+    await page.getByLabel('Filter keys').fill('pool');
+    await page.keyboard.press('ArrowDown');
+    await expect(page.getByRole('link', { name: 'pool', exact: true })).toBeFocused();
+    await page.getByRole('button', { name: 'Read-only' }).click();
+    await expect(page.getByRole('dialog')).toContainText(`Editor role in ${prod}. Ask its owner, Payments team, or an administrator.`);
+  }
 });
 
 test('a key is renamed and duplicated with its value and its mask', async ({ as, api, namespace }) => {

@@ -13,8 +13,10 @@ import { useLive } from '../../shell/live/live-provider.tsx';
 import { Secret } from '../../policies/secret.tsx';
 import { DiffView } from '../../ui/editor/diff-view.tsx';
 import { TYPE_LABELS } from '../labels.ts';
+import { MissingPermission } from '../../shell/missing-permission.tsx';
 
 export interface DraftNoticesProps {
+  readonly namespace: string;
   readonly readOnly: boolean;
   /** Whether the entry does not exist yet. */
   readonly isNew: boolean;
@@ -39,6 +41,7 @@ export interface DraftNoticesProps {
 
 /** Notices about the draft and the last save. */
 export function DraftNotices({
+  namespace,
   readOnly,
   isNew,
   restored,
@@ -58,7 +61,9 @@ export function DraftNotices({
         <Notice
           variant="info"
           title={isNew ? 'You do not have permission to create keys here.' : 'As a viewer, you can read this key but not change it.'}
-        />
+        >
+          <MissingPermission namespace={namespace} needs="editor" />
+        </Notice>
       ) : null}
       {restored ? (
         <Notice

@@ -114,6 +114,7 @@ export function EntryEditor(props: EntryEditorProps): ReactElement {
       {readOnly ? null : <OutageNotice namespaces={[namespace]} />}
       <RolloutNotices previews={rollouts} entries={[{ namespace, key: entryKey }]} />
       <DraftNotices
+        namespace={namespace}
         readOnly={readOnly}
         isNew={entry === null}
         restored={restored}

@@ -17,6 +17,7 @@ import { Ago } from '../../ui/time.tsx';
 import { TYPE_LABELS } from '../labels.ts';
 import { useCellEditing } from '../table/use-cell-editing.tsx';
 import { OtherEnvironments } from './entry-details.tsx';
+import { ReadOnlyLock } from '../table/read-only-lock.tsx';
 
 /** Takes the place of the editor for a key that has no own entry. An override is an unsaved change, like that of a cell. */
 export function InheritedEntry({ namespace, entry }: { readonly namespace: string; readonly entry: Entry }): ReactElement {
@@ -56,7 +57,9 @@ export function InheritedEntry({ namespace, entry }: { readonly namespace: strin
               {may('editor', source) ? 'Edit' : 'Open'} in {source}
             </Link>
           ) : null}
-          {!may('editor', namespace) || unsavedValue !== undefined ? null : value === undefined ? (
+          {!may('editor', namespace) ? (
+            <ReadOnlyLock namespace={namespace} />
+          ) : unsavedValue !== undefined ? null : value === undefined ? (
             <Link href={paths.newEntry(namespace, key)} className={buttonStyle()}>
               Override
             </Link>

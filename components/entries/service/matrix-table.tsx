@@ -1,6 +1,6 @@
 'use client';
 
-import { ArrowRight, ChevronRight, EqualNot, GitPullRequest, Lock, Pin, TriangleAlert } from 'lucide-react';
+import { ArrowRight, ChevronRight, EqualNot, GitPullRequest, Pin, TriangleAlert } from 'lucide-react';
 import { type KeyboardEvent, type ReactElement, type ReactNode, useEffect, useLayoutEffect, useMemo, useRef, useState } from 'react';
 import type { ComparedRow } from '../../../lib/contract/schemas/compare.ts';
 import { MATRIX_STEP, type Matrix } from '../queries/matrix.ts';
@@ -8,7 +8,7 @@ import { EnvironmentBadge, useNeedsApproval } from '../../policies/environment.t
 import { leafOf, promotionTarget } from '../../../lib/contract/stages.ts';
 import { TYPE_LABELS } from '../labels.ts';
 import { SecretsAmong } from '../../policies/secret-masking.tsx';
-import { type CellEditing, type CellValue, ValueCell } from '../table/value-cell.tsx';
+import { type CellEditing, type CellValue, ValueCell, type ValueCellProps } from '../table/value-cell.tsx';
 import { PendingChange, type Proposals, useProposals } from '../table/proposals.tsx';
 import { paths } from '../../shell/paths.ts';
 import { buttonStyle } from '../../ui/button.tsx';
@@ -20,10 +20,12 @@ import { useWindowedRows } from '../../ui/windowed.ts';
 import { LongName } from '../../ui/long-name.tsx';
 import { RowMenu } from '../table/row-menu.tsx';
 import { oneLine } from '../one-line.ts';
-import { distinctStart } from './distinct-start.ts';
+import { distinctStart, majorityOf } from './distinct-start.ts';
 import { useInherited } from '../../inheritance/inherited.tsx';
 import { editId } from '../../../lib/changes/edit.ts';
 import { previewOf } from '../../../lib/contract/preview.ts';
+import { ReadOnlyLock } from '../table/read-only-lock.tsx';
+import { WrappedValue } from './wrapped-value.tsx';
 
 const ROW_PX = 44;
 const HEAD_PX = 40;
@@ -40,8 +42,8 @@ const MOVES: Readonly<Record<string, readonly [number, number]>> = {
   End: [Infinity, 0],
   Home: [-Infinity, 0],
 };
-/** A narrow cell has room for its link only while it is in use. Its menu has the link too. */
-const NARROW_LINK = '@max-[10rem]:group-[:not(:hover,:focus-within)]:sr-only';
+/** A narrow cell shows its link only to the keyboard. Its menu has the link too. */
+const NARROW_LINK = '@max-[13rem]/cell:not-focus:sr-only';
 const HEAD = 'sticky top-0 h-10 border-b bg-sunken px-3 text-left text-xs font-medium text-ink-soft';
 
 export interface MatrixTableProps {
@@ -120,7 +122,7 @@ export function MatrixTable(props: MatrixTableProps): ReactElement {
         onKeyDown={onKeyDown}
         head={
           <>
-            <th scope="col" className={cx(HEAD, 'left-0 z-20 w-52 pl-4 lg:w-72')}>
+            <th scope="col" className={cx(HEAD, 'left-0 z-20 w-48 pl-4 sm:w-52', namespaces.length > 4 ? 'lg:w-60' : 'lg:w-72')}>
               Key
             </th>
             {namespaces.map((namespace, at) => (
@@ -176,7 +178,7 @@ function ColumnHead({
           className="@max-[12rem]:size-2.5 @max-[12rem]:overflow-hidden @max-[12rem]:bg-(--env) @max-[12rem]:px-0 @max-[12rem]:text-[0px]"
         />
         {needsApproval ? <StatusIcon Icon={GitPullRequest} label="Changes need approval" /> : null}
-        {canWrite(namespace) ? null : <StatusIcon Icon={Lock} label="Read-only" />}
+        {canWrite(namespace) ? null : <ReadOnlyLock namespace={namespace} isCompact />}
         {next === undefined || !canWrite(next) ? null : (
           <Link
             href={paths.compare(namespace, next)}
@@ -211,18 +213,6 @@ function StatusIcon({
   );
 }
 
-/** If the line does not fit, the part before `start` is cut off first. */
-function keepFrom(line: string, start: number): ReactNode {
-  return start === 0 ? (
-    line
-  ) : (
-    <span className="flex whitespace-pre *:overflow-hidden *:text-ellipsis">
-      <span>{line.slice(0, start)}</span>
-      <span className="max-w-[calc(100%-2.1ch)] shrink-0">{line.slice(start)}</span>
-    </span>
-  );
-}
-
 interface MatrixRowProps extends MatrixTableProps {
   readonly proposals: Proposals;
   readonly row: ComparedRow;
@@ -246,10 +236,15 @@ function MatrixRow(props: MatrixRowProps): ReactElement {
     required,
     isOffered: inherited !== undefined,
   }));
-  const lines = cells
-    .flatMap((cell) => cell.stored ?? offered.get(editId(cell)) ?? [])
-    .map(({ value = '', type }) => oneLine(previewOf(value), type));
-  const shorten = (line: string): ReactNode => keepFrom(line, distinctStart(line, lines));
+  const contents = cells.map((cell) => cell.stored ?? offered.get(editId(cell)));
+  const lines = contents.flatMap((content) => (content === undefined ? [] : oneLine(previewOf(content.value ?? ''), content.type)));
+  const shorten = (line: string, isWhole: boolean): ReactElement => (
+    <WrappedValue line={line} distinctAt={isWhole ? distinctStart(line, lines) : 0} />
+  );
+  const wholeValues = contents.map((content, at) =>
+    content?.restricted === true || cells[at]?.truncated === true ? undefined : content?.value,
+  );
+  const usualValue = state === 'different' && !own ? majorityOf(wholeValues) : undefined;
   const mainCell = cells.find(({ stored }) => stored !== null) ?? cells.findLast(({ isOffered }) => isOffered) ?? cells.at(-1);
   return (
     <tr data-row={index} aria-rowindex={index + 2} className="bg-surface hover:bg-ground">
@@ -261,6 +256,7 @@ function MatrixRow(props: MatrixRowProps): ReactElement {
         <span className="flex items-center gap-1.5">
           <Link
             href={paths.entry(mainCell?.namespace ?? '', key)}
+            data-main
             tabIndex={tabIndex}
             title={[key, description ?? []].flat().join('\n')}
             aria-label={[key, description ?? []].flat().join(' ')}
@@ -292,12 +288,18 @@ function MatrixRow(props: MatrixRowProps): ReactElement {
               : changedBy === null
                 ? undefined
                 : `Deleted by ${changedBy}`;
+        const isOutlier = usualValue !== undefined && (wholeValues[at] ?? usualValue) !== usualValue;
+        const requests = proposals(cell, cell.stored !== null);
         return (
           <td
             key={cell.namespace}
             onFocus={() => onFocus(at + 1)}
-            title={missingReason}
-            className={cx('group border-b border-l border-line/60 pl-3', cell.namespace !== phoneColumn && 'max-sm:hidden')}
+            title={isOutlier ? 'Differs from most environments' : missingReason}
+            className={cx(
+              'group border-b border-l border-line/60 pr-2 pl-3',
+              isOutlier && 'bg-warn-wash/50',
+              cell.namespace !== phoneColumn && 'max-sm:hidden',
+            )}
           >
             <span className="flex @container/cell items-center gap-1.5">
               <ValueCell
@@ -306,25 +308,32 @@ function MatrixRow(props: MatrixRowProps): ReactElement {
                 shorten={shorten}
                 tabIndex={tabIndex}
                 editing={canWrite(cell.namespace) ? editing : undefined}
+                isCrowded={(requests?.length ?? 0) > 0}
+                actions={<CellActions cell={cell} name={name} tabIndex={tabIndex} />}
               />
-              <PendingChange requests={proposals(cell, cell.stored !== null)} entryKey={key} tabIndex={tabIndex} />
+              <PendingChange requests={requests} entryKey={key} tabIndex={tabIndex} />
               {state === 'type' ? <span className="text-2xs text-warn">{TYPE_LABELS[cell.type]}</span> : null}
-              <span className="flex opacity-0 group-focus-within:opacity-100 group-hover:opacity-100 has-aria-expanded:opacity-100 pointer-coarse:opacity-100">
-                <Link
-                  href={paths.entry(cell.namespace, key)}
-                  tabIndex={tabIndex}
-                  aria-label={`Open ${name}`}
-                  title={`Open ${name}`}
-                  className={cx(buttonStyle({ variant: 'quiet', size: 'icon-xs' }), NARROW_LINK)}
-                >
-                  <ChevronRight aria-hidden />
-                </Link>
-                <RowMenu path={cell.namespace} entryKey={key} cells={[cell]} cellName={name} tabIndex={tabIndex} />
-              </span>
             </span>
           </td>
         );
       })}
     </tr>
+  );
+}
+
+function CellActions({ cell, name, tabIndex }: Pick<ValueCellProps, 'cell' | 'name' | 'tabIndex'>): ReactElement {
+  return (
+    <>
+      <Link
+        href={paths.entry(cell.namespace, cell.key)}
+        tabIndex={tabIndex}
+        aria-label={`Open ${name}`}
+        title={`Open ${name}`}
+        className={cx(buttonStyle({ variant: 'quiet', size: 'icon-xs' }), NARROW_LINK)}
+      >
+        <ChevronRight aria-hidden />
+      </Link>
+      <RowMenu path={cell.namespace} entryKey={cell.key} cells={[cell]} cellName={name} tabIndex={tabIndex} />
+    </>
   );
 }

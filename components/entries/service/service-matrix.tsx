@@ -60,6 +60,11 @@ export function ServiceMatrix({ service, environments, RequestsBar, onAction }: 
   const requestedColumns = environments.filter((namespace) => address.get('columns')?.split(',').includes(leafOf(namespace)));
   const columns = (requestedColumns.length === 0 ? environments : requestedColumns).slice(-COLUMNS_MAX);
   const phoneColumn = columns.find((namespace) => leafOf(namespace) === address.get('environment')) ?? columns.at(-1);
+  const showOnPhone = (name: string): void => {
+    const names = columns.map(leafOf);
+    if (!names.includes(name)) setParam('columns', [...names, name].slice(-COLUMNS_MAX).join(','));
+    setParam('environment', name);
+  };
   const writable = environments.filter((namespace) => may('editor', namespace));
 
   const [requestedOffset, setRequestedOffset] = useState(0);
@@ -88,12 +93,13 @@ export function ServiceMatrix({ service, environments, RequestsBar, onAction }: 
     <InheritedProvider value={inherited}>
       <div className="flex min-h-13 shrink-0 flex-wrap items-center gap-x-3 gap-y-2 border-b px-4 py-2">
         <KeyFilter
+          isApplied={filter.trim() === search && matrix !== undefined && !query.isPlaceholderData}
           value={filter}
           maxLength={256}
           onChange={(event) => setFilter(event.target.value)}
           className="w-56 max-sm:flex-[1_1_10rem]"
         />
-        <PhoneColumn columns={columns} shown={phoneColumn} onChange={(name) => setParam('environment', name)} />
+        <PhoneColumn columns={environments} shown={phoneColumn} onChange={showOnPhone} />
         <CheckField checked={differences} onChange={(on) => setParam('show', on ? 'differences' : '')}>
           Only differences
         </CheckField>

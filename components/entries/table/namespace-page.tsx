@@ -34,6 +34,7 @@ import { SecretsAmong } from '../../policies/secret-masking.tsx';
 import { KeyFilter, NewKeyButton } from './toolbar.tsx';
 import type { SelectionBarProps } from './selection-bar.tsx';
 import { useDebouncedAddress } from '../../shell/navigation/use-debounced-address.ts';
+import { ReadOnlyLock } from './read-only-lock.tsx';
 
 const SelectionBar = optionalPart(async () => (await import('./selection-bar.tsx')).SelectionBar);
 
@@ -106,6 +107,7 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
       <Suspense>{(inherits ?? sharedWith) === undefined ? null : <LinksBar namespace={namespace} />}</Suspense>
       <div className="flex min-h-13 flex-wrap items-center gap-x-3 gap-y-2 border-b px-4 py-2">
         <KeyFilter
+          isApplied={deferredFilter === view.filter.trim().toLowerCase()}
           value={view.filter}
           onChange={(event) => change({ filter: event.target.value })}
           className={cx('w-56 max-sm:flex-[1_1_6rem]', firstChosen !== undefined && 'max-sm:hidden')}
@@ -116,7 +118,7 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
             loading={deferredFilter !== '' && list.hasNextPage ? loaded.length : null}
             view={view}
             onView={change}
-            canWrite={canWrite}
+            namespace={namespace}
             newKey={<NewKeyButton hasEdits={hasEdits} onClick={() => openAction({ kind: 'new-key', environments: [namespace] })} />}
           />
         ) : (
@@ -180,14 +182,14 @@ interface TableControlsProps {
   readonly summary: string | null;
   /** Number of entries that are loaded, if a filter is waiting for the rest; null otherwise. */
   readonly loading: number | null;
-  readonly canWrite: boolean;
+  readonly namespace: string;
   readonly newKey: ReactNode;
   readonly view: TableView;
   readonly onView: (part: Partial<TableView>) => void;
 }
 
 /** Right half of the bar if no entry is selected. */
-function TableControls({ summary, loading, canWrite, newKey, view: { columns }, onView }: TableControlsProps): ReactElement {
+function TableControls({ summary, loading, namespace, newKey, view: { columns }, onView }: TableControlsProps): ReactElement {
   return (
     <>
       <output className="tnum text-xs text-ink-faint">
@@ -209,7 +211,7 @@ function TableControls({ summary, loading, canWrite, newKey, view: { columns }, 
           </Button>
         }
       />
-      {canWrite ? newKey : null}
+      {useHasRole('editor', namespace) ? newKey : <ReadOnlyLock namespace={namespace} />}
     </>
   );
 }

@@ -20,7 +20,7 @@ import { useInherited } from '../../inheritance/inherited.tsx';
 import { lazyPart, optionalPart } from '../../ui/lazy-part.ts';
 import { useHydrated } from '../../ui/use-hydrated.ts';
 
-const Origin = lazyPart(async () => (await import('../../inheritance/origin.tsx')).CellOrigin);
+const Origin = lazyPart(async () => (await import('../../inheritance/origin.tsx')).Origin);
 const CopyValueButton = optionalPart(async () => (await import('./value-actions.tsx')).CopyValueButton);
 const ReplaceButton = optionalPart(async () => (await import('./value-actions.tsx')).ReplaceButton);
 const SchemaMark = optionalPart(async () => (await import('../editor/schema-hint.tsx')).SchemaMark);
@@ -64,6 +64,10 @@ export interface ValueCellProps extends Pick<PlainValueProps, 'shorten'> {
   readonly tabIndex: number;
   /** undefined if the user may not write. */
   readonly editing: CellEditing | undefined;
+  /** Buttons that appear over the end of the value while the pointer is in the cell. */
+  readonly actions?: ReactElement;
+  /** Whether the value has so little room that the buttons would hide it. */
+  readonly isCrowded?: boolean;
 }
 
 /** A value on one line that is edited in place. Secrets are shown on request. */
@@ -78,7 +82,14 @@ export function ValueCell(props: ValueCellProps): ReactElement {
     flushSync(() => setTyping(null));
     container.current?.querySelector('button')?.focus();
   };
-  if (value === undefined && !typing && isUnknown) return <Badge className="border-dashed">Unknown</Badge>;
+  const actions = <HoverActions {...props} isSecret={secret} />;
+  if (value === undefined && !typing && isUnknown)
+    return (
+      <>
+        <Badge className="border-dashed">Unknown</Badge>
+        {actions}
+      </>
+    );
   const edit = (target: CellValue): void => (needsDialog(cell, value) ? editing?.onOpen(target) : setTyping(target));
   const valueView = <ShownValue {...props} cell={cell} value={value} onEdit={() => edit(cell)} />;
   return (
@@ -86,7 +97,6 @@ export function ValueCell(props: ValueCellProps): ReactElement {
       ref={container}
       className={cx(
         '-mx-1.5 flex h-7 min-w-0 flex-1 items-center rounded-sm px-1.5',
-        offered !== undefined && '@container',
         unsaved !== undefined && 'bg-accent-wash ring-1 ring-accent/50 ring-inset has-data-fault:bg-bad-wash has-data-fault:ring-bad',
       )}
     >
@@ -103,9 +113,10 @@ export function ValueCell(props: ValueCellProps): ReactElement {
       ) : (
         valueView
       )}
+      {typing ? null : actions}
       {offered === undefined || typing ? null : (
         <Suspense>
-          <Origin consumer={cell.namespace} entry={offered} isOverridden={(unsaved ?? cell.stored) !== null} tabIndex={tabIndex} />
+          <Origin isMark consumer={cell.namespace} entry={offered} isOverridden={(unsaved ?? cell.stored) !== null} tabIndex={tabIndex} />
         </Suspense>
       )}
       {unsaved === undefined ? null : (
@@ -113,6 +124,21 @@ export function ValueCell(props: ValueCellProps): ReactElement {
           <SchemaMark namespace={cell.namespace} entryKey={cell.key} content={{ value: unsaved, type: cell.type }} />
         </Suspense>
       )}
+    </span>
+  );
+}
+
+/** The buttons take no room while they are hidden. Without hover, or where they would cover other buttons, they stand beside the value. */
+function HoverActions({ actions, isCrowded = false, isSecret }: ValueCellProps & { readonly isSecret: boolean }): ReactElement | null {
+  if (actions === undefined) return null;
+  return (
+    <span
+      className={cx(
+        'z-2 ml-auto flex shrink-0 justify-end opacity-0 group-hover:opacity-100 focus-within:opacity-100 has-aria-expanded:opacity-100 pointer-coarse:w-auto pointer-coarse:opacity-100',
+        isCrowded ? 'opacity-100' : !isSecret && 'w-0',
+      )}
+    >
+      <span className="flex shrink-0 rounded-sm not-pointer-coarse:bg-ground">{actions}</span>
     </span>
   );
 }

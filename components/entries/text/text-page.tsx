@@ -31,6 +31,7 @@ import { useInheritedIn } from '../../inheritance/inherited.tsx';
 import { pluralize } from '../../ui/format.ts';
 import { PathHeader } from '../path-header.tsx';
 import { VersionLine } from '../version-line.tsx';
+import { ReadOnlyLock } from '../table/read-only-lock.tsx';
 
 /** Page that edits all entries of a namespace as one text. */
 export function TextPage({ namespace }: { readonly namespace: string }): ReactElement {
@@ -121,6 +122,7 @@ function TextEditor({ namespace, read }: { readonly namespace: string; readonly 
             Discard changes
           </Button>
         ) : null}
+        {canWrite ? null : <ReadOnlyLock namespace={namespace} />}
         <Button variant="primary" disabled={!canWrite || !isDirty(draft)} onClick={() => review.mutate()} aria-keyshortcuts="Control+S">
           Review
           <Kbd>Ctrl S</Kbd>
