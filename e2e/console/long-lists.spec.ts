@@ -31,13 +31,14 @@ test('API keys are loaded by the page, and the filter finds any, also on a node 
 test('the filter of the inbox finds a request beyond the first page', async ({ as, api, namespace }) => {
   await api.fill(namespace, { pool: 5 });
   const requests = api.client.changeRequests;
-  for (let number = 1; number <= 52; number++)
-    await requests.create(namespace, {
+  for (let number = 1; number <= 52; number++) {
+    const { data } = await requests.create(namespace, {
       title: number === 1 ? 'Oldest' : 'Later',
-      draft: true,
       operations: [{ op: 'put', key: `k${number}`, value: '1' }],
     });
-  const page = await as('admin', { at: `${paths.requests}?show=draft` });
+    await requests.close(data);
+  }
+  const page = await as('admin', { at: `${paths.requests}?show=closed` });
   await page.getByLabel('Filter requests').fill(`oldest ${namespace}`);
   await expect(page.getByRole('main').getByRole('link', { name: namespace })).toHaveText([/^Oldest/]);
   await page.getByLabel('Filter requests').fill(`absent ${namespace}`);

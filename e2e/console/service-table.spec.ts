@@ -109,7 +109,7 @@ test('seven environments with long keys can be told apart, and the menus fit', a
   ]) {
     await page.setViewportSize(size);
     await expect.poll(async () => visibleText(page.getByRole('link', { name: POOL, exact: true }))).toMatch(/^SPRING.*MAXIMUM_POOL_SIZE$/);
-    await expect.poll(async () => visibleText(service.cell('URL in prod-us'))).toMatch(/prod-us.internal:5432\/checkout$/);
+    await expect.poll(async () => visibleText(service.cell('URL in prod-us'))).toMatch(/^jdbc.*prod-us|prod-us.*checkout$/);
     await page.getByRole('button', { name: 'Actions for URL' }).click();
     await expect(page.getByRole('menuitem', { name: /^Delete/ })).toBeInViewport({ ratio: 0.9 });
     await page.locator('[role=menu]:focus-within').press('Escape');

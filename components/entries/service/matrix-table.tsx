@@ -122,7 +122,7 @@ export function MatrixTable(props: MatrixTableProps): ReactElement {
         onKeyDown={onKeyDown}
         head={
           <>
-            <th scope="col" className={cx(HEAD, 'left-0 z-20 w-48 pl-4 sm:w-52', namespaces.length > 4 ? 'lg:w-60' : 'lg:w-72')}>
+            <th scope="col" className={cx(HEAD, 'left-0 z-20 w-48 pl-4 sm:w-52', namespaces.length > 4 ? 'lg:w-60' : 'lg:w-64')}>
               Key
             </th>
             {namespaces.map((namespace, at) => (

@@ -4,6 +4,8 @@ import { omittedStart } from './distinct-start.ts';
 /** Width of a character of the monospace font. */
 const CHAR_EM = 0.6;
 const LINES = 2;
+/** The short last word of a long line. It wraps as a whole, so that no letter stands alone. */
+const LAST_WORD = /(?<=.{20})[ ./:]\w{1,8}(?: ?[}\]])?$/;
 
 /** A value on up to two lines. If it needs more, it loses its end, or else its start if only that shows the part from `distinctAt`. */
 export function WrappedValue({ line, distinctAt }: { readonly line: string; readonly distinctAt: number }): ReactElement {
@@ -20,6 +22,7 @@ export function WrappedValue({ line, distinctAt }: { readonly line: string; read
     return () => observer.disconnect();
   }, [distinctAt]);
   const start = omittedStart(line, distinctAt, capacity);
+  const lastWord = start === 0 ? (LAST_WORD.exec(line)?.[0] ?? '') : '';
   return (
     <span
       ref={box}
@@ -31,7 +34,8 @@ export function WrappedValue({ line, distinctAt }: { readonly line: string; read
           <span className="sr-only">{line.slice(0, start)}</span>
         </span>
       )}
-      {line.slice(start)}
+      {line.slice(start, line.length - lastWord.length)}
+      {lastWord === '' ? null : <span className="whitespace-pre">{lastWord}</span>}
     </span>
   );
 }
