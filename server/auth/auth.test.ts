@@ -107,7 +107,10 @@ test.each([
 
 test('records the use of a key once in ten minutes', () => {
   let wallMs = 0;
-  const uses = new KeyUsage(() => wallMs);
+  const uses = new KeyUsage(
+    () => wallMs,
+    () => wallMs,
+  );
   uses.record('a');
   uses.record('a');
   expect(uses.takeDue()).toEqual([{ id: 'a', atMs: 0 }]);
@@ -118,6 +121,21 @@ test('records the use of a key once in ten minutes', () => {
   wallMs = 600_000;
   expect(uses.takeDue()).toEqual([{ id: 'a', atMs: 60_000 }]);
   expect(uses.takeDue()).toEqual([]);
+});
+
+test('spaces the recorded uses of a key however the wall clock is set', () => {
+  let [wallMs, nowMs] = [5_000_000, 0];
+  const uses = new KeyUsage(
+    () => wallMs,
+    () => nowMs,
+  );
+  uses.record('a');
+  expect(uses.takeDue()).toHaveLength(1);
+  wallMs = 9_000_000;
+  uses.record('a');
+  expect(uses.takeDue()).toEqual([]);
+  [wallMs, nowMs] = [0, 600_000];
+  expect(uses.takeDue()).toEqual([{ id: 'a', atMs: 9_000_000 }]);
 });
 
 test('makes secrets that scanners know, and compares their hashes', () => {

@@ -1,5 +1,5 @@
 /** Collects when API keys were last used. The times are written together now and then, so that no use needs its own write. */
-import type { WallMs } from '../clock/clock.ts';
+import type { MonotonicMs, WallMs } from '../clock/clock.ts';
 
 /** Minimum time between two written uses of a key. */
 const WRITTEN_AGAIN_AFTER_MS = 10 * 60_000;
@@ -12,11 +12,13 @@ export interface KeyUse {
 
 export class KeyUsage {
   readonly #wallMs: () => WallMs;
+  readonly #monotonicMs: () => MonotonicMs;
   readonly #pendingUses = new Map<string, number>();
   readonly #writtenAtMs = new Map<string, number>();
 
-  constructor(wallMs: () => WallMs) {
+  constructor(wallMs: () => WallMs, monotonicMs: () => MonotonicMs) {
     this.#wallMs = wallMs;
+    this.#monotonicMs = monotonicMs;
   }
 
   record(id: string): void {
@@ -25,13 +27,13 @@ export class KeyUsage {
 
   /** Uses that should be written now. Each is returned once. */
   takeDue(): readonly KeyUse[] {
-    const wallMs = this.#wallMs();
+    const nowMs = this.#monotonicMs();
     const due: KeyUse[] = [];
     for (const [id, atMs] of this.#pendingUses) {
-      if (wallMs - (this.#writtenAtMs.get(id) ?? -Infinity) < WRITTEN_AGAIN_AFTER_MS) continue;
+      if (nowMs - (this.#writtenAtMs.get(id) ?? -Infinity) < WRITTEN_AGAIN_AFTER_MS) continue;
       due.push({ id, atMs });
       this.#pendingUses.delete(id);
-      this.#writtenAtMs.set(id, wallMs);
+      this.#writtenAtMs.set(id, nowMs);
     }
     return due;
   }

@@ -87,7 +87,7 @@ export function createApi(options: ApiOptions): FastifyInstance {
   const stop = new AbortController();
   // Every pending request of a background job listens to it.
   setMaxListeners(0, stop.signal);
-  const keyUsage = new KeyUsage((options.sources ?? SYSTEM_SOURCES).wallMs);
+  const keyUsage = new KeyUsage((options.sources ?? SYSTEM_SOURCES).wallMs, (options.sources ?? SYSTEM_SOURCES).monotonicMs);
   const readAudit = new ReadAudit(engine, (options.sources ?? SYSTEM_SOURCES).monotonicMs);
   const api = runtimeOf(options, routes, keyUsage, readAudit, stop.signal);
   const app = createApp(api, routes, consulTarget);
