@@ -65,7 +65,7 @@ export class GroupReadiness {
     return groups().filter((group) => !this.#isCurrent(group) && host.view(group).condition !== 'removed');
   }
 
-  /** Whether a majority of the cluster's voters has reported, and none is in contact with a leader of the group besides this node. */
+  /** Whether a majority of the cluster's voters has reported, and no peer is in contact with a leader of the group besides this node. */
   #isLeaderless(group: string, reports: readonly NodeReport[]): boolean {
     const { host, electionTimeoutMs } = this.#options;
     const { voters } = host.holders(DEFAULT_GROUP);
@@ -83,8 +83,9 @@ export class GroupReadiness {
     const { host, runtime, fetchReport } = this.#options;
     const atMs = runtime.monotonicMs();
     if (this.#cached === null || atMs - this.#cached.atMs >= CACHE_MS) {
-      const peers = host.holders(DEFAULT_GROUP).voters.filter((name) => name !== host.name);
-      this.#cached = { atMs, reports: Promise.all(peers.map((name) => fetchReport(name, REQUEST_TIMEOUT_MS))) };
+      // A learner of the main group can lead another one.
+      const peers = host.members().filter(({ name, readReplica }) => name !== host.name && readReplica !== true);
+      this.#cached = { atMs, reports: Promise.all(peers.map(({ name }) => fetchReport(name, REQUEST_TIMEOUT_MS))) };
     }
     return (await this.#cached.reports).filter((report) => report !== null);
   }
