@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { TestWorkspace } from '../../server/cli/testing/test-io.ts';
 import { prepare } from '../cluster/advice.ts';
+import { makeNearlyFull } from '../cluster/nearly-full.ts';
 import { confman } from '../cluster/cli.ts';
 import { until } from '../../testing/harness/until.ts';
 import { CLI } from '../rollouts/fleet.ts';
@@ -91,6 +92,20 @@ test('settings-invalid, while a file would stop the next start', async () => {
   expect((await cluster.status(node)).cluster.verdict).toBe('degraded');
   await until('the log has the cause', () => JSON.stringify(node.logged('settings-invalid')).includes('misspelt'));
   writeFileSync(file, '{}');
+  await cleared();
+});
+
+test('state-nearly-full warns without failing the check, until the value is purged', async () => {
+  const { cluster, nodes, reports, cleared, run } = await prepare({ nodes: 1 });
+  const [node] = nodes;
+  node.start();
+  await cleared();
+  const limit = await makeNearlyFull(cluster, node);
+  expect(await reports(node, 'state-nearly-full')).toMatchObject({ node: node.id });
+  expect(await run(node, 'status', '--check')).toContain('state-nearly-full');
+  expect(await cluster.metric(node, 'confman_state_max_bytes')).toBe(limit);
+  await run(node, 'rm', 'large', 'k');
+  await run(node, 'purge', 'large', 'k', '1', '--yes');
   await cleared();
 });
 

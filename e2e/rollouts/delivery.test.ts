@@ -94,6 +94,10 @@ test.concurrent('an agent that is stopped before its application has fetched a c
   await fleet.until(({ status }) => status.includes('did not fetch'));
   await fleet.stop(0);
   expect(await fleet.until()).toMatchObject({ state: 'paused', cause: 'left' });
+  const reasons = async () => (await cluster.status(cluster.node('n1'))).cluster.reasons;
+  const warning = await until('the status warns', async () => (await reasons()).find(({ code }) => code === 'rollout-paused'));
+  expect(JSON.stringify(warning)).not.toContain(fleet.namespace);
+  await until('the check still passes', async () => (await fleet.cli('status', '--check')).code === 0);
 });
 
 describe.concurrent('an agent whose application has not been started', () => {
