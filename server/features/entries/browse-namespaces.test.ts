@@ -1,8 +1,9 @@
 import fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { createClient } from '../../../lib/client/create-client.ts';
 import { byPath } from '../../../lib/contract/name-order.ts';
 import { covers } from '../../../lib/contract/scope.ts';
+import { Reads } from '../../services/routing/read.ts';
 import { shardsFixture } from '../shards/testing/shards-fixture.ts';
 
 const fixture = shardsFixture();
@@ -14,6 +15,16 @@ test('sorts numbers by value across pages, and refuses a selection in byte order
   for (const name of names) await namespaces.put(name);
   expect((await namespaces.list({ order: 'natural', limit: 2 }).all()).map(({ namespace }) => namespace)).toEqual(names);
   await expect(namespaces.list({ search: 'svc' }).page()).rejects.toMatchObject({ code: 'invalid-parameter' });
+});
+
+test('uses only a query that 0.6.0 knows while such a node may serve the read', async () => {
+  const { namespaces } = clientOf();
+  for (const name of ['a/x10', 'a/x9', 'a/x9/deep', 'a/y', 'ab/x']) await namespaces.put(name);
+  const readGroup = vi.spyOn(Reads.prototype, 'readGroup');
+  onTestFinished(() => readGroup.mockRestore());
+  const listed = await namespaces.list({ order: 'natural', within: 'a', search: 'x', depth: 2, limit: 1 }).all();
+  expect(listed.map(({ namespace }) => namespace)).toEqual(['a/x9', 'a/x10']);
+  expect(new Set(readGroup.mock.calls.map(([, { type }]) => type))).toEqual(new Set(['namespaces']));
 });
 
 test('pages of any selection equal the filtered list of what the caller may read, across groups', async () => {
