@@ -1,6 +1,7 @@
 import type { AuditEvent } from '../../../lib/contract/model.ts';
 import type { WatchEvent } from '../../../lib/contract/schemas/audit.ts';
 import type { SummariesEvent } from '../../../lib/contract/schemas/change-requests.ts';
+import type { PoliciesEvent } from '../../../lib/contract/schemas/policies.ts';
 import type { ReadersEvent } from '../../../lib/contract/schemas/readers.ts';
 import type { LiveChange } from '../queries/depends-on.ts';
 
@@ -20,6 +21,12 @@ export function changesOf(event: string, data: unknown): readonly LiveChange[] {
     case 'audit': {
       const { action, namespace, key, request, subject, version } = data as AuditEvent;
       return ENTRY_ACTIONS.test(action) ? [] : [{ action, namespace: namespace ?? '', key, request, subject, version }];
+    }
+    case 'policies': {
+      const { paths, version } = data as PoliciesEvent;
+      const changes = paths.map((namespace): LiveChange => ({ action: 'policy.changed', namespace, key: null, version }));
+      // No summaries follow, so the lists of requests are read again.
+      return [...changes, { action: 'summaries', namespace: '', key: null }];
     }
     case 'readers':
       return [{ action: 'readers', namespace: '', key: null, paths: (data as ReadersEvent).changed }];

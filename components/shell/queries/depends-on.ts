@@ -1,3 +1,4 @@
+import { keyPrefixBelow } from '../../../lib/contract/coverage.ts';
 import type { AuditAction } from '../../../lib/contract/model.ts';
 import type { SummariesEvent } from '../../../lib/contract/schemas/change-requests.ts';
 
@@ -45,9 +46,9 @@ export function changesEntries({ action, namespace }: LiveChange, namespaces: re
   return /^(?:config|namespace)\./.test(action) && namespaces.includes(namespace);
 }
 
-/** Whether a write changes a policy that applies to one of the namespaces. */
+/** Whether a write changes a policy that applies to one of the namespaces, or to a folder of its keys. */
 export function changesPolicy({ action, namespace }: LiveChange, namespaces: readonly string[]): boolean {
-  return action.startsWith('policy.') && namespaces.some((name) => isWithin(name, namespace));
+  return action.startsWith('policy.') && namespaces.some((name) => keyPrefixBelow(namespace, name) !== null);
 }
 
 /** Whether a write is a step of a change request or rollout in one of the namespaces. */

@@ -35,6 +35,8 @@ test.each([
     async () => first.setPolicy({ review: { approvals: 2 } }),
     async () => first.approve('bob', 2),
     async () => first.act('ann', '2/publish'),
+    async () => first.propose('ann', [put('db/host', '1')]),
+    async () => first.below('db').setPolicy({ review: { approvals: 3 } }),
   ]) {
     await step();
     const { data } = (await stream.next(({ event }) => event === 'summaries'))!;

@@ -246,7 +246,7 @@ export interface SummariesEvent {
   readonly paths: readonly string[];
   /** The last of these writes in each group. */
   readonly versions: readonly string[];
-  /** All unfinished requests at or below the paths, and those that depend on one there; null if they have to be listed instead. */
+  /** All unfinished requests above, at or below the paths, and those that depend on one there; null if they have to be listed instead. */
   readonly items: readonly RequestSummary[] | null;
 }
 

@@ -164,6 +164,14 @@ export const PoliciesQuery = z.strictObject({
 });
 export type PoliciesQuery = z.infer<typeof PoliciesQuery>;
 
+/** Data of the event `policies`. */
+export interface PoliciesEvent {
+  /** Paths above the caller's scope whose policies have changed. */
+  readonly paths: readonly string[];
+  /** A version that has these changes. */
+  readonly version: string;
+}
+
 export const PolicyList = z.object({ items: z.array(PolicyRevision) }).meta({ id: 'PolicyList' });
 export type PolicyList = z.infer<typeof PolicyList>;
 

@@ -1,5 +1,5 @@
 /** Events of the topic `requests`. */
-import { isWithin } from '../../../lib/contract/hierarchy.ts';
+import { keyPrefixBelow } from '../../../lib/contract/coverage.ts';
 import type { AuditEvent } from '../../../lib/contract/model.ts';
 import { requestOf } from '../../../lib/contract/released-text.ts';
 import type { RequestSummary, SummariesEvent } from '../../../lib/contract/schemas/change-requests.ts';
@@ -71,8 +71,9 @@ async function summariesWithin(services: Services, call: Call, paths: readonly s
   } as const;
   const { rows, more } = await scanRequests(services, call, query);
   const approvals = new Approvals(services);
+  // A policy below a namespace applies to a folder of its keys.
   const isNamed = ({ namespace }: { readonly namespace: string }): boolean =>
-    paths.some((path) => path === '' || isWithin(namespace, path));
+    paths.some((path) => keyPrefixBelow(path, namespace) !== null);
   const affected = rows.filter((row) => (isNamed(row) || dependsOnOf(row).some(isNamed)) && approvals.maySee(principal, row));
   if (more || affected.length > SUMMARIES_MAX) return null;
   return Promise.all(

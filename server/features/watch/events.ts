@@ -20,6 +20,7 @@ import { requireRight } from '../../services/guards.ts';
 import { disambiguateActors } from '../audit/disambiguate-actors.ts';
 import { MovesFollower, PROGRESS_MS } from '../shards/move-events.ts';
 import type { StartPosition } from '../../services/streams/moved-changes.ts';
+import { PoliciesFollower } from './policy-events.ts';
 import { READERS_MS, ReadersFollower } from './reader-events.ts';
 import type { Subscribers } from '../../services/streams/subscribers.ts';
 import type { StatusFeed } from '../../services/streams/status-feed.ts';
@@ -209,9 +210,11 @@ class AuditFollower {
   /** Index up to which each group's events have been sent. */
   readonly #sentIndexes: Map<string, number>;
   readonly #missingGroups: ReadonlySet<string>;
+  readonly #policies: PoliciesFollower;
 
   constructor(services: Services, call: Call, start: ReadonlyMap<string, StartPosition>, missingGroups: ReadonlySet<string>) {
     this.#missingGroups = missingGroups;
+    this.#policies = new PoliciesFollower(services);
     this.#services = services;
     this.#call = eventualCall(call);
     this.#sentIndexes = new Map([...start].map(([group, { index }]) => [group, index]));
@@ -226,10 +229,12 @@ class AuditFollower {
       if (!this.#missingGroups.has(group)) newEvents.push(...(await this.#newEventsOf(group, principal)));
     if (map.epoch > 0) newEvents.sort((a, b) => (a.hlc === b.hlc ? 0 : a.hlc < b.hlc ? -1 : 1));
     const auditEvents = topics.has('audit') ? await disambiguateActors(this.#services.engine, newEvents) : [];
-    const isSummarized = topics.has('audit') && topics.has('requests') && this.#missingGroups.size === 0;
+    const hasBothTopics = topics.has('audit') && topics.has('requests');
+    const policies = hasBothTopics ? this.#policies.next(principal.scope) : [];
+    const isSummarized = hasBothTopics && this.#missingGroups.size === 0;
     const summaries = isSummarized ? await summariesEvents(this.#services, { ...this.#call, principal }, newEvents) : [];
     const requests = topics.has('requests') ? requestEvents(this.#services, principal, newEvents, isSummarized) : [];
-    return [...auditEvents.map((data) => ({ event: 'audit', data })), ...requests, ...summaries];
+    return [...policies, ...auditEvents.map((data) => ({ event: 'audit', data })), ...requests, ...summaries];
   }
 
   /** New events of one group. Queries return the newest first; this reverses them. */

@@ -150,6 +150,12 @@ export class Rules {
   readonly policyOf: PolicyOf = (path) => this.#policies.get(path);
   readonly paths = (): readonly string[] => [...this.#policies.keys()];
 
+  /** The revision of each policy, by path. The object stays the same until the rules change. */
+  revisions(): ReadonlyMap<string, number> {
+    this.epoch();
+    return this.#revisions;
+  }
+
   /** The index of the policies, as of the last call of `epoch`. */
   get index(): PolicyIndex {
     this.#index ??= new PolicyIndex(this.#policies);
