@@ -21,6 +21,8 @@ export interface Inherited {
   readonly links: ReadonlyMap<string, readonly string[]>;
   /** Namespaces whose links or inherited entries are not loaded, so that a key without an own entry may exist or not. */
   readonly unknown: readonly string[];
+  /** Whether the user may not read a source, whose changes then cause no events. */
+  readonly hasHiddenSource?: boolean;
   /** The first read that waits for a lagging node, or has failed. */
   readonly degraded?: (ReadState & { readonly namespace: string; readonly queryKey: QueryKey }) | undefined;
 }
@@ -69,7 +71,8 @@ export function useInheritedIn(namespaces: readonly string[]): Inherited {
   const states = linked.map((one, at) => ({ ...one, isLoaded: false, waiting: null, failure: null, ...reads[at] }));
   const unknown = states.filter(({ isLoaded }) => !isLoaded).map(({ namespace }) => namespace);
   const links = new Map(linked.map(({ namespace, sources }) => [namespace, sources]));
-  return { entries, links, unknown: policies.isLoaded ? unknown : namespaces, degraded: states.find(isDegraded) };
+  const hasHiddenSource = linked.some(({ sources }) => !sources.every(mayRead));
+  return { entries, links, hasHiddenSource, unknown: policies.isLoaded ? unknown : namespaces, degraded: states.find(isDegraded) };
 }
 
 export function InheritedProvider({ value, children }: { readonly value: Inherited; readonly children: ReactNode }): ReactElement {

@@ -26,6 +26,7 @@ import { useCellEditing } from '../table/use-cell-editing.tsx';
 import { VersionLine } from '../version-line.tsx';
 import type { EntryAction } from '../actions/action-dialog.tsx';
 import { InheritedNotices, InheritedProvider, useInheritedIn } from '../../inheritance/inherited.tsx';
+import { POLL_MS } from '../../inheritance/queries.ts';
 import { usePolicies } from '../../policies/environment.tsx';
 import { KeyFilter, NewKeyButton } from '../table/toolbar.tsx';
 
@@ -85,8 +86,14 @@ export function ServiceMatrix({ service, environments, RequestsBar, onAction }: 
   const policies = usePolicies(environments);
   const isLinked = columns.some((namespace) => policies.get(namespace)?.inherits !== undefined);
   const options = matrixQuery(api, columns, { search, differences, offset, inherited: isLinked || undefined });
+  const polling = inherited.hasHiddenSource === true ? { refetchInterval: POLL_MS } : {};
   // `keepPreviousData` would keep a copy of the previous rows, which lacks later saves.
-  const query = useQuery({ ...options, enabled: policies.isLoaded || policies.hasFailed, placeholderData: (previous) => previous });
+  const query = useQuery({
+    ...options,
+    ...polling,
+    enabled: policies.isLoaded || policies.hasFailed,
+    placeholderData: (previous) => previous,
+  });
   const matrix = query.data;
   const { editing, hasEdits, controls } = useCellEditing(environments);
   return (
