@@ -43,6 +43,24 @@ export interface ServiceMatrixProps {
   readonly onAction: (action: EntryAction) => void;
 }
 
+/** Returns the first row to load, which follows the requested one once scrolling pauses. */
+function useOffset(filterKey: string): readonly [offset: number, request: (offset: number) => void] {
+  const [requestedOffset, setRequestedOffset] = useState(0);
+  const [offset, setOffset] = useState(0);
+  // Another filter starts at the top. At the earlier offset, it may have no rows.
+  const [offsetFilterKey, setOffsetFilterKey] = useState(filterKey);
+  if (offsetFilterKey !== filterKey) {
+    setOffsetFilterKey(filterKey);
+    setRequestedOffset(0);
+    setOffset(0);
+  }
+  useEffect(() => {
+    const timer = setTimeout(() => setOffset(requestedOffset), SCROLL_DEBOUNCE_MS);
+    return () => clearTimeout(timer);
+  }, [requestedOffset]);
+  return [offset, setRequestedOffset];
+}
+
 /** The keys of a service across its environments. Filters and columns are part of the URL. */
 export function ServiceMatrix({ service, environments, RequestsBar, onAction }: ServiceMatrixProps): ReactElement {
   const { api } = useConsole();
@@ -68,20 +86,8 @@ export function ServiceMatrix({ service, environments, RequestsBar, onAction }: 
   };
   const writable = environments.filter((namespace) => may('editor', namespace));
 
-  const [requestedOffset, setRequestedOffset] = useState(0);
-  const [offset, setOffset] = useState(0);
-  // Another filter starts at the top. At the earlier offset, it may have no rows.
   const filterKey = `${differences} ${search}`;
-  const [offsetFilterKey, setOffsetFilterKey] = useState(filterKey);
-  if (offsetFilterKey !== filterKey) {
-    setOffsetFilterKey(filterKey);
-    setRequestedOffset(0);
-    setOffset(0);
-  }
-  useEffect(() => {
-    const timer = setTimeout(() => setOffset(requestedOffset), SCROLL_DEBOUNCE_MS);
-    return () => clearTimeout(timer);
-  }, [requestedOffset]);
+  const [offset, setRequestedOffset] = useOffset(filterKey);
   const inherited = useInheritedIn(columns);
   const policies = usePolicies(environments);
   const isLinked = columns.some((namespace) => policies.get(namespace)?.inherits !== undefined);
