@@ -142,13 +142,14 @@ function updateTimers(
   return { id, stageSequence, observedMs: nowMs, ...tracked, excused, dueMs, bakeEndMs, missing, countableMs, quotas, desertedMs };
 }
 
-function checkRollout({ head, history, healthFailures, metrics, wallMs }: Observation): Decision | null {
+function checkRollout({ head, history, healthFailures, healthError, metrics, wallMs }: Observation): Decision | null {
   if (history !== head.history) return stopDecision(head, 'rollback', 'restored', 'the cluster was restored');
   if (wallMs - head.startedMs >= LIFETIME_MS) return stopDecision(head, 'rollback', 'expired', 'the rollout did not end within 7 days');
   const failed = metrics.find(({ failures }) => failures >= HEALTH_FAILURES_MAX);
   if (failed !== undefined) return stopDecision(head, 'rollback', 'metric', `the metric ${latestText(failed)}`);
   if ((healthFailures ?? 0) < HEALTH_FAILURES_MAX) return null;
-  return stopDecision(head, 'rollback', 'unhealthy', `the health URL failed ${HEALTH_FAILURES_MAX} times in a row`);
+  const detail = healthError === undefined ? '' : ` (${healthError})`;
+  return stopDecision(head, 'rollback', 'unhealthy', `the health URL failed ${HEALTH_FAILURES_MAX} times in a row${detail}`);
 }
 
 function checkInstances(

@@ -1,6 +1,7 @@
 /** Checks the `healthUrl` of a plan. */
 import type { Services } from '../../services/context.ts';
 import { send } from '../../services/outbound/send.ts';
+import type { Observation } from './observation.ts';
 
 const INTERVAL_MS = 10_000;
 const TIMEOUT_MS = 5_000;
@@ -13,14 +14,18 @@ export async function checkHealth({ settings }: Services, url: string, signal: A
   return result.status >= 200 && result.status < 300 ? null : `status ${result.status}`;
 }
 
-/** Returns a function that starts a check if one is due, and returns the number of consecutive failures; null before the first result. */
-export function healthMonitor(services: Services, url: string | undefined, signal: AbortSignal): () => number | null {
+export type HealthState = Pick<Observation, 'healthFailures' | 'healthError'>;
+
+/** Returns a function that starts a check if one is due, and returns the results so far. */
+export function healthMonitor(services: Services, url: string | undefined, signal: AbortSignal): () => HealthState {
   let dueMs = -Infinity;
-  let failures: number | null = null;
+  let state: HealthState = { healthFailures: null };
   return () => {
-    if (url === undefined || services.sources.monotonicMs() < dueMs) return failures;
+    if (url === undefined || services.sources.monotonicMs() < dueMs) return state;
     dueMs = services.sources.monotonicMs() + INTERVAL_MS;
-    void checkHealth(services, url, signal).then((error) => (failures = error === null ? 0 : (failures ?? 0) + 1));
-    return failures;
+    void checkHealth(services, url, signal).then(
+      (error) => (state = error === null ? { healthFailures: 0 } : { healthFailures: (state.healthFailures ?? 0) + 1, healthError: error }),
+    );
+    return state;
   };
 }

@@ -13,7 +13,7 @@ import { ServiceError } from '../../services/errors.ts';
 import { systemCall } from '../../services/routing/group-client.ts';
 import { decide } from './decide.ts';
 import { type Decision, type Observation, stopDecision } from './observation.ts';
-import { healthMonitor } from './health.ts';
+import { type HealthState, healthMonitor } from './health.ts';
 import { MetricMonitor } from './metrics/monitor.ts';
 import { findOverloaded } from './overload.ts';
 import type { KnownRollout } from './selections.ts';
@@ -34,7 +34,7 @@ const BLOCKING_CODES: ReadonlySet<ProblemCode> = new Set([
 
 interface DrivenRollout {
   dueMs: number;
-  health: { readonly id: string; readonly poll: () => number | null; readonly metrics: MetricMonitor } | null;
+  health: { readonly id: string; readonly poll: () => HealthState; readonly metrics: MetricMonitor } | null;
 }
 
 export class RolloutJob {
@@ -127,7 +127,7 @@ export class RolloutJob {
       ...census,
       ...rollout,
       overloaded,
-      healthFailures: driven.health.poll(),
+      ...driven.health.poll(),
       metrics: driven.health.metrics.states,
       elsewhere: () => new Set([...instances.timers].flatMap(([other, { active }]) => (other === namespace ? [] : [...active.keys()]))),
       history: historyOf(engine, CLUSTER_GROUP),

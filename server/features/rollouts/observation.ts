@@ -64,6 +64,8 @@ export interface Observation {
   readonly overloaded: readonly string[];
   /** Consecutive failures of `healthUrl`; null before the first result. */
   readonly healthFailures: number | null;
+  /** Why the latest check of `healthUrl` failed. */
+  readonly healthError?: string;
   readonly metrics: readonly MetricState[];
   /** Returns the instances that have the candidates of other namespaces. */
   readonly elsewhere?: (() => ReadonlySet<string>) | undefined;

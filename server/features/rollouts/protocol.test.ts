@@ -239,7 +239,8 @@ test('requests the health URL only at an allowed host, and rolls back when it fa
   expect([await env.start(plan), statuses.length]).toEqual(['unhealthy', 5]);
   webhookAllow.push('127.0.0.1');
   expect([await env.start(plan), await env.start(plan)]).toEqual(['unhealthy', 'open']);
-  await env.until({ state: 'rolled-back', cause: 'unhealthy' }, 'accepted');
+  const { status } = await env.until({ state: 'rolled-back', cause: 'unhealthy' }, 'accepted');
+  expect(status).toContain('the health URL failed 3 times in a row (status 500)');
   expect(statuses).toEqual([]);
 });
 
