@@ -123,6 +123,14 @@ describe.runIf(program !== null)('the Helm chart', () => {
     expect([result.passed, result.output.includes('updateStrategy=OnDelete')]).toEqual([passed, !passed]);
   });
 
+  test.each([
+    ['serves reads, so that Kubernetes may not wait for it', { 'confman-2': 503, 'confman-2/health/readable': 200 }],
+    ['may be reachable for its kubelet', { 'confman-2': 0 }],
+    ['is followed by pods that the upgrade removes', { 'confman-2': 503, 'confman-3': 200, 'confman-4': 200 }],
+  ])('refuses an upgrade under Argo CD if the last pod is not ready and %s', async (_, pods) => {
+    expect(await runUpgradeCheck(jobPods()[0]!.spec, { 'confman-0': 200, 'confman-1': 200, ...pods })).toMatchObject({ passed: false });
+  });
+
   test('refuses to replace the only pod while it is not ready, because it may still serve reads', async () => {
     const [check] = jobPods('externalLog.existingSecret=log,externalLog.statefulSet=true,replicas=1');
     expect(await runUpgradeCheck(check!.spec, { 'confman-0': 503 })).toMatchObject({ passed: false });

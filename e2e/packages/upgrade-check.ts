@@ -9,7 +9,8 @@ const EMPTY_DNS = `data:text/javascript,import dns from 'node:dns';
 dns.lookup = (name, options, done) => setImmediate(done, Object.assign(new Error(name), { code: 'ENOTFOUND' }));`;
 
 /**
- * @param pods the status with which each pod responds; 0 drops the connection. Other pods have no name in DNS
+ * @param pods the status with which each pod responds; 0 drops the connection. Other pods have no name in DNS. A key such as
+ *   `confman-0/health/readable` sets the status of one path
  * @param earlier statuses of each pod's first responses. Without any, retries would change nothing, so the deadline is set to 0
  */
 export async function runUpgradeCheck(
@@ -20,7 +21,7 @@ export async function runUpgradeCheck(
   const pending = new Map(Object.keys(pods).map((pod) => [pod, [...earlier]]));
   const server = createServer((request, response) => {
     const pod = request.url!.split('/')[1]!;
-    const status = pending.get(pod)!.shift() ?? pods[pod]!;
+    const status = pending.get(pod)!.shift() ?? pods[request.url!.slice(1)] ?? pods[pod]!;
     if (status === 0) response.destroy();
     else response.writeHead(status).end();
   }).listen(0, '127.0.0.1');

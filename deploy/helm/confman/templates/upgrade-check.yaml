@@ -10,7 +10,8 @@ first sync too, so it needs no Secret and no other resource of the chart.
 {{- $count := int (min .Values.replicas $replicas) }}
 {{- /*
 The last pod need not be ready, because it is replaced first and the others wait for it. So an upgrade that broke it can be reverted.
-That does not hold after OnDelete, when it may be up to date already, or if the upgrade removes pods.
+That does not hold after OnDelete, when it may be up to date already, or if the upgrade removes pods. Argo CD shows neither to the
+template, so there the script checks that Kubernetes has to wait for the last pod, and that no pod follows it.
 */}}
 {{- $lastMayFail := and (gt $count 1) (eq $count $replicas) (ne (dig "spec" "updateStrategy" "type" "" $running) "OnDelete") }}
 apiVersion: batch/v1
@@ -43,10 +44,19 @@ spec:
                 console.log(`${url}: ${state}`);
                 return state;
               }
+              const urls = process.argv.slice(1, {{ add1 $count }});
+              async function lastMayFail() {
+                {{- if and $lastMayFail (not $running) }}
+                const [readable, next] = await Promise.all(process.argv.slice(-2).map(probe));
+                return /^(503|ECONNREFUSED|ENOTFOUND)/.test(readable) && next === 'ENOTFOUND';
+                {{- else }}
+                return {{ $lastMayFail }};
+                {{- end }}
+              }
               // A NetworkPolicy or a sidecar can take seconds to admit a new pod.
               for (let pauseMs = 250; ; pauseMs = Math.min(2 * pauseMs, 5000)) {
-                const states = await Promise.all(process.argv.slice(1).map(probe));
-                const required = states.slice(0, {{ ternary (sub $count 1) $count $lastMayFail }});
+                const states = await Promise.all(urls.map(probe));
+                const required = states.at(-1) !== 'ready' && (await lastMayFail()) ? states.slice(0, -1) : states;
                 // If no pod has a name in DNS, there is none to take down.
                 if (required.every((state) => state === 'ready') || states.every((state) => state === 'ENOTFOUND')) process.exit(0);
                 if (process.uptime() >= Number(process.env.DEADLINE_SECONDS)) break;
@@ -56,5 +66,9 @@ spec:
               process.exit(1);
             {{- range until $count }}
             - https://{{ $name }}-{{ . }}.{{ $name }}-nodes.{{ $.Release.Namespace }}.svc:6100/health/ready
+            {{- end }}
+            {{- if and $lastMayFail (not $running) }}
+            - https://{{ $name }}-{{ sub $count 1 }}.{{ $name }}-nodes.{{ .Release.Namespace }}.svc:6100/health/readable
+            - https://{{ $name }}-{{ $count }}.{{ $name }}-nodes.{{ .Release.Namespace }}.svc:6100/health
             {{- end }}
 {{- end }}
