@@ -6,8 +6,10 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parentPort } from 'node:worker_threads';
 import { makeDirectory } from '../../lib/client/node/make-directory.ts';
+import type { Reason } from '../../lib/contract/cluster.ts';
 import type { NodeSettings } from '../libraries/config/node-settings.ts';
 import { formatHostPort } from '../libraries/config/units.ts';
+import { proxyAdvice } from '../libraries/outbound/proxy.ts';
 import { Backups, type BackupsOptions } from '../node/snapshots/backups.ts';
 import { WorkerSnapshotThread } from '../node/snapshots/snapshot-thread-client.ts';
 import { type BackgroundCheckpoint, backgroundCheckpointOn } from '../node/snapshots/background-checkpoint.ts';
@@ -212,8 +214,14 @@ export function nodeOptions(data: ConsensusThreadData, files: NodeFiles): Omit<N
     drawId: () => randomBytes(4).toString('hex'),
     disk: () => disk.state,
     processReasons: () => [...files.certificates.reasons(), ...files.overload.reasons()],
-    processWarnings: () => disk.warnings(settings.id),
+    processWarnings: () => [...disk.warnings(settings.id), ...proxyWarnings(settings)],
     backgroundCheckpoint,
     comparing,
   };
+}
+
+function proxyWarnings({ id, webhookProxy }: NodeSettings): readonly Reason[] {
+  const advice = proxyAdvice(webhookProxy);
+  if (advice === null) return [];
+  return [{ code: 'proxy-invalid', node: id, text: `On ${id}, ${advice}.`, help: 'Correct its environment, and restart it.' }];
 }

@@ -166,6 +166,8 @@ describe.runIf(program !== null)('behind a forward proxy', () => {
     await cluster.api(node, '/webhooks/ci', { method: 'PUT', body: { url: `${ORIGIN}/hook?token=1` } });
     expect((await cluster.api(node, '/webhooks/ci/test', { method: 'POST' })).json).toMatchObject({ ok: true });
     expect([tunnels(), received.map(({ url }) => url)]).toEqual([expected, ['/hook?token=1']]);
-    expect([node.output.includes('proxy-invalid'), node.output.includes('sesame')]).toEqual([scheme === 'ftp', false]);
+    const status = JSON.stringify((await cluster.api(node, '/cluster')).json);
+    for (const text of [node.output, status])
+      expect([text.includes('proxy-invalid'), text.includes('sesame')]).toEqual([scheme === 'ftp', false]);
   });
 });
