@@ -142,11 +142,14 @@ export function Palette({ query, onQuery, addingTo, onNewKey, onClose }: Palette
           : [{ id: 'search', label: `Search keys and values for “${search}”`, Icon: Search, run: () => router.push(paths.search(search)) }],
     },
   ];
+  // Pages and actions do not wait for names, so that they work during an outage.
+  const needsNames = ![...pages, ...actions].some(commandFilter(search));
   return (
     <CommandPalette
       groups={groups.filter(({ items }) => items.length > 0)}
       query={query}
       onQuery={onQuery}
+      isPending={search !== query.trim() || (needsNames && namespaces.isPending)}
       isSearching={namespaces.isPending || isSampling || keyMatches.isFetching || valueMatches.isFetching}
       onClose={onClose}
     />

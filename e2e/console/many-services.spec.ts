@@ -47,6 +47,23 @@ test('among many services, the open one is in view, the recent ones lead, and al
     await expect(page.getByRole('link', { name: new RegExp(`^${namespace}/svc200/dev .*pool`) })).toBeVisible();
   });
 
+  await test.step('Enter in the palette waits for the service that was typed', async () => {
+    let release = (): void => undefined;
+    const released = new Promise<void>((resolve) => {
+      release = resolve;
+    });
+    await page.route(/\/api\/v1\/namespaces\?.*svc215/, async (route) => {
+      await released;
+      await route.continue();
+    });
+    await page.keyboard.press('ControlOrMeta+k');
+    await expect(page.getByRole('option').first()).toBeVisible();
+    await page.getByRole('combobox', { name: 'Search, or type a command' }).fill(`${namespace}/svc215`);
+    await page.keyboard.press('Enter');
+    release();
+    await expect(page).toHaveURL(/\/service\/.*svc215$/);
+  });
+
   await test.step('a comparison finds a namespace of another service', async () => {
     await shell.open(paths.compare(`${last}/dev`));
     await page.getByLabel('Find other namespaces').fill(`${namespace}/svc95`);

@@ -4,7 +4,7 @@ import { Autocomplete } from '@base-ui/react/autocomplete';
 import { CSPProvider } from '@base-ui/react/csp-provider';
 import { Dialog } from '@base-ui/react/dialog';
 import { type LucideIcon, Search } from 'lucide-react';
-import { type ReactElement, useRef } from 'react';
+import { type KeyboardEvent, type ReactElement, useEffect, useRef } from 'react';
 import { useNonce } from '../../ui/nonce.tsx';
 
 /** A command of the palette. */
@@ -33,12 +33,31 @@ export interface CommandPaletteProps {
   readonly onQuery: (query: string) => void;
   /** Whether a search for entries is running. */
   readonly isSearching: boolean;
+  /** Whether the best match for the text is not known yet. Enter then waits for it. */
+  readonly isPending: boolean;
   readonly onClose: () => void;
 }
 
 /** A single field for all commands. Arrows move between them, Enter runs one, and Escape closes the palette. */
-export function CommandPalette({ groups, query, onQuery, isSearching, onClose }: CommandPaletteProps): ReactElement {
+export function CommandPalette({ groups, query, onQuery, isSearching, isPending, onClose }: CommandPaletteProps): ReactElement {
   const field = useRef<HTMLInputElement>(null);
+  const lastInput = useRef<'text' | 'arrow' | 'enter'>('text');
+  const run = (command: Command): void => {
+    lastInput.current = 'text';
+    if (command.continues !== true) onClose();
+    command.run();
+  };
+  const deferEnter = (event: KeyboardEvent): void => {
+    if (event.key === 'ArrowDown' || event.key === 'ArrowUp') lastInput.current = 'arrow';
+    if (event.key !== 'Enter' || event.nativeEvent.isComposing || !isPending || lastInput.current === 'arrow') return;
+    event.preventDefault();
+    event.stopPropagation();
+    lastInput.current = 'enter';
+  };
+  useEffect(() => {
+    const best = groups[0]?.items[0];
+    if (lastInput.current === 'enter' && !isPending && best !== undefined) run(best);
+  });
   return (
     <CSPProvider nonce={useNonce()}>
       <Dialog.Root open onOpenChange={onClose}>
@@ -57,13 +76,17 @@ export function CommandPalette({ groups, query, onQuery, isSearching, onClose }:
               keepHighlight
               items={groups}
               value={query}
-              onValueChange={onQuery}
+              onValueChange={(text) => {
+                lastInput.current = 'text';
+                onQuery(text);
+              }}
               itemToStringValue={(item: Command) => item.label}
             >
               <div className="flex items-center gap-2.5 border-b px-4">
                 <Search className="size-4 shrink-0 text-ink-faint" aria-hidden />
                 <Autocomplete.Input
                   ref={field}
+                  onKeyDownCapture={deferEnter}
                   aria-label="Search, or type a command"
                   placeholder="Search, or type a command"
                   className="h-12 w-full min-w-0 bg-transparent text-base outline-none placeholder:text-ink-faint max-sm:text-[1rem]"
@@ -80,10 +103,7 @@ export function CommandPalette({ groups, query, onQuery, isSearching, onClose }:
                         <Autocomplete.Item
                           key={item.id}
                           value={item}
-                          onClick={() => {
-                            if (item.continues !== true) onClose();
-                            item.run();
-                          }}
+                          onClick={() => run(item)}
                           className="flex min-h-9 cursor-pointer items-center gap-3 rounded-md px-2.5 py-1 text-sm outline-none select-none data-highlighted:bg-accent-wash data-highlighted:text-accent"
                         >
                           <item.Icon className="size-4 shrink-0 opacity-70" aria-hidden />
