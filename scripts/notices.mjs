@@ -1,13 +1,15 @@
-// Collects the licences of all packages by others that a build of Confman contains.
+// Collects the licences of all packages by others that a build of Confman contains. `npm run notices` writes them to
+// THIRD-PARTY-NOTICES. The text depends only on the sources and the locked packages, not on a build or the platform.
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { build } from 'esbuild';
 
-import { routeAndPublicFiles, stampFile } from './build.mjs';
+import { entryPoints, routeAndPublicFiles } from './build.mjs';
+import { bundleServer } from './bundle.mjs';
 import { ROOT } from './install.mjs';
-import { readStamp } from './stamp.mjs';
+import { COPIED } from './prepare.mjs';
 
 /** Packages that no module imports. Tailwind puts its own styles in front of ours. */
 const NOT_IMPORTED = ['node_modules/tailwindcss'];
@@ -16,7 +18,7 @@ const NOT_IMPORTED = ['node_modules/tailwindcss'];
  * Returns the folder of the package that a file belongs to; null for our own files.
  * @param {string} path
  */
-export function packageFolder(path) {
+function packageFolder(path) {
   return /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? null;
 }
 
@@ -53,17 +55,20 @@ function noticeOf(folder) {
   const texts = readdirSync(join(ROOT, folder))
     .filter((name) => /^(?:licen[cs]e|copying|notice)/i.test(name))
     .toSorted()
-    .map((name) => readFileSync(join(ROOT, folder, name), 'utf8').trim());
+    .map((name) =>
+      readFileSync(join(ROOT, folder, name), 'utf8')
+        .replaceAll('\r\n', '\n')
+        .trim(),
+    );
   const title = `${manifest.name} ${manifest.version}`;
   return { title, text: [`${title} (${manifest.license ?? 'see below'})`, ...texts].join('\n\n') };
 }
 
-/**
- * @param {readonly string[]} copied folders of packages that are shipped as they are
- * @returns {Promise<string>} the text of THIRD-PARTY-NOTICES
- */
-export async function notices(copied) {
-  const bundled = [...(await filesOfPages()), ...Object.keys(readStamp(stampFile('server'))?.inputs ?? {})];
+/** @returns {Promise<string>} the text of THIRD-PARTY-NOTICES */
+export async function notices() {
+  const server = await bundleServer({ root: ROOT, entries: entryPoints(), outDir: 'nowhere' });
+  const bundled = [...(await filesOfPages()), ...Object.keys(server.metafile.inputs)];
+  const copied = Object.keys(COPIED).map((name) => `node_modules/${name}`);
   const folders = new Set([...bundled.map(packageFolder), ...copied, ...NOT_IMPORTED].filter((folder) => folder !== null));
   const found = [...folders].filter((folder) => existsSync(join(ROOT, folder, 'package.json'))).map(noticeOf);
   const parts = found.toSorted((a, b) => a.title.localeCompare(b.title, 'en')).map(({ text }) => text);

@@ -2,17 +2,17 @@
 //
 // npm also calls it at the end of an `npm install` in a checkout, where it must do nothing. npm names the folder only when it packs.
 
-import { cpSync, existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-import { ensureBuilt, PARTS, stampFile } from './build.mjs';
+import { ensureBuilt, PARTS } from './build.mjs';
 import { ROOT, SetupError } from './install.mjs';
 
 /**
  * Packages with binaries that are copied into `dist/`, each with the files that are needed. They are not dependencies of the package,
  * because npm would then start a compiler for them.
  */
-const COPIED = {
+export const COPIED = {
   'better-sqlite3-12': ['package.json', 'LICENSE', 'lib', 'build/Release/better_sqlite3.node'],
   bindings: ['package.json', 'LICENSE.md', 'bindings.js'],
   'file-uri-to-path': ['package.json', 'LICENSE', 'index.js'],
@@ -25,7 +25,6 @@ const COPIED = {
 };
 
 const COPIES = join(ROOT, 'dist', 'node_modules');
-const NOTICES = join(ROOT, 'THIRD-PARTY-NOTICES');
 
 function copyPackages() {
   rmSync(COPIES, { recursive: true, force: true });
@@ -40,20 +39,10 @@ function copyPackages() {
   }
 }
 
-/** Whether the notices are newer than the build. */
-function areNoticesNew() {
-  const madeAtMs = statSync(NOTICES, { throwIfNoEntry: false })?.mtimeMs ?? 0;
-  return PARTS.every((part) => (statSync(stampFile(part), { throwIfNoEntry: false })?.mtimeMs ?? Infinity) < madeAtMs);
-}
-
-/** Builds everything, and adds the copied packages and the notices. */
+/** Builds everything, and adds the copied packages. */
 export async function prepare() {
   await ensureBuilt(PARTS);
   copyPackages();
-  if (areNoticesNew()) return;
-  // This module can be imported only after the packages are installed, because it needs some of them.
-  const { notices } = await import('./notices.mjs');
-  writeFileSync(NOTICES, await notices(Object.keys(COPIED).map((name) => `node_modules/${name}`)));
 }
 
 if (process.env['npm_package_resolved'] !== undefined) {
