@@ -9,7 +9,9 @@
  * Until then the node repeats its request and reports what it waits for. It does not vote and has no data.
  */
 import { packEnvelope, unpackEnvelope } from '../../node/envelope.ts';
-import type { InitialMember, FormationOptions } from './formation.ts';
+import type { Logger } from '../../node/runtime.ts';
+import type { PeerTransport } from '../../peers/types.ts';
+import type { InitialMember } from './formation.ts';
 import type { IdentityStore, NodeIdentity } from '../loop/identity.ts';
 import type { MemberInfo } from '../../state/member-info.ts';
 
@@ -39,8 +41,17 @@ export type JoinReply =
 /** Finds the peer ports that the first responding `join` address names, or that all of them name. Rejects with a reason for people to read. */
 export type FindPeers = (signal: AbortSignal, addresses: 'first' | 'all') => Promise<readonly InitialMember[]>;
 
-export interface JoiningOptions extends Omit<FormationOptions, 'clusterName' | 'list'> {
+export interface JoiningOptions {
+  readonly self: { readonly name: string; readonly peer: string; readonly url: string };
   readonly find: FindPeers;
+  readonly store: IdentityStore;
+  readonly transport: PeerTransport;
+  readonly logger: Logger;
+  /** Returns 8 random lower-case hexadecimal digits. */
+  readonly drawId: () => string;
+  /** Resolves after `ms`, or when the node stops. */
+  readonly pause: (ms: number) => Promise<void>;
+  readonly signal: AbortSignal;
   /** Called whenever the reason for waiting changes. */
   readonly onWaiting: (detail: string) => void;
 }

@@ -1,6 +1,6 @@
 /** Commands, results and queries about entries and namespaces. They are part of the contract in `../types.ts`. */
 import type { NameWalk } from '../../../lib/contract/name-walk.ts';
-import type { EntryType, LogPosition, Revision } from '../../../lib/contract/model.ts';
+import type { EntryType, LogPosition, TypeOrigin } from '../../../lib/contract/model.ts';
 import type { PublishBody, PutConditions } from '../change-requests/types.ts';
 import type { Restriction } from '../../../lib/contract/restricted.ts';
 import type { Scope } from '../identity/key-types.ts';
@@ -118,7 +118,8 @@ export type EntryResult =
   | { readonly kind: 'refused'; readonly code: 'version-conflict'; readonly operation: number; readonly current: EntryState | null }
   | { readonly kind: 'refused'; readonly code: 'type-changed'; readonly operation: number; readonly type: EntryType };
 
-export interface EntryRow extends EntryState, Pick<Revision, 'typeOrigin'> {
+export interface EntryRow extends EntryState {
+  readonly typeOrigin?: TypeOrigin | undefined;
   readonly namespace: string;
   /** Value of the entry. Absent if the query has `values: false`. */
   readonly value?: string | undefined;
@@ -128,11 +129,25 @@ export interface EntryRow extends EntryState, Pick<Revision, 'typeOrigin'> {
   readonly description?: string | undefined;
 }
 
-export interface RevisionRow extends Omit<Revision, 'version' | 'time'> {
+export interface RevisionRow {
+  readonly namespace: string;
+  readonly key: string;
+  readonly revision: number;
+  readonly value: string | null;
+  /** Whether the value is left out because it is restricted. */
+  readonly restricted?: boolean | undefined;
+  readonly type: EntryType;
+  /** Absent unless the revision is a put of a change with an id. */
+  readonly typeOrigin?: TypeOrigin | undefined;
   readonly position: LogPosition;
   /** Group in whose log `position` is, as in `EntryState`. */
   readonly group?: string | undefined;
+  readonly author: string;
+  readonly message: string;
   readonly timeMs: number;
+  readonly deleted: boolean;
+  /** Whether the value was erased by a purge. */
+  readonly purged?: boolean | undefined;
 }
 
 export interface NamespaceRow {
