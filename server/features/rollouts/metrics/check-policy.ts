@@ -8,7 +8,7 @@ import { policyName } from '../../../services/rules/policy-names.ts';
 import { lostMetrics } from '../policy.ts';
 import type { RolloutServices } from '../runtime.ts';
 import { HAS_NO_RANGE, PROVES_NOTHING } from './findings.ts';
-import { isAbsent, isPassing, readMetric } from './prometheus.ts';
+import { type Reading, isAbsent, isPassing, readMetric } from './prometheus.ts';
 import { NOBODY, usesInstances } from './query.ts';
 
 const TIMEOUT_MS = 3_000;
@@ -20,6 +20,51 @@ export function displacedMetrics({ rules }: RolloutServices, path: string, polic
     const lost = lostMetrics(rules.rollout(where).plan, rolloutInForce(where, policyOf).plan).map(({ name }) => name);
     return lost.length === 0 ? [] : `rollouts in ${where} would not be judged by ${lost.join(', ')} as before: only one plan applies there`;
   });
+}
+
+/** Warns of a query that cannot single out a canary. `control` is its reading for no instance; null if it has no `$instances`. */
+function queryWarnings(metric: Metric, control: Reading | null): string[] {
+  const { name, query } = metric;
+  const warnings: string[] = [];
+  if (control !== null && isPassing(metric, control))
+    warnings.push(`the metric ${name} ${PROVES_NOTHING}: let it have no data then, without a final "or vector(0)"`);
+  if (planMs(windowOf(metric)) === 0) warnings.push(`the metric ${name} ${HAS_NO_RANGE}`);
+  if (!/=~\s*["'`][^"'`]*\$instances\b/.test(query))
+    warnings.push(`the metric ${name} has no matcher such as pod=~"$instances", so one canary may not show in it`);
+  return warnings;
+}
+
+interface TrialReadings {
+  readonly path: string;
+  /** Names of the instances that are connected to `path`; null if there are none. */
+  readonly instances: readonly string[] | null;
+  readonly now: Reading;
+  /** The reading with empty `$others`, as in the last stage; null if the query has no `$others`. */
+  readonly alone: Reading | null;
+}
+
+/** Warns of what the current readings would do to a rollout. */
+function readingWarnings(metric: Metric, { path, instances, now, alone }: TrialReadings): readonly string[] {
+  const { name, query } = metric;
+  const result = metricText(metric, now.value ?? now.problem);
+  const matchesAll = instances === null && usesInstances(query);
+  const failsNow = isFailing(metric, now.value);
+  const warnings: string[] = [];
+  if (now.value === null) {
+    const example = instances === null ? '' : `. $instances has names such as ${instances[0]}`;
+    const hint = isAbsent(now) ? `${example}. A range has to span at least two scrape intervals, which are 1m by default` : '';
+    warnings.push(`the metric ${result}, so a rollout would pause${hint}`);
+  }
+  if (failsNow && !matchesAll) warnings.push(`the metric ${result}, so a rollout would be rolled back unless it fixes that`);
+  if (isFailing(metric, alone?.value ?? null) && !(matchesAll && failsNow))
+    warnings.push(`the metric ${name} exceeds its limit without $others, so the last stage would be rolled back`);
+  if (matchesAll && now.value !== null)
+    warnings.push(
+      `no instance is connected to ${path || 'the cluster'} itself, so $instances matched every name, even of other services: ${result}`,
+    );
+  if (now.value !== null && alone?.value === null)
+    warnings.push(`the metric ${name} has no data without $others, so the last stage would pause: add a fallback with "or"`);
+  return warnings;
 }
 
 /** @returns warnings. @throws ServiceError if a new metric cannot work. One that is already saved does not block other edits */
@@ -43,32 +88,13 @@ export async function checkMetrics(services: RolloutServices, call: Call, path: 
       throw new ServiceError('invalid-body', `the metric ${name} cannot work`, {
         errors: [{ pointer: `/rollout/metrics/${at}`, detail: now.problem }],
       });
-    const result = metricText(metric, now.value ?? now.problem);
-    const matchesAll = instances === null && usesInstances(query);
-    const example = instances === null ? '' : `. $instances has names such as ${instances[0]}`;
-    const hint = isAbsent(now) ? `${example}. A range has to span at least two scrape intervals, which are 1m by default` : '';
-    const findings = {
-      [`the metric ${name} ${PROVES_NOTHING}: let it have no data then, without a final "or vector(0)"`]:
-        control !== null && isPassing(metric, control),
-      [`the metric ${name} ${HAS_NO_RANGE}`]: planMs(windowOf(metric)) === 0,
-      [`the metric ${name} has no matcher such as pod=~"$instances", so one canary may not show in it`]:
-        !/=~\s*["'`][^"'`]*\$instances\b/.test(query),
-      [`rollouts of a source ignore the metric ${name}, unless you set rollout.required`]:
-        inForce.requiredBy === null && (policy.inherits ?? []).length > 0,
-      [`the metric ${result}, so a rollout would pause${hint}`]: now.value === null,
-      [`the metric ${result}, so a rollout would be rolled back unless it fixes that`]: !matchesAll && isFailing(metric, now.value),
-      [`the metric ${name} exceeds its limit without $others, so the last stage would be rolled back`]:
-        isFailing(metric, alone?.value ?? null) && !(matchesAll && isFailing(metric, now.value)),
-      [`no instance is connected to ${path || 'the cluster'} itself, so $instances matched every name, even of other services: ${result}`]:
-        matchesAll && now.value !== null,
-      [`the metric ${name} has no data without $others, so the last stage would pause: add a fallback with "or"`]:
-        now.value !== null && alone?.value === null,
-      [`the metric ${name} has no effect, because ${policyName(inForce.requiredBy ?? path)} prescribes the plan`]: !includesMetric(
-        inForce.plan.metrics,
-        metric,
-      ),
-    };
-    return Object.keys(findings).filter((text) => findings[text]);
+    const warnings = queryWarnings(metric, control);
+    if (inForce.requiredBy === null && (policy.inherits ?? []).length > 0)
+      warnings.push(`rollouts of a source ignore the metric ${name}, unless you set rollout.required`);
+    warnings.push(...readingWarnings(metric, { path, instances, now, alone }));
+    if (!includesMetric(inForce.plan.metrics, metric))
+      warnings.push(`the metric ${name} has no effect, because ${policyName(inForce.requiredBy ?? path)} prescribes the plan`);
+    return warnings;
   };
   return [...(await Promise.all(metrics.map(check))).flat(), ...longerBakeLines({ bake, metrics })];
 }
