@@ -46,6 +46,8 @@ import {
   andThen,
   unreadyOutage,
   withProgram,
+  isPlaceholder,
+  placeholderFor,
 } from './values.ts';
 import { confirm, fail, onAbsent, onChecked, onLoadEnded, onLoaded, onNotLoaded, onReported, onWorked } from './verdicts.ts';
 
@@ -56,7 +58,7 @@ const requestAgainMs = 1000;
 export function begin<V extends Values>(offered: V, lastKnownGood: V | null, failure: Failure | null, nowMs: number): Instance<V> {
   return {
     program: loadingProgram(nowMs, false),
-    current: { ...offered, files: '' },
+    current: placeholderFor(offered),
     started: null,
     isEnvironmentOnTrial: false,
     offered,
@@ -97,7 +99,7 @@ function assertInvariants(
 ): void {
   const check = (number: number, holds: boolean): void =>
     assert(holds, () => `instance: invariant ${number} is broken by ${event}, with the effects ${effects.map(({ type }) => type).join()}`);
-  const needsNoPermit = before.current.files === '' || ['all-exited', 'outdated', 'overwritten'].includes(event);
+  const needsNoPermit = isPlaceholder(before.current) || ['all-exited', 'outdated', 'overwritten'].includes(event);
   const hasPermit = before.permit !== null && (!awaitsPermit(before) || event === 'permitted');
   const isHeld =
     before.isHeld && before.current.candidate === undefined && after.origin?.isReturning !== true && !['delayed', 'ended'].includes(event);
@@ -138,11 +140,11 @@ function react<V extends Values>(state: Instance<V>, event: InstanceEvent<V>, co
 function whileRunning<V extends Values>(state: Running<V>, event: InstanceEvent<V>, context: Context): Step<V> {
   switch (event.type) {
     case 'begin':
-      return state.offered.files === '' ? [state, []] : load(state, targetOf(state, context), context.starts, context);
+      return isPlaceholder(state.offered) ? [state, []] : load(state, targetOf(state, context), context.starts, context);
     case 'offered':
       return [settle({ ...state, offered: event.values }, event.random, event.urgent === true, context), []];
     case 'outdated':
-      return [withProgram({ ...state, current: { ...state.current, files: '' } }, { settling: null }), []];
+      return [withProgram({ ...state, current: placeholderFor(state.current) }, { settling: null }), []];
     case 'overwritten':
       return state.leaving || state.program.awaitsLoad ? [state, []] : load(state, state.current, false, context);
     case 'loaded':
@@ -197,7 +199,7 @@ function settle<V extends Values>(state: Running<V>, random: number, urgent: boo
   // A permit that lay idle during the splay would hold up other instances.
   const isUrgent = urgent || isFailing(state) || (permit !== null && permit.state !== 'used');
   const settling = { ...debounce(program.settling, context.nowMs, context, random), ...(isUrgent && { splayMs: 0 }) };
-  return withProgram(state, { settling: current.files === '' || context.settleMs + context.splayMs === 0 ? null : settling });
+  return withProgram(state, { settling: isPlaceholder(current) || context.settleMs + context.splayMs === 0 ? null : settling });
 }
 
 function onTime<V extends Values>(state: Running<V>, context: Context): Running<V> {
@@ -247,7 +249,7 @@ function switchToTarget<V extends Values>(state: Running<V>, context: Context): 
   const { permit, current, program } = state;
   const newest = targetOf(state, context);
   if (program.settling !== null || program.awaitsLoad || !needsSwitch(state, newest, context)) return [state, []];
-  const isPaced = current.files !== '' && context.unpaced !== true;
+  const isPaced = !isPlaceholder(current) && context.unpaced !== true;
   // A start may be cut short once, for a fix. Otherwise frequent writes would never let it end.
   const finishesStart =
     permit?.isReused === true && state.outage?.status !== 'failing' && (current.candidate ?? newest.candidate) === undefined;

@@ -2,7 +2,17 @@
 import { ID_SEPARATOR } from '../view/merge.ts';
 import type { Instance, InstanceOptions, Values } from './types.ts';
 import { type Program, isLoaded } from './program.ts';
-import { hasServed, hasUsedPermit, haveSameCandidate, isFailing, effectiveValues, needsSwitch, areSame, targetOf } from './values.ts';
+import {
+  hasServed,
+  hasUsedPermit,
+  haveSameCandidate,
+  isFailing,
+  effectiveValues,
+  needsSwitch,
+  areSame,
+  targetOf,
+  isPlaceholder,
+} from './values.ts';
 
 const rolloutsOf = ({ candidate }: Values): readonly string[] => candidate?.ids.flatMap((id) => id.split(ID_SEPARATOR)) ?? [];
 
@@ -14,7 +24,7 @@ export function originAfter<V extends Values>(state: Instance<V>, next: V, optio
     const { files, environment } = targetOf({ ...state, origin: null }, options);
     return origin?.isReturning === true && (files !== origin.ran.files || environment !== origin.ran.environment) ? origin : null;
   }
-  if (current.files === '' || options.unpaced === true) return origin;
+  if (isPlaceholder(current) || options.unpaced === true) return origin;
   const { published } = next.candidate;
   if (haveSameCandidate(current, next)) return originAfterWrite(state, next, published, options);
   if (current.candidate !== undefined) {

@@ -40,7 +40,7 @@ export type Context = InstanceOptions & { readonly nowMs: number };
 /** Values in the form in which a program gets them. Equal texts mean equal values. */
 export interface Values {
   readonly environment: string;
-  /** Empty if there are no usable values, or the files are not in place. */
+  /** Empty only in a placeholder (`isPlaceholder`). */
   readonly files: string;
   /** Set if these values contain the candidates of rollouts. */
   readonly candidate?: Candidate<this> | undefined;

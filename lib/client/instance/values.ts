@@ -19,6 +19,15 @@ export function withProgram<V extends Values>(state: Running<V>, change: Partial
   return { ...state, program: { ...state.program, ...change } };
 }
 
+/**
+ * Whether these stand for no values: none are usable yet, or the program's files are not in place. A placeholder differs from all real
+ * values, so it leads to a switch. That switch needs no permit.
+ */
+export const isPlaceholder = ({ files }: Values): boolean => files === '';
+
+/** Marks values whose files the program does not have. */
+export const placeholderFor = <V extends Values>(values: V): V => ({ ...values, files: '' });
+
 /** Returns what the program should have: the offered values, or the last known good ones if those are known to fail. */
 export function targetOf<V extends Values>({ offered, lastKnownGood, knownBad, origin }: Instance<V>, { reloads }: InstanceOptions): V {
   if (origin?.isReturning === true) return origin.ran;

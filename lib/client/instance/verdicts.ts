@@ -13,6 +13,7 @@ import {
   isExcused,
   unreadyOutage,
   withProgram,
+  isPlaceholder,
 } from './values.ts';
 
 /** A candidate is rejected after this many separate failures within this many checks. */
@@ -106,7 +107,7 @@ export function onWorked<V extends Values>(state: Running<V>, values: V, isCurre
 /** Withdraws the report of a failure, returns the permit and accepts the values, as far as the evidence allows. */
 export function confirm<V extends Values>(state: Running<V>, context: Context): RunningStep<V> {
   const { program, current, lastKnownGood } = state;
-  if (failureIn(program) !== null || current.files === '') return [state, []];
+  if (failureIn(program) !== null || isPlaceholder(current)) return [state, []];
   // Values that have worked before need no minimum uptime. After a reload, however, the check may still have reached the old process.
   const isBack = !context.reloads && program.hasPassed && lastKnownGood !== null && areSame(effectiveValues(state), lastKnownGood);
   const hasRecovered = program.isBlamed && isProven(program);

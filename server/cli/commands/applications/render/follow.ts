@@ -1,5 +1,6 @@
 /** Follows changes for `render` and `agent`, until a signal ends that. */
 import { once } from 'node:events';
+import { isPlaceholder } from '../../../../../lib/client/instance/values.ts';
 import { EXIT } from '../../../exit.ts';
 import type { ActionFailure, Variables } from '../probes/network.ts';
 import { areCandidatesPublished } from '../subscription/candidates.ts';
@@ -123,7 +124,7 @@ export async function follow(context: RenderContext, interrupted: AbortSignal, o
 /** No permit covers this switch, so it must bring no published values that the program has not had. */
 async function dropCandidate(driver: Driver, follower: Follower, context: RenderContext, outlet: Outlet | undefined): Promise<number> {
   const restored = areCandidatesPublished(driver.current.settings, follower.published) ? driver.current : driver.withoutCandidate;
-  if (restored.files === '') return EXIT.other;
+  if (isPlaceholder(restored)) return EXIT.other;
   outlet?.show(restored);
   if (!(await load(restored, context))) return EXIT.other;
   // The program may have ended first, so this is no reason to fail.
