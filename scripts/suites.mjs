@@ -7,9 +7,12 @@
 export const QUICK = {
   unit: [
     ...['changes', 'client', 'contract'].map((folder) => `lib/${folder}/**/*.test.ts`),
-    ...['auth', 'clock', 'consistency', 'features', 'http', 'log', 'raft', 'replica', 'services', 'shards', 'state'].map(
+    ...['auth', 'clock', 'consistency', 'http', 'log', 'raft', 'replica', 'services', 'shards', 'state'].map(
       (folder) => `server/${folder}/**/*.test.ts`,
     ),
+    'server/features/*.test.ts',
+    // These five features take as long as all other unit tests here.
+    'server/features/!(audit|identity|inheritance|rollouts|shards)/**/*.test.ts',
     'scripts/suites.test.ts',
     'server/libraries/config/settings-doc.test.ts',
   ],

@@ -9,7 +9,7 @@ import { filesOf, NIGHTLY, QUICK } from './suites.mjs';
 const projectsOf = (suite: keyof typeof STAGES): string[] => STAGES[suite].flatMap(({ name, projects }) => projects ?? [name]);
 
 test('every listed file or folder exists', () => {
-  const paths = [...Object.values(QUICK).flat(), ...Object.keys(NIGHTLY)].map((file) => file.replace(/\*.*/, ''));
+  const paths = [...Object.values(QUICK).flat(), ...Object.keys(NIGHTLY)].map((file) => file.replace(/[*!].*/, ''));
   expect(paths.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);
 });
 
