@@ -56,6 +56,15 @@ test.each([
   expect(errorsOf({ format: 'url' }, 'text', url).length === 0).toBe(isValid);
 });
 
+// Version 4.6.0 of the validator refuses these values, which stored schemas accept.
+test.each([
+  ['hostname', 'db--replica.example.com'],
+  ['idn-hostname', 'my_db'],
+  ['iri', '/health'],
+])('the format %s keeps accepting %s', (format, value) => {
+  expect(errorsOf({ format }, 'text', value)).toEqual([]);
+});
+
 test.each(['type', 'id', 'properties'])('resolves a reference below the dependency %s', (name) => {
   const schema = {
     $schema: 'http://json-schema.org/draft-07/schema#',
