@@ -3,6 +3,7 @@ import { fitsInBatch } from '../../../lib/changes/batches.ts';
 import type { Capabilities } from '../../../lib/changes/capabilities.ts';
 import { operationOf } from '../../../lib/changes/operation.ts';
 import { type Edit, editId } from '../../../lib/changes/edit.ts';
+import { type ConfmanError, isConfmanError } from '../../../lib/client/errors.ts';
 import { type PolicyOf, isRestrictedKey } from '../../../lib/contract/policy.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { updatePolicy } from '../../policies/policy-writes.ts';
@@ -48,7 +49,7 @@ export function lacksPrecondition(edit: Edit, { hasChangeRecords }: Capabilities
 }
 
 /** Checks the latest policies in place of `ifRestricted`. This is not atomic with the write. */
-export async function requireRestricted(api: ConsoleApi, names: readonly EntryName[]): Promise<void> {
+async function requireRestricted(api: ConsoleApi, names: readonly EntryName[]): Promise<void> {
   if (names.length === 0) return;
   const policies = await latestPolicies(
     api,
@@ -56,4 +57,27 @@ export async function requireRestricted(api: ConsoleApi, names: readonly EntryNa
   );
   const exposed = names.find((name) => !isRestrictedEntry(name, (path) => policies.get(path)));
   if (exposed) throw new Error(`${exposed.key} is not restricted in ${exposed.namespace}. Restrict it in Settings first.`);
+}
+
+type RestrictionGuard = <T>(api: ConsoleApi, names: readonly EntryName[], save: () => Promise<T>) => Promise<T>;
+
+/** Returns a function that makes an attempt to save, first or repeated, only if the keys are still restricted. */
+export function createRestrictionGuard(): RestrictionGuard {
+  let unknownOutcome: ConfmanError | null = null;
+  return async (api, names, save) => {
+    await requireRestricted(api, names).catch((error: unknown) => {
+      if (unknownOutcome === null || !(error instanceof Error)) throw error;
+      // A failed check says nothing about an earlier attempt.
+      if (isConfmanError(error)) throw unknownOutcome;
+      throw new Error(`${error.message} The earlier attempt may have been saved, so check the history.`, { cause: error });
+    });
+    try {
+      const result = await save();
+      unknownOutcome = null;
+      return result;
+    } catch (error) {
+      if (isConfmanError(error) && error.code !== 'unauthenticated') unknownOutcome = error.outcomeUnknown ? error : null;
+      throw error;
+    }
+  };
 }

@@ -1,7 +1,7 @@
 'use client';
 
 import { type QueryClient, useQueryClient } from '@tanstack/react-query';
-import { useRef } from 'react';
+import { useRef, useState } from 'react';
 import { type ReviewChoices, namespaceChangeOf } from '../../../lib/changes/delivery.ts';
 import { type Edit, type EditBatch, type SavedBatch, editId } from '../../../lib/changes/edit.ts';
 import { byNamespace } from '../../../lib/changes/edit-batches.ts';
@@ -21,11 +21,11 @@ import { useConsole } from '../../shell/console-provider.tsx';
 import { showAcknowledged } from '../../shell/writes/show-acknowledged.ts';
 import {
   type EntryName,
+  createRestrictionGuard,
   isRestrictedEntry,
   lacksPrecondition,
   markKeys,
   requireNewKeys,
-  requireRestricted,
   withRestrictions,
 } from './restrictions.ts';
 import { useCapabilities } from './use-capabilities.ts';
@@ -61,6 +61,7 @@ interface Submission extends SaveChoices {
 export function useSubmit(client: CoreClient, targets: readonly string[]): (submission: Submission) => Promise<boolean> {
   const [policies, capabilities, showStep] = [usePolicies(targets), useCapabilities(), useShowStep()];
   const unfinished = useRef<ChangeExecutor | null>(null);
+  const [ifRestricted] = useState(createRestrictionGuard);
   const api = { ...useConsole().api, client };
   const queries = useQueryClient();
   const policyOf: PolicyOf = (path) => policies.get(path);
@@ -74,8 +75,6 @@ export function useSubmit(client: CoreClient, targets: readonly string[]): (subm
     }
     const edits = withRestrictions(reviewed, toRestrict, policyOf);
     const unguarded = new Set(edits.filter((edit) => lacksPrecondition(edit, capabilities)));
-    // A failed read before a retry would report a save as refused that may have been made.
-    if (unfinished.current === null) await requireRestricted(api, [...unguarded]);
     const sent = edits.map((edit) => (unguarded.has(edit) ? { ...edit, ifRestricted: undefined } : edit));
     const editsById = new Map(edits.map((edit) => [editId(edit), edit]));
     const batchOf = ({ namespace, operations }: Step): EditBatch => ({
@@ -85,13 +84,15 @@ export function useSubmit(client: CoreClient, targets: readonly string[]): (subm
     const namespaces = byNamespace(sent, last).map((group) => namespaceChangeOf(group, choices, policyOf));
     const executor = unfinished.current ?? new ChangeExecutor(client, 'console', async () => capabilities);
     unfinished.current = executor;
-    const { isComplete } = await executor.run(
-      { namespaces, after, message: message || undefined },
-      {
-        write: { timeoutMs: TIMEOUT_MS },
-        beforeStep: (step) => beforeBatch?.(batchOf(step)) ?? true,
-        afterStep: (step) => onSaved(showStep(step, batchOf(step), message)),
-      },
+    const { isComplete } = await ifRestricted(api, [...unguarded], async () =>
+      executor.run(
+        { namespaces, after, message: message || undefined },
+        {
+          write: { timeoutMs: TIMEOUT_MS },
+          beforeStep: (step) => beforeBatch?.(batchOf(step)) ?? true,
+          afterStep: (step) => onSaved(showStep(step, batchOf(step), message)),
+        },
+      ),
     );
     if (isComplete) unfinished.current = null;
     return isComplete;
