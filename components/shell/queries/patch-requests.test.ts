@@ -19,6 +19,7 @@ test.each([
 ] as const)('events alone keep the list of %s (%s) equal to that of the node', async (who, filter) => {
   const [first, second] = [await reviewed(), await reviewed({})];
   const [{ key }, [url = '']] = [first.as(who), first.fixture.urls];
+  const admin = createClient({ endpoints: [url], key: first.fixture.apis.adminKey });
   const options = requestsQuery({ client: createClient({ endpoints: [url], key }), options: () => LATEST }, filter);
   const read = async (): Promise<RequestPages> => new QueryClient().infiniteQuery(options);
   const { update } = options.meta as Dependency<RequestPages>;
@@ -37,6 +38,12 @@ test.each([
     async () => first.act('ann', '2/publish'),
     async () => first.propose('ann', [put('db/host', '1')]),
     async () => first.below('db').setPolicy({ review: { approvals: 3 } }),
+    async () => {
+      // A namespace without requests causes no summaries.
+      await admin.config.put(`${second.name}-other`, 'a', { value: '2' });
+      await admin.config.put(second.name, 'a', { value: '2' });
+    },
+    async () => admin.config.delete(second.name, 'a'),
   ]) {
     await step();
     const { data } = (await stream.next(({ event }) => event === 'summaries'))!;

@@ -242,7 +242,7 @@ export type RequestList = { readonly items: readonly RequestSummary[]; readonly 
 
 /** Data of the event `summaries`. */
 export interface SummariesEvent {
-  /** Namespaces with steps of requests, and paths of changed policies. */
+  /** Namespaces with steps of requests or with writes beside open ones, and paths of changed policies. */
   readonly paths: readonly string[];
   /** The last of these writes in each group. */
   readonly versions: readonly string[];

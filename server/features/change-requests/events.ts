@@ -8,6 +8,7 @@ import type { Principal } from '../../auth/principal.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import type { StreamEvent } from '../../services/streams/stream-event.ts';
+import type { Query } from '../../state/types.ts';
 import { Approvals } from './approvals.ts';
 import { pendingDependencies } from './dependencies.ts';
 import { dependsOnOf } from './facts.ts';
@@ -18,6 +19,7 @@ import { summaryOf } from './summary.ts';
 const [SCAN_ROWS, SUMMARIES_MAX] = [1000, 100];
 /** Longest wait for a lagging replica. The other events of the stream wait too. */
 const WAIT_MS = 500;
+const ENTRY_WRITES = /^(?:config\.(?:created|updated|deleted|restored)|namespace\.deleted)$/;
 
 const isStep = ({ action }: AuditEvent): boolean => action.startsWith('request.') || action.startsWith('rollout.');
 
@@ -45,14 +47,39 @@ export function requestEvents(
     }));
 }
 
-/** Describes the unfinished requests that steps and policies have affected, so that a console updates its lists without reading them. */
+/** The last version of each group. */
+function versionsOf(events: readonly AuditEvent[]): readonly string[] {
+  return [...new Map(events.map(({ group, version }) => [group, version])).values()];
+}
+
+function callAfter(call: Call, events: readonly AuditEvent[]): Call {
+  const token = versionsOf(events).flatMap((version) => parseToken(version));
+  return { ...call, consistency: { ...call.consistency, mode: 'read-your-writes', token, maxWaitMs: WAIT_MS } };
+}
+
+function activeRequests({ scope }: Principal, namespace: string | null): Query<'changeRequests'> {
+  return { type: 'changeRequests', namespace, scope, among: 'active', before: null, rowsMax: SCAN_ROWS };
+}
+
+/** Selects the writes in namespaces with an open request, which they may have made out of date. */
+async function writesUnderRequests(services: Services, call: Call, audit: readonly AuditEvent[]): Promise<readonly AuditEvent[]> {
+  const writes = audit.filter(({ action }) => ENTRY_WRITES.test(action));
+  const [first = null, ...others] = new Set(writes.map(({ namespace }) => namespace));
+  if (writes.length === 0) return [];
+  const query = activeRequests(call.principal, others.length === 0 ? first : null);
+  const scan = await scanRequests(services, callAfter(call, writes), query).catch(() => null);
+  if (scan === null || scan.more) return writes;
+  const namespaces = new Set<string | null>(scan.rows.filter(({ state }) => state === 'open').map(({ namespace }) => namespace));
+  return writes.filter(({ namespace }) => namespaces.has(namespace));
+}
+
+/** Describes the unfinished requests that steps, policies and writes have affected, so that a console need not read its lists again. */
 export async function summariesEvents(services: Services, call: Call, audit: readonly AuditEvent[]): Promise<readonly StreamEvent[]> {
-  const events = audit.filter((event) => isStep(event) || event.action.startsWith('policy.'));
+  const writes = new Set(await writesUnderRequests(services, call, audit));
+  const events = audit.filter((event) => isStep(event) || event.action.startsWith('policy.') || writes.has(event));
   if (events.length === 0) return [];
   const paths = [...new Set(events.map(({ namespace }) => namespace ?? ''))];
-  const versions = [...new Map(events.map(({ group, version }) => [group, version])).values()];
-  const token = versions.flatMap((version) => parseToken(version));
-  const current: Call = { ...call, consistency: { ...call.consistency, mode: 'read-your-writes', token, maxWaitMs: WAIT_MS } };
+  const [versions, current] = [versionsOf(events), callAfter(call, events)];
   // Without items the receiver reads its lists, and learns of the failure there.
   const data: SummariesEvent = { paths, versions, items: await summariesWithin(services, current, paths).catch(() => null) };
   return [{ event: 'summaries', data }];
@@ -61,15 +88,7 @@ export async function summariesEvents(services: Services, call: Call, audit: rea
 /** @returns null if there are too many */
 async function summariesWithin(services: Services, call: Call, paths: readonly string[]): Promise<readonly RequestSummary[] | null> {
   const { principal } = call;
-  const query = {
-    type: 'changeRequests',
-    namespace: null,
-    scope: principal.scope,
-    among: 'active',
-    before: null,
-    rowsMax: SCAN_ROWS,
-  } as const;
-  const { rows, more } = await scanRequests(services, call, query);
+  const { rows, more } = await scanRequests(services, call, activeRequests(principal, null));
   const approvals = new Approvals(services);
   // A policy below a namespace applies to a folder of its keys.
   const isNamed = ({ namespace }: { readonly namespace: string }): boolean =>
