@@ -97,7 +97,7 @@ export function InboxPage(): ReactElement {
           </ul>
         </Panel>
       )}
-      <ShowMore {...more} />
+      <ShowMore key={`${filter} ${search}`} {...more} />
     </Page>
   );
 }

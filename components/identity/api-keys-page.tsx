@@ -80,7 +80,7 @@ export function ApiKeysPage({ failure }: { readonly failure: FirstFailure | null
           )}
         </Panel>
       )}
-      <ShowMore {...more} />
+      <ShowMore key={search} {...more} />
       {dialogs}
     </ConsolePage>
   );

@@ -66,18 +66,25 @@ export function NoMatches(): ReactElement {
   return <output className="block p-4 text-sm text-ink-soft">Nothing matches the filter.</output>;
 }
 
-/** `load` is null at the end of the list. */
-export function ShowMore({
-  load,
-  isLoading = false,
-}: {
+interface ShowMoreProps {
+  /** null at the end of the list. */
   readonly load: (() => void) | null;
   readonly isLoading?: boolean;
-}): ReactElement | null {
-  return load === null ? null : (
+  readonly label?: string;
+}
+
+/** Once used, the button is neither removed nor `disabled`, because it would lose the keyboard focus. */
+export function ShowMore({ load, isLoading = false, label = 'Show more' }: ShowMoreProps): ReactElement | null {
+  const [isUsed, setUsed] = useState(false);
+  if (load === null && !isUsed) return null;
+  const onClick = (): void => {
+    setUsed(true);
+    if (!isLoading) load?.();
+  };
+  return (
     <div className="my-3 text-center">
-      <Button disabled={isLoading} onClick={load}>
-        Show more
+      <Button aria-disabled={isLoading || load === null} onClick={onClick}>
+        {load === null && !isLoading ? 'End of the list' : label}
       </Button>
     </div>
   );

@@ -17,8 +17,9 @@ test('API keys are loaded by the page, and the filter finds any, also on a node 
     await expect(rows).toHaveCount(50);
     await filter.fill(name);
     await expect(page.getByRole('heading', { name: '52 active keys' })).toBeVisible();
-    await page.getByRole('button', { name: 'Show more' }).click();
+    await page.getByRole('button', { name: 'Show more' }).press('Enter');
     await expect(rows.nth(51)).toContainText('-k51');
+    await expect(page.getByRole('button', { name: 'End of the list' })).toBeFocused();
     await page.route(/\/keys\?search=/, async (route) => route.continue({ url: `${route.request().url()}&unknown=1` }));
     await filter.fill(`${name}-k5`);
     await expect(rows).toContainText(['-k5', '-k50', '-k51']);
@@ -56,6 +57,7 @@ test('every client can be reached, by the filter or with Show more', async ({ as
   await page.getByLabel('Filter clients').fill('web-99');
   await expect(rows).toHaveText([/^web-99/]);
   await page.getByLabel('Filter clients').clear();
-  await page.getByRole('button', { name: 'Show more' }).click();
+  await page.getByRole('button', { name: 'Show more' }).press('Enter');
   await expect(rows).toHaveCount(101);
+  await expect(page.getByRole('button', { name: 'End of the list' })).toBeFocused();
 });

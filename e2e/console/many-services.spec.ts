@@ -25,9 +25,10 @@ test('among many services, the open one is in view, the recent ones lead, and al
     const cards = page.getByRole('list', { name: 'Services', exact: true }).getByRole('link', { name: namespace });
     for (const count of [12, 24]) {
       await expect(cards).toHaveText(services.slice(0, count));
-      await page.getByRole('button', { name: 'Show more services' }).click();
+      await page.getByRole('button', { name: 'Show more services' }).press('Enter');
     }
     await expect(cards).toHaveText(services);
+    await expect(page.getByRole('button', { name: 'End of the list' })).toBeFocused();
     await page.getByLabel('Filter services').fill('SVC220');
     await expect(cards).toHaveText([last]);
   });

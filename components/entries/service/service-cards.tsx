@@ -9,10 +9,11 @@ import { paths } from '../../shell/paths.ts';
 import { type ListedNamespace, namespacesQuery, selectionAt } from '../../shell/queries/namespace-lists.ts';
 import { ReadNotices } from '../../shell/reads/read-notices.tsx';
 import { readState } from '../../shell/reads/read-state.ts';
-import { Button, buttonStyle } from '../../ui/button.tsx';
+import { buttonStyle } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';
 import { FilterInput } from '../../ui/field.tsx';
 import { Link } from '../../ui/link.tsx';
+import { ShowMore } from '../../ui/list-filter.tsx';
 import { servicesIn, servicesSelection } from './service-list.ts';
 
 const ENVIRONMENTS_MAX = 6;
@@ -51,11 +52,12 @@ export function ServiceCards({ folder, Activity }: ActivityProps & { readonly fo
       {search !== '' && services.length === 0 && list.isSuccess && !list.isPlaceholderData ? (
         <p className="py-3 text-sm text-ink-soft">No service matches “{search}”.</p>
       ) : null}
-      {hasMore ? (
-        <Button className="mt-3" onClick={() => setView({ filter, pages: pages * 2 })}>
-          Show more services
-        </Button>
-      ) : null}
+      <ShowMore
+        key={search}
+        label="Show more services"
+        isLoading={list.isPlaceholderData}
+        load={hasMore ? () => setView({ filter, pages: pages * 2 }) : null}
+      />
     </>
   );
 }
