@@ -3,6 +3,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { createClient } from '../../../lib/client/create-client.ts';
 import { byPath } from '../../../lib/contract/name-order.ts';
 import { covers } from '../../../lib/contract/scope.ts';
+import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
 import { Reads } from '../../services/routing/read.ts';
 import { shardsFixture } from '../shards/testing/shards-fixture.ts';
 
@@ -25,6 +26,20 @@ test('uses only a query that 0.6.0 knows while such a node may serve the read', 
   const listed = await namespaces.list({ order: 'natural', within: 'a', search: 'x', depth: 2, limit: 1 }).all();
   expect(listed.map(({ namespace }) => namespace)).toEqual(['a/x9', 'a/x10']);
   expect(new Set(readGroup.mock.calls.map(([, { type }]) => type))).toEqual(new Set(['namespaces']));
+});
+
+test('beside nodes of 0.6.0, lists each namespace once if a group needs several reads', async () => {
+  await fixture().group('g');
+  await fixture().routed('z', 'g');
+  const { namespaces } = clientOf();
+  // In byte order, `svc999` is beyond the first 1,000 rows. Both reads return the row of the other group.
+  const names = [...Array.from({ length: 1002 }, (_, at) => `svc${at}`), 'z/svc999'];
+  await mapConcurrently(names, 16, async (name) => namespaces.put(name));
+  const readGroup = vi.spyOn(Reads.prototype, 'readGroup');
+  onTestFinished(() => readGroup.mockRestore());
+  const listed = await namespaces.list({ order: 'natural', limit: 500 }).all();
+  expect(listed.map(({ namespace }) => namespace)).toEqual(names);
+  expect(readGroup.mock.calls.map(([, { type }]) => type)).not.toContain('naturalNamespaces');
 });
 
 test('pages of any selection equal the filtered list of what the caller may read, across groups', async () => {
