@@ -1,10 +1,10 @@
 'use client';
 
-import { useQuery } from '@tanstack/react-query';
+import { useQueries, useQuery } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { useHydrated } from '../ui/use-hydrated.ts';
 import { useConsole } from './console-provider.tsx';
-import { namespaceQuery } from './queries/namespaces.ts';
+import { ancestorOwnerQueries, namespaceQuery } from './queries/namespaces.ts';
 
 const NEEDS = {
   editor: 'To change values or propose changes, you need the Editor role',
@@ -13,7 +13,12 @@ const NEEDS = {
 
 /** Two sentences: what the user lacks in a namespace, and whom to ask. */
 export function MissingPermission({ namespace, needs }: { readonly namespace: string; readonly needs: keyof typeof NEEDS }): ReactElement {
-  const owner = useQuery(namespaceQuery(useConsole().api, namespace)).data?.data.owner;
+  const { api } = useConsole();
+  const { data, isPending } = useQuery(namespaceQuery(api, namespace));
+  const own = data?.data.owner ?? '';
+  const above = useQueries({ queries: isPending || own !== '' ? [] : [...ancestorOwnerQueries(api, namespace)] });
+  // A nearer path that is not loaded may have another owner.
+  const owner = [own, ...above.map((read) => read.data?.data)].find((name) => name !== '');
   const isHydrated = useHydrated();
   return (
     <span className="break-words">

@@ -4,6 +4,7 @@ import { EntryPage } from '../pages/entry-page.ts';
 import { ServicePage } from '../pages/service-page.ts';
 import { SettingsPage } from '../pages/settings-page.ts';
 import { expect, expectAccessible, test } from '../support/fixtures.ts';
+import { uniqueName } from '../support/names.ts';
 
 const ENVIRONMENTS = ['dev', 'test', 'qa', 'staging', 'preprod', 'prod-eu', 'prod-us'];
 const POOL = 'SPRING_DATASOURCE_HIKARI_MAXIMUM_POOL_SIZE';
@@ -147,6 +148,9 @@ test('Down leads from the filter to the first match, and a lock says what is mis
     await page.getByRole('button', { name: 'Read-only' }).click();
     await expect(page.getByRole('dialog')).toContainText(`Editor role in ${prod}. Ask its owner, Payments team, or an administrator.`);
   }
+  await api.client.namespaces.put(namespace, { owner: 'Shop team' });
+  await api.client.namespaces.put(prod, { owner: '' });
+  await expect(page.getByRole('dialog')).toContainText('Ask its owner, Shop team, or an administrator.');
 });
 
 test('a key is renamed and duplicated with its value and its mask', async ({ as, api, namespace }) => {
@@ -172,4 +176,25 @@ test('a key is renamed and duplicated with its value and its mask', async ({ as,
   expect((await api.client.policies.get(dev)).data.own?.policy?.secret).toEqual(['spare']);
   await api.client.policies.delete(namespace);
   expect(await api.values(dev)).toEqual({ serial: 'ABC-1', spare: 'ABC-1', pin2: 'restricted' });
+});
+
+test('a key gets a row when it is added to a source that the user may not read', async ({ as, api, cluster, namespace }) => {
+  const [source, prod] = [`${namespace}-shared`, `${namespace}/prod`];
+  await api.fill(source, { broker: 'amqp' });
+  await api.fill(prod, { pool: 5 });
+  await api.client.policies.put(source, { sharedWith: [namespace] });
+  await api.client.policies.put(prod, { inherits: [source] });
+  const { data } = await api.client.keys.create({ name: uniqueName(), role: 'viewer', scope: [namespace] });
+  await api.client.namespaces.get(prod, { node: 'n1' });
+  const page = await as('viewer');
+  await page.goto('about:blank');
+  const headers = { origin: cluster.node('n1').url };
+  await page.request.post('/api/v1/session', { data: { key: data.secret }, headers, failOnStatusCode: true });
+  await page.goto(paths.service(namespace));
+  await expect(page.getByRole('table')).toContainText('amqp');
+  // A read at the start of the page may still find the first key.
+  for (const key of ['region', 'timeout']) {
+    await api.client.config.put(source, key, { value: '1' });
+    await expect(page.getByRole('table')).toContainText(key, { timeout: 30_000 });
+  }
 });
