@@ -51,9 +51,11 @@ test('"rollout start" succeeds for a rollout that is scheduled, running or publi
   expect(await cli(r, 'rollout start NS --detach')).toMatchObject({ code: 0 });
   await r.ns.approve('bob', 2);
   await r.next(instance);
-  for (const line of ['start NS --detach', 'publish NS', 'start NS 2', 'start NS'])
+  for (const line of ['start NS --detach', 'publish NS', 'start NS 2'])
     expect(await cli(r, `rollout ${line}`), line).toMatchObject({ code: 0 });
   expect(await r.ns.entries()).toEqual(['a=new@2']);
+  // Without a number, nothing says that the caller means the finished rollout.
+  expect(await cli(r, 'rollout start NS')).toMatchObject({ code: 3, stderr: expect.stringContaining('no open change request') as string });
 });
 
 test('a request shows the choice of its author, and its dependencies can be edited', async () => {

@@ -50,14 +50,10 @@ function argumentsOf([namespace, number]: readonly string[]): readonly [string, 
   return [namespaceArgument(namespace), number === undefined ? undefined : numberArgument(number, 'the number of the request', 1)];
 }
 
-/** The only open request. Without any, it is the newest one if `apply` has already rolled that out. */
-async function defaultRequest({ client, write }: Connection, namespace: string): Promise<number> {
+async function onlyOpenRequest({ client, write }: Connection, namespace: string): Promise<number> {
   const [only, ...others] = await client.changeRequests.list({ ...write, ...LATEST, namespace, state: 'open' }).all();
-  if (only === undefined) {
-    const [newest] = (await client.changeRequests.list({ ...write, ...LATEST, namespace, limit: 1 }).page()).data.items;
-    if (newest?.origin === 'apply' && newest.rollout?.state === 'published') return newest.number;
-    throw new CommandError(`${namespace} has no open change request`, EXIT.notFound);
-  }
+  if (only === undefined)
+    throw new CommandError(`${namespace} has no open change request: see confman rollout status ${namespace}`, EXIT.notFound);
   if (others.length > 0) throw new UsageError(`${namespace} has ${others.length + 1} open change requests: give the number of one`);
   return only.number;
 }
@@ -92,7 +88,7 @@ export async function start(run: Run, args: readonly string[]): Promise<undefine
     rollout: planOf(run),
   };
   const connection = await run.connect();
-  const number = givenNumber ?? (await defaultRequest(connection, namespace));
+  const number = givenNumber ?? (await onlyOpenRequest(connection, namespace));
   const options = { ...connection.write, confirm: confirmOption(run, namespace) };
   await printCoverage(run, connection, namespace);
   await watchOrDetach(run, connection, (await connection.client.changeRequests.publish({ namespace, number }, body, options)).data);
