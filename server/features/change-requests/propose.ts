@@ -174,10 +174,30 @@ export async function editRequest(services: Services, call: WriteCall, name: Req
   return submit(services, call, stepBody(name, iteration, step), 'write');
 }
 
-/** Closes the rest of a reverted change. A retry plans again, so these steps do not use the idempotency key of the call. */
-async function closeParts(services: Services, call: WriteCall, parts: readonly (RequestName & { iteration: number })[]): Promise<void> {
+/**
+ * Closes the rest of a reverted change. The revert is already open, so a part that cannot be closed is a warning. A retry plans again, so
+ * these steps do not use the idempotency key of the call.
+ */
+async function closeParts(
+  services: Services,
+  call: WriteCall,
+  revert: Awaited<SubmitResult>,
+  parts: readonly (RequestName & { iteration: number })[],
+): SubmitResult {
   const closing = { ...call, write: { ...call.write, idempotencyKey: null, resource: 'close-parts' } };
-  for (const part of parts) await submit(services, closing, stepBody(part, part.iteration, { kind: 'close', text: '' }), 'write');
+  const failures: string[] = [];
+  let last = revert;
+  for (const part of parts) {
+    try {
+      last = await submit(services, closing, stepBody(part, part.iteration, { kind: 'close', text: '' }), 'write');
+    } catch (error) {
+      if (!(error instanceof ServiceError)) throw error;
+      failures.push(`#${part.number} (${error.code})`);
+    }
+  }
+  const warning = `check these requests of the same change, which could not be closed: ${joinTruncated(failures, NAMED_MAX)}`;
+  // The token of the response has to cover the closed parts too.
+  return { ...revert, group: last.group, position: last.position, clock: last.clock, warnings: failures.length > 0 ? [warning] : [] };
 }
 
 /** The new request is based on what the old one published. If an entry has changed since, it is out of date instead of undoing that too. */
@@ -201,7 +221,8 @@ export async function revertRequest(services: Services, call: WriteCall, name: R
     throw new ServiceError('out-of-date', `the description of ${redescribed.key} has changed since: see confman revert --keep`);
   // A retry has to reach its stored response even if the revert is published by now.
   const pending = steps.filter(({ state }) => state !== 'done');
-  const changes = (pending.length > 0 ? pending : steps).map((one): ProposedChange => {
+  const reverted = pending.length > 0 ? pending : steps;
+  const changes = reverted.map((one): ProposedChange => {
     const { key, before, after, state, written, description = null } = one;
     const revision = (state === 'ready' ? before?.revision : written) ?? 0;
     if (one.revision === undefined)
@@ -229,10 +250,9 @@ export async function revertRequest(services: Services, call: WriteCall, name: R
     hasLevel(services, namespace, CHANGES_LEVEL),
   );
   const step = { kind: 'create', ...content, draft: false, reverts: number, aliases } as const;
-  await closeParts(
-    services,
-    call,
-    requests.filter((one) => one.closes && one.namespace === namespace),
-  );
-  return submit(services, call, stepBody({ namespace, number: 0 }, 0, step), 'write');
+  const revert = await submit(services, call, stepBody({ namespace, number: 0 }, 0, step), 'write');
+  const isOutOfDate = changes.some(({ revision }, at) => revision !== (reverted[at]?.before?.revision ?? 0));
+  // The plan of a retry lists the revert itself if the caller has made it part of the same change.
+  const parts = requests.filter((one) => one.closes && one.namespace === namespace && one.number !== revert.data.number);
+  return isOutOfDate ? revert : closeParts(services, call, revert, parts);
 }

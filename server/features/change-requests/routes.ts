@@ -222,7 +222,7 @@ export const requestLifecycleRoutes = [
     right: 'write',
     summary: 'Revert a published change request',
     description:
-      'Opens a new request that restores the replaced values, and returns its number. It needs review like any other. Open requests of the same change in this namespace are closed first, which rolls back their rollout, even if the revert is then refused.',
+      'Opens a new request that restores the replaced values, and returns its number. It needs review like any other. Open requests of the same change in this namespace are then closed, which rolls back their rollout. They stay open if the revert is refused or out of date.',
     body: schemas.RequestAction,
     status: 201,
     run: revertRequest,

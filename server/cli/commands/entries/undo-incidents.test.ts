@@ -93,6 +93,17 @@ test.each(['revert NS', 'requests revert NS 1'])('"%s" closes the remaining part
   expect(await n.listed('ann', '?state=closed')).toEqual([3, 2]);
 });
 
+test.each(['invalid', 'outdated'])('"requests revert" leaves the remaining parts open if the revert is %s', async (kind) => {
+  const n = await make({});
+  for (const index of [1, 2])
+    await n.propose('bob', [put(`k${index}`, '1')], { part: { index, count: 2, follows: index - 1 || undefined } });
+  await n.act('bob', '1/publish');
+  await (kind === 'invalid' ? n.setPolicy({ required: ['k1'] }) : save([n], { k1: '2' }));
+  const { code, stderr } = await cli(n, 'requests revert NS 1');
+  expect([code === 0, stderr]).toEqual([false, expect.stringContaining('k1')]);
+  expect(await n.listed('ann', '?state=closed')).toEqual([]);
+});
+
 test('a revert closes the requests of its change, but only below its path', async () => {
   const { shop, dev, prod } = await badSave();
   const client = clientOf(shop).withChange();
