@@ -201,7 +201,7 @@ function savedPlanner(run: Run, saved: SavedPlan): Planner {
   const { source } = saved;
   refuseOptions(
     run,
-    [...PLANNING_OPTIONS, ...(source === undefined ? ['secrets'] : [])],
+    [...PLANNING_OPTIONS, ...(source === undefined ? ['secrets', 'secretsFrom'] : [])],
     'cannot change a saved plan: give it when you make the plan',
   );
   let secrets: Secrets | undefined;
@@ -216,6 +216,7 @@ function savedPlanner(run: Run, saved: SavedPlan): Planner {
 function plannerOf(run: Run, path: string): Planner {
   const saved = readSavedPlan(resolve(run.io.cwd, path));
   if (saved !== null) return savedPlanner(run, saved);
+  refuseOptions(run, ['secretsFrom'], 'works only with a saved plan');
   if (!run.explicit('prefix') && !run.explicit('namespace'))
     refuseOptions(run, ['prune'], 'needs --prefix or --namespace, which limits what is deleted');
   const deletes = !flagOption(run, 'prune') ? 'none' : run.explicit('prefix') ? 'prefix' : 'namespaces';

@@ -47,6 +47,7 @@ const applyOptions = [
   ...sourceOptions,
   ['--prune', 'delete entries that the files lack; needs --prefix or --namespace'],
   ...pruneOptions,
+  ['--secrets-from <path>', 'with a saved plan and --secrets: the file or folder that was planned'],
   ['--allow-split', 'write a namespace in several batches if it does not fit in one'],
 ] as const;
 

@@ -1,10 +1,11 @@
 /** A saved plan has neither the values of declared secrets nor digests of them. It records how to read their files again. */
+import { resolve } from 'node:path';
 import * as z from 'zod';
 import { editId } from '../../../../lib/changes/edit.ts';
 import { valueOf } from '../../../../lib/changes/plan-import.ts';
 import type { BatchOperation } from '../../../../lib/contract/schemas/entries.ts';
 import { shellWord } from '../../../../lib/kernel/shell-word.ts';
-import { listOption } from '../../arguments.ts';
+import { listOption, textOption } from '../../arguments.ts';
 import type { Run } from '../../declaration.ts';
 import { CommandError, EXIT, UsageError } from '../../exit.ts';
 import { type SourceEntry, type SourceReader, locationOf, readValue } from '../../plan/source.ts';
@@ -21,12 +22,21 @@ export type SavedSource = z.infer<typeof SavedSource>;
 /** By `editId`. */
 export type Secrets = ReadonlyMap<string, SourceEntry & { readonly value: string }>;
 
-/** The caller has to repeat the patterns. The folder in which they are looked up comes from the plan. */
+function isPathRepeated(run: Run, path: string): boolean {
+  const given = textOption(run, 'secretsFrom') ?? '-';
+  if ([given, path].some((one) => one === '-' || one === '')) return given === path;
+  return resolve(run.io.cwd, given) === resolve(run.io.cwd, path);
+}
+
+/** The caller has to repeat the path and the patterns, so that an edited plan cannot choose the files. */
 export async function readSecrets(run: Run, { path, options }: SavedSource, listExisting: Parameters<SourceReader>[0]): Promise<Secrets> {
   const [saved, given] = [listOption({ ...run, options }, 'secrets'), listOption(run, 'secrets')];
-  if (saved.length !== given.length || !saved.every((pattern) => given.includes(pattern))) {
+  if (!isPathRepeated(run, path) || saved.length !== given.length || !saved.every((pattern) => given.includes(pattern))) {
     const flags = saved.map((pattern) => `--secrets ${shellWord(pattern)}`).join(' ');
-    throw new UsageError(printable(`the plan holds no secrets, and reads them again from "${path}": repeat ${flags}`));
+    const from = path === '-' ? '' : ` --secrets-from ${shellWord(path)}`;
+    throw new UsageError(
+      printable(`the plan holds no secrets, and reads them again from "${path}": if you expect that, repeat ${flags}${from}`),
+    );
   }
   const source = await openSource({ ...run, options, explicit: (name) => name in options }, path)(listExisting);
   const [refused] = source.refused;

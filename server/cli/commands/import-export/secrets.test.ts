@@ -90,7 +90,7 @@ test.each(SEEDS)('no viewer can read a declared value, however it is renamed, mo
     await ok(`${command} ${source} ${caller}`);
     if (command.startsWith('plan')) {
       expect(readFileSync(cli.path('saved'), 'utf8')).not.toContain(SECRET);
-      await ok(`apply saved ${common} ${caller}`);
+      await ok(`apply saved --secrets-from c ${common} ${caller}`);
     }
     await expect.poll(async () => ok(`plan ${source} -o table`)).toContain('No changes');
     for (const namespace of cli.api.namespaces()) await ok(`export -n ${namespace} --format json --skip-restricted --key ${viewer}`);
@@ -150,6 +150,20 @@ test('a saved plan keeps its declaration, and a request its precondition', async
   await ok('policy set shop restricted=b --yes');
   expect((await run('requests publish shop 1')).output).toContain('not-restricted');
   expect(stored()).toEqual([]);
+});
+
+test('a saved plan reads secrets only from the path that the caller names', async () => {
+  await ok('policy set shop restricted=a');
+  write({ 'mine/shop.env': `a=${SECRET}`, 'other/shop.env': 'a=other' });
+  const secrets = '--secrets **/shop.env';
+  await ok(`plan mine --documents ${secrets} --out saved`);
+  write({ edited: readFileSync(cli.path('saved'), 'utf8').replace('"mine"', '"other"') });
+  for (const line of ['apply edited', 'apply edited --secrets-from mine', 'plan edited --secrets-from mine'])
+    expect(await run(`${line} ${secrets}`), line).toMatchObject({ code: 2, output: expect.stringContaining('from "other"') as string });
+  expect(await run(`apply mine --documents -y ${secrets} --secrets-from other`)).toMatchObject({ code: 2 });
+  expect(stored()).toEqual([]);
+  await ok(`apply saved ${secrets} --secrets-from ./mine/`);
+  expect(cli.api.entry('shop', 'a')).toMatchObject({ value: SECRET });
 });
 
 test.for(['', '--when-approved'])('a pipeline without reveal makes no revision for an unchanged secret %s', async (option) => {
