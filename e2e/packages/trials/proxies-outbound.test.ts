@@ -167,7 +167,7 @@ describe.runIf(program !== null)('behind a forward proxy', () => {
     expect((await cluster.api(node, '/webhooks/ci/test', { method: 'POST' })).json).toMatchObject({ ok: true });
     expect([tunnels(), received.map(({ url }) => url)]).toEqual([expected, ['/hook?token=1']]);
     const status = JSON.stringify((await cluster.api(node, '/cluster')).json);
-    for (const text of [node.output, status])
-      expect([text.includes('proxy-invalid'), text.includes('sesame')]).toEqual([scheme === 'ftp', false]);
+    for (const shown of [node.output, status])
+      expect([shown.includes('proxy-invalid'), shown.includes('sesame')]).toEqual([scheme === 'ftp', false]);
   });
 });
