@@ -75,6 +75,8 @@ test.runIf(hasCommit(RELEASES['0.6.0']))('the history of 0.6.0 reads as before, 
   await client.policies.put('shop/prod', { inherits: ['shop/base'] });
   await cli(release.program, 'policy', 'set', 'shop', 'review.approvals=1');
   await apply({ base: 'region: eu\nhost: db1\n', prod: 'pool: 20\n' }, '--propose', '--message', 'Share the host');
+  // This approval has to count after the upgrade.
+  await approve('base', 1);
   const before = await history();
   expect(before.timeline.map(({ parts }) => parts.length)).toEqual([1, 2, 4]);
   expect(await cli(PROGRAM, 'history', 'shop')).toMatch(/pool +More load/);
@@ -98,7 +100,6 @@ test.runIf(hasCommit(RELEASES['0.6.0']))('the history of 0.6.0 reads as before, 
   await approve('prod', 2);
   const early = client.changeRequests.publish({ namespace: 'shop/prod', number: 1 }, { iteration: 2 });
   await expect(early).rejects.toMatchObject({ code: 'request-state', message: expect.stringContaining('shop/base') as unknown });
-  await approve('base', 1);
   for (const namespace of ['shop/base', 'shop/prod']) {
     await cli(release.program, 'requests', 'publish', namespace, '1');
     expect((await cli(PROGRAM, 'get', 'shop/prod', 'host')).trim()).toBe('db1');

@@ -1,51 +1,92 @@
-/** Holds through a rolling upgrade, with the nodes and the `run` of version 0.5.0. */
+/** Holds through a rolling upgrade, with the nodes and the `run` of a release. */
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { HELD_KEYS_LEVEL } from '../../lib/contract/command-levels.ts';
+import { COMMAND_LEVEL_MAX, HELD_KEYS_LEVEL } from '../../lib/contract/command-levels.ts';
 import type { Restarts } from '../../lib/contract/schemas/restarts.ts';
 import { until } from '../../testing/harness/until.ts';
 import { RELEASES, buildOfCommit, hasCommit } from '../cluster/builds.ts';
 import { RealCluster } from '../cluster/cluster.ts';
-import { PROGRAM } from '../cluster/node-process.ts';
+import { type NodeProcess, PROGRAM } from '../cluster/node-process.ts';
 import { Fleet } from './fleet.ts';
 
-test.runIf(hasCommit(RELEASES['0.5.0']))('a hold of 0.5.0 survives the upgrade, and its clients are still held', async () => {
-  const release = await buildOfCommit(RELEASES['0.5.0']);
+async function untilHeld({ client, namespace }: Fleet, count: number): Promise<Restarts> {
+  return until(`${count} are held back`, async () => {
+    const { data } = await client.restarts.status({ namespace });
+    return data.counts.held === count && data.holds.length === 1 && data;
+  });
+}
+
+async function untilLevel(cluster: RealCluster, level: number): Promise<void> {
+  for (const node of cluster.nodes)
+    await until(`${node.id} is at level ${level}`, async () => (await cluster.status(node)).cluster.level === level);
+}
+
+/** Starts a release with three of its own instances and a current one. A write crashes one of them, so the others are held back. */
+async function startWithHold(commit: string, level: number): Promise<{ cluster: RealCluster; fleet: Fleet; holds: readonly object[] }> {
+  const release = await buildOfCommit(commit);
   onTestFinished(async () => release.remove());
-  const cluster = await RealCluster.prepare({});
+  const cluster = await RealCluster.start({ program: release.program });
   onTestFinished(async () => cluster.stop());
-  for (const node of cluster.nodes) {
-    node.program = release.program;
-    node.start();
-  }
-  await cluster.ready();
+  await untilLevel(cluster, level);
   const fleet = await Fleet.open(cluster, onTestFinished);
   const { client, namespace } = fleet;
-  const untilHeld = async (count: number): Promise<Restarts> =>
-    until(`${count} are held back`, async () => {
-      const { data } = await client.restarts.status({ namespace });
-      return data.counts.held === count && data.holds.length === 1 && data;
-    });
   await client.policies.put(namespace, { rollout: { paceWrites: true, maxUnavailable: 3 } });
   fleet.run(3, ['--min-uptime', '1s'], join(dirname(release.program), 'cli.mjs'));
   fleet.run(1);
   await fleet.confirmed(4);
   await client.config.put(namespace, 'v', { value: 'bad' });
-  const { holds } = await untilHeld(3);
+  const { holds } = await untilHeld(fleet, 3);
+  // The wording of the status differs between versions.
+  const status: unknown = expect.stringContaining('failed with the new values');
+  return { cluster, fleet, holds: holds.map((hold) => ({ ...hold, status })) };
+}
 
-  for (const node of cluster.nodes) {
-    await node.terminate();
-    node.program = PROGRAM;
-    node.start();
-    await cluster.ready();
+async function upgrade(cluster: RealCluster, node: NodeProcess): Promise<void> {
+  await node.terminate();
+  node.program = PROGRAM;
+  node.start();
+  await cluster.ready();
+}
+
+test.runIf(hasCommit(RELEASES['0.6.0']))('a hold of 0.6.0 lasts through the upgrade, and the fix alone ends it', async () => {
+  const { cluster, fleet, holds } = await startWithHold(RELEASES['0.6.0'], HELD_KEYS_LEVEL);
+  const { client, namespace } = fleet;
+  const expectHeld = async (): Promise<void> => {
+    expect((await untilHeld(fleet, 3)).holds).toEqual(holds);
+    expect(fleet.starts.toSorted()).toEqual(['good', 'good', 'good', 'good bad']);
+  };
+
+  // A new leader with old followers, and then an old leader with new ones.
+  for (const [upgraded, leader] of [
+    ['n1', 'n1'],
+    ['n2', 'n3'],
+  ] as const) {
+    await upgrade(cluster, cluster.node(upgraded));
+    await cluster.makeLeader(cluster.node(leader));
+    await expectHeld();
   }
-  await until('the level has risen', async () => (await cluster.status(await cluster.leader())).cluster.level >= HELD_KEYS_LEVEL);
+  await upgrade(cluster, cluster.node('n3'));
+  await untilLevel(cluster, COMMAND_LEVEL_MAX);
+  await client.config.put(namespace, 'other', { value: '1' });
+  await expectHeld();
+
+  await client.config.put(namespace, 'v', { value: 'fixed' });
+  await expect.poll(() => fleet.starts.toSorted()).toEqual(['good bad', 'good fixed', 'good fixed', 'good fixed']);
+  await expect.poll(async () => (await client.restarts.status({ namespace })).data.holds).toEqual([]);
+});
+
+test.runIf(hasCommit(RELEASES['0.5.0']))('a hold of 0.5.0 survives the upgrade, and its clients are still held', async () => {
+  const { cluster, fleet, holds } = await startWithHold(RELEASES['0.5.0'], HELD_KEYS_LEVEL - 1);
+  const { client, namespace } = fleet;
+
+  for (const node of cluster.nodes) await upgrade(cluster, node);
+  await untilLevel(cluster, COMMAND_LEVEL_MAX);
   expect((await fleet.cli('put', namespace, 'other', '1')).err).toContain('has a hold');
-  expect((await untilHeld(3)).holds).toEqual(holds);
+  expect((await untilHeld(fleet, 3)).holds).toEqual(holds);
 
   await client.restarts.release(namespace);
   await until('another has tried the write', () => fleet.starts.filter((starts) => starts === 'good bad').length === 2);
-  expect((await untilHeld(2)).holds[0]?.keys).toContainEqual(expect.objectContaining({ key: 'v', revision: 2 }));
+  expect((await untilHeld(fleet, 2)).holds[0]?.keys).toContainEqual(expect.objectContaining({ key: 'v', revision: 2 }));
   await client.config.put(namespace, 'v', { value: 'fixed' });
   await until('the rest have the fix', () => fleet.starts.filter((starts) => starts === 'good fixed').length === 2);
 });

@@ -5,6 +5,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import type * as Library from '../../../lib/client/node/index.ts';
 import { entryPath } from '../../../lib/contract/api-paths.ts';
 import { COMMAND_LEVEL_MAX } from '../../../lib/contract/command-levels.ts';
+import manifest from '../../../package.json' with { type: 'json' };
 import { until } from '../../../testing/harness/until.ts';
 import { type Build, RELEASES, buildOfCommit } from '../../cluster/builds.ts';
 import { confman } from '../../cluster/cli.ts';
@@ -30,7 +31,7 @@ const UPGRADES = TABLE.flatMap(([to, oldest, client, rollback], at) =>
 
 const builds = new Map<string, Build>();
 /** The newest version is this checkout. */
-const programOf = (version: string): string => (version === VERSIONS[0] ? PROGRAM : builds.get(version)!.program);
+const programOf = (version: string): string => (version === manifest.version ? PROGRAM : builds.get(version)!.program);
 const cliOf = (version: string): string => join(dirname(programOf(version)), 'cli.mjs');
 const libraryOf = async (version: string) => (await import(join(dirname(programOf(version)), 'client.mjs'))) as typeof Library;
 const hasAgent = (version: string): boolean => VERSIONS.indexOf(version) <= VERSIONS.indexOf('0.3.0');
@@ -68,16 +69,16 @@ async function expectHistory(cluster: RealCluster, values: readonly string[]): P
 }
 
 test('the table has an upgrade to every release but the first', () => {
-  expect(VERSIONS).toEqual(expect.arrayContaining(Object.keys(RELEASES)));
+  expect(VERSIONS).toEqual(expect.arrayContaining([...Object.keys(RELEASES), manifest.version]));
   expect(new Set(UPGRADES.map(([, to]) => to))).toEqual(new Set(VERSIONS.slice(0, -1)));
 });
 
-test('a rollout of 0.5.0 continues through a rolling upgrade, and restarts each instance once', async () => {
-  const cluster = await RealCluster.start({ program: programOf('0.5.0') });
+test.each(['0.5.0', '0.6.0'])('a rollout of %s continues through a rolling upgrade, and restarts each instance once', async (from) => {
+  const cluster = await RealCluster.start({ program: programOf(from) });
   onTestFinished(async () => cluster.stop());
-  await untilLevel(cluster, LEVELS.get('0.5.0'));
+  await untilLevel(cluster, LEVELS.get(from));
   const fleet = await Fleet.open(cluster, onTestFinished);
-  fleet.run(4, ['--min-uptime', '1s'], cliOf('0.5.0'));
+  fleet.run(4, ['--min-uptime', '1s'], cliOf(from));
   await fleet.confirmed(4);
   await fleet.start('better', { stages: [25, 50, 100], bake: 'manual' });
   const expectAccepted = async (count: number): Promise<void> => {
