@@ -57,7 +57,7 @@ export function MatchingRows<Row>({ rows, search, textsOf, children }: MatchingR
   return (
     <>
       {children(matching.slice(0, shownMax))}
-      <ShowMore load={matching.length > shownMax ? () => setShownMax(shownMax + ROWS_PER_STEP) : null} />
+      <ShowMore key={search} load={matching.length > shownMax ? () => setShownMax(shownMax + ROWS_PER_STEP) : null} />
     </>
   );
 }
