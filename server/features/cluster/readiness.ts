@@ -14,8 +14,11 @@ export async function readiness({ engine, settings }: Services): Promise<Readine
       ? { name, ok: false, detail: `${lag} committed entries are not applied yet; ready at ${settings.readyLagEntriesMax}` }
       : { name, ok, detail };
   });
+  // Where a read replica is cut off from another group, the check `applied` finds out whether that has a leader.
   const errorOf = (view: GroupView): string | null =>
-    view.stale && view.role === 'read-replica' ? `stale in group ${view.group}` : stalenessErrorOf(view, settings.staleMsMax);
+    view.stale && view.role === 'read-replica' && (view.group === CLUSTER_GROUP || !view.cutOff)
+      ? `stale in group ${view.group}`
+      : stalenessErrorOf(view, settings.staleMsMax);
   return toReadiness(engine, [...checks, ...stalenessChecks(engine, settings, errorOf)]);
 }
 

@@ -2,8 +2,11 @@ import { expect, test } from 'vitest';
 import { GroupReadiness } from './group-readiness.ts';
 
 /** Probes n3 after it has lost contact in a group that it shares with n4 and n5, which have no vote in the main group. */
-async function probe(leader: string | null): Promise<{ readonly fault: string | null; readonly asked: readonly string[] }> {
-  const other = { serving: true, isCurrent: true };
+async function probe(
+  leader: string | null,
+  isReadReplica = false,
+): Promise<{ readonly fault: string | null; readonly asked: readonly string[] }> {
+  const other = { serving: true, isCurrent: true, isReadReplica, contactMs: (): number => (other.isCurrent ? 0 : 3001) };
   const asked: string[] = [];
   const readiness = new GroupReadiness({
     host: {
@@ -28,6 +31,10 @@ async function probe(leader: string | null): Promise<{ readonly fault: string | 
 
 test('a leader counts although no voter of the main group knows it', async () => {
   expect((await probe('n4')).fault).toBe('is not current in group other');
+});
+
+test('a stale read replica is ready only if the group has no leader', async () => {
+  expect([(await probe('n4', true)).fault, (await probe(null, true)).fault]).toEqual(['is not current in group other', null]);
 });
 
 test('a group without a leader is left out, without waiting for read replicas', async () => {

@@ -3,7 +3,7 @@
  * quorum, is no better on any other node. A replica cannot tell that from being cut off or having been frozen, so the node asks its peers.
  */
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
-import { electionMsMax } from '../../engine/staleness.ts';
+import { electionMsMax, isCutOff } from '../../engine/staleness.ts';
 import type { Runtime } from '../../node/runtime.ts';
 import type { NodeReport } from '../../node/status.ts';
 import type { ReplicaHost } from '../loop/host.ts';
@@ -56,8 +56,8 @@ export class GroupReadiness {
 
   #isCurrent(group: string): boolean {
     const replica = this.#options.host.replica(group);
-    // A read replica has the check `staleness`.
-    return replica?.serving === true && (replica.isReadReplica || replica.isCurrent);
+    if (replica?.serving !== true) return false;
+    return replica.isReadReplica ? !isCutOff('read-replica', replica.contactMs(), this.#options.electionTimeoutMs) : replica.isCurrent;
   }
 
   #notCurrent(): readonly string[] {
