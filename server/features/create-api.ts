@@ -162,7 +162,7 @@ function runtimeOf(
   const dispatcher = new Dispatcher(routing, stopping);
   const selections = new Selections(routing, routing.groupClient(stopping));
   const instances = new Instances(engine, readers, monotonicMs);
-  const restarts = new RestartNode({ ...routing, sources, instances }, settings.streamsMax, stopping, () => readers.touch());
+  const restarts = new RestartNode({ ...routing, sources, instances }, settings.streamsMax, stopping, (paths) => readers.touch(paths));
   const services: RolloutServices = {
     ...routing,
     checkWrite,

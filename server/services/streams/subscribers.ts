@@ -138,9 +138,9 @@ export class Subscribers {
     this.changes = new SubscriberChanges(startId);
   }
 
-  /** Changes the revision, for what the list shows from other sources. */
-  touch(): void {
-    this.changes.record('');
+  /** Changes the revision, for what the lists of some namespaces show from other sources. */
+  touch(namespaces: readonly string[]): void {
+    for (const namespace of namespaces) this.changes.record(namespace);
   }
 
   /** Text that changes whenever the list may have changed. */

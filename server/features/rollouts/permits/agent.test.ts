@@ -33,3 +33,29 @@ test('a coordinator up to 0.4.0 gets no report of availability, which it would t
   expect(new Set(received)).toEqual(new Set(['switching']));
   stopping.abort();
 });
+
+test('names the namespaces of an instance that begins and stops to wait', async () => {
+  const stopping = new AbortController();
+  const changed: (readonly string[])[] = [];
+  const agent = new PermitAgent({
+    id: 'n1',
+    hasLeader: () => true,
+    isHeld: () => false,
+    monotonicMs: () => 0,
+    openMax: 10,
+    stopping: stopping.signal,
+    send: ({ asks }) => Promise.resolve({ epoch: 'e', verdicts: asks.map(([id]) => [id, 'granted']) }),
+    onChange: (namespaces) => void changed.push(namespaces),
+  });
+  const layers = ['shop/prod', 'shared/prod'];
+  await agent.request({
+    switchRequest: { instance: 'i', name: 'web-1', callerId: 'k', service: 'web', values: 'new', claims: [], status: 'waiting', layers },
+    waitMs: 60_000,
+    signal: stopping.signal,
+    returning: [],
+    subject: '',
+    claims: () => Promise.resolve([]),
+  });
+  stopping.abort();
+  expect(changed).toEqual([layers, layers]);
+});

@@ -32,8 +32,8 @@ export interface AgentDependencies {
   readonly monotonicMs: () => MonotonicMs;
   readonly stopping: AbortSignal;
   readonly openMax: number;
-  /** Called when an instance has begun or stopped to wait. */
-  readonly onChange: () => void;
+  /** Called with the namespaces of an instance that has begun or stopped to wait. */
+  readonly onChange: (namespaces: readonly string[]) => void;
 }
 
 export interface OpenRequest {
@@ -98,7 +98,7 @@ export class PermitAgent {
   }
 
   async #open(request: OpenRequest): Promise<PermitState | null> {
-    const { stopping, onChange } = this.#dependencies;
+    const { stopping } = this.#dependencies;
     const { switchRequest, waitMs, signal: disconnectSignal } = request;
     const isLongPoll = isWaiting(switchRequest);
     const id = ++this.#lastId;
@@ -110,14 +110,18 @@ export class PermitAgent {
       this.#pending.set(id, pending);
       this.#queue(id, switchRequest);
       const hasWaited = !isAvailability(switchRequest.status) && this.#betweenPolls.delete(switchRequest.instance);
-      if (isLongPoll || hasWaited) onChange();
+      if (isLongPoll || hasWaited) this.#reportChange(request);
     });
     for (const release of releases) release();
     this.#pending.delete(id);
     this.#unsentRequests.delete(id);
     if (isLongPoll && state === switchRequest.status) this.#retainBetweenPolls(request);
-    if (isLongPoll) onChange();
+    if (isLongPoll) this.#reportChange(request);
     return state;
+  }
+
+  #reportChange({ switchRequest }: OpenRequest): void {
+    this.#dependencies.onChange(switchRequest.layers ?? []);
   }
 
   /** Keeps an instance in the status between two of its requests. */
@@ -125,7 +129,7 @@ export class PermitAgent {
     const { instance } = request.switchRequest;
     this.#betweenPolls.set(instance, request);
     setTimeout(() => {
-      if (this.#betweenPolls.get(instance) === request && this.#betweenPolls.delete(instance)) this.#dependencies.onChange();
+      if (this.#betweenPolls.get(instance) === request && this.#betweenPolls.delete(instance)) this.#reportChange(request);
     }, GAP_MS).unref();
   }
 

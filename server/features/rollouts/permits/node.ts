@@ -64,12 +64,17 @@ export class RestartNode {
   readonly #fallbacks: LRUCache<string, InstanceCondition>;
   readonly #engine: Services['engine'];
   readonly #callNode: <T>(node: string, method: keyof RestartNode['methods'], payload: object, timeoutMs: number) => Promise<T | null>;
-  readonly #onChange: () => void;
+  readonly #onChange: (namespace: string) => void;
   #applied: { readonly commonIndex: number; readonly holds: readonly HoldRow[] } = { commonIndex: -1, holds: [] };
   #obstacles: { readonly untilMs: number; readonly response: Promise<readonly Obstacle[] | null> } | null = null;
 
-  /** @param onChange called when the condition of an instance has changed */
-  constructor(dependencies: ConstructorParameters<typeof PermitJob>[0], openMax: number, stopping: AbortSignal, onChange: () => void) {
+  /** @param onChange called with the namespaces and sources of an instance whose condition has changed */
+  constructor(
+    dependencies: ConstructorParameters<typeof PermitJob>[0],
+    openMax: number,
+    stopping: AbortSignal,
+    onChange: (namespaces: readonly string[]) => void,
+  ) {
     const { engine, sources } = dependencies;
     const { monotonicMs } = sources;
     const send = async (batch: Batch): Promise<BatchResponse | null> => {
@@ -84,7 +89,7 @@ export class RestartNode {
     const id = `${engine.nodeId} ${Buffer.from(sources.randomBytes(6)).toString('hex')}`;
     this.#engine = engine;
     this.#callNode = nodeCaller(engine, systemCall(stopping));
-    this.#onChange = onChange;
+    this.#onChange = (namespace) => onChange([namespace, ...dependencies.rules.sources(namespace)]);
     this.agent = new PermitAgent({ id, send, hasLeader, isHeld, monotonicMs, stopping, openMax, onChange });
     this.job = new PermitJob(dependencies, stopping);
     dependencies.instances.conditionsOf = (namespace) =>
@@ -96,7 +101,7 @@ export class RestartNode {
   reportFallback(namespace: string, name: string, failure: InstanceCondition['failure']): void {
     if (failure === undefined && this.#fallbacks.size === 0) return;
     const key = `${namespace} ${name}`;
-    if (this.#fallbacks.has(key) !== (failure !== undefined)) this.#onChange();
+    if (this.#fallbacks.has(key) !== (failure !== undefined)) this.#onChange(namespace);
     this.#fallbacks.set(key, failure && { namespace, name, condition: 'fallback', failure });
   }
 
