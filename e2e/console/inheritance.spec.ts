@@ -76,6 +76,10 @@ test('moves a value of three services into a shared namespace, overrides and res
     await table.save.click();
     await expect(table.dialog).toBeHidden();
     await page.goto(paths.service(`${namespace}/web`));
+    // The mark loads late, so the buttons have to be in the same place with and without it.
+    await expect(row).toContainText('overrides shared');
+    const placeOf = async (key: string) => (await page.getByRole('button', { name: `Menu of ${key} in prod` }).boundingBox())!.x;
+    expect(await placeOf('broker')).toBe(await placeOf('port'));
     await reset();
     await expect.poll(() => seen.map((values) => values.at(-1))).toEqual(services.map(() => 'amqp://next'));
 

@@ -114,16 +114,27 @@ export function ValueCell(props: ValueCellProps): ReactElement {
         valueView
       )}
       {typing ? null : actions}
-      {offered === undefined || typing ? null : (
-        <Suspense>
-          <Origin isMark consumer={cell.namespace} entry={offered} isOverridden={(unsaved ?? cell.stored) !== null} tabIndex={tabIndex} />
-        </Suspense>
-      )}
+      {typing ? null : <OriginMark cell={cell} offered={offered} isOverridden={(unsaved ?? cell.stored) !== null} tabIndex={tabIndex} />}
       {unsaved === undefined ? null : (
         <Suspense>
           <SchemaMark namespace={cell.namespace} entryKey={cell.key} content={{ value: unsaved, type: cell.type }} />
         </Suspense>
       )}
+    </span>
+  );
+}
+
+interface OriginMarkProps extends Pick<ResolvedCell, 'cell' | 'offered'> {
+  readonly isOverridden: boolean;
+  readonly tabIndex: number;
+}
+
+/** Every cell of a consumer has room for the mark. It loads after the table, and would otherwise move the buttons during a click. */
+function OriginMark({ cell, offered, ...props }: OriginMarkProps): ReactElement | null {
+  if (!useInherited().links.has(cell.namespace)) return null;
+  return (
+    <span className="flex w-4.5 shrink-0">
+      <Suspense>{offered === undefined ? null : <Origin isMark consumer={cell.namespace} entry={offered} {...props} />}</Suspense>
     </span>
   );
 }
