@@ -63,7 +63,7 @@ test('the key of Connect reveals an inherited password', async ({ as, api, names
   await api.client.policies.put(shared, { sharedWith: [prod], restricted: ['DB_PASSWORD'] });
   await api.client.policies.put(prod, { inherits: [shared] });
   const page = await as('admin', { at: paths.namespace(prod), closed: true });
-  await page.getByRole('button', { name: 'Connect' }).click();
+  await page.getByRole('button', { name: 'Connect', exact: true }).click();
   expect(await runAsOffered(new ServicePage(page).dialog)).toBe(`DB_PASSWORD=${PASSWORD}\n`);
 });
 

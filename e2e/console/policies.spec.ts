@@ -114,7 +114,7 @@ test('Connect offers the reveal permission where keys are restricted', async ({ 
   const page = await as('admin', { at: paths.namespace(`${namespace}/prod`) });
   const { dialog } = new ServicePage(page);
   for (const reveal of [false, true]) {
-    await page.getByRole('button', { name: 'Connect' }).click();
+    await page.getByRole('button', { name: 'Connect', exact: true }).click();
     await expect(dialog).toContainText('Restricted here: db/password');
     await dialog.getByLabel('May reveal restricted values').setChecked(reveal);
     await dialog.getByRole('button', { name: 'Create read-only key' }).click();
