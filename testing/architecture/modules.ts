@@ -222,7 +222,7 @@ export const MODULES: readonly Module[] = [
   {
     path: 'server/auth',
     holds: 'keys, sessions, rights',
-    mayImport: [...LIB, 'lib/client', 'server/engine', 'server/clock', 'server/libraries/outbound'],
+    mayImport: [...LIB, 'server/engine', 'server/clock', 'server/libraries/outbound'],
     mayImportTypesOf: ['server/state'],
     instead: 'Authentication asks the engine port.',
   },

@@ -94,8 +94,10 @@ export interface PersonRow {
 export interface PeopleQueries {
   /** Greatest rules epoch that the group has received. In `default` it is the current one. */
   guard: { readonly q: object; readonly a: number };
-  /** Newest revisions of all documents of a kind in the order of their names, without deleted ones, and their epoch. */
-  /** `names` limits the rows. A node of version 0.6.0 ignores it. */
+  /**
+   * Newest revisions of all documents of a kind in the order of their names, without deleted ones, and their epoch. `names` limits the
+   * rows, except at a node of version 0.6.0.
+   */
   documents: {
     readonly q: { readonly kind: DocumentKind; readonly names?: readonly string[] };
     readonly a: { readonly epoch: number; readonly rows: readonly DocumentRow[] };
