@@ -49,7 +49,17 @@ test('names the namespaces of an instance that begins and stops to wait', async 
   });
   const layers = ['shop/prod', 'shared/prod'];
   await agent.request({
-    switchRequest: { instance: 'i', name: 'web-1', callerId: 'k', service: 'web', values: 'new', claims: [], status: 'waiting', layers },
+    switchRequest: {
+      instance: 'i',
+      name: 'web-1',
+      callerId: 'k',
+      service: 'web',
+      values: 'new',
+      claims: [],
+      status: 'waiting',
+      sequence: 1,
+      layers,
+    },
     waitMs: 60_000,
     signal: stopping.signal,
     returning: [],
