@@ -43,14 +43,18 @@ test.describe('while nothing can be loaded', () => {
     const page = await as('viewer', { at: paths.home });
     const shell = new Shell(page);
     await expect(shell.strip).toContainText('live');
-    await page.route('**/_next/static/**', async (route) => route.abort());
+    // The route stays, so that it settles every request, also one that is under way when the outage ends.
+    let isDown = true;
+    await page.route('**/_next/static/**', async (route) => (isDown ? route.abort() : route.continue()));
     const missing = page.getByRole('alert').filter({ hasText: 'A part of this page could not be loaded' });
     await page.keyboard.press('ControlOrMeta+k');
     await expect(missing.getByRole('button', { name: 'Reload the page' })).toBeVisible();
     await missing.getByRole('button', { name: 'Try again' }).click();
     await expect(missing).toBeVisible();
-    await page.unroute('**/_next/static/**');
-    await missing.getByRole('button', { name: 'Try again' }).click();
+    // An automatic retry may remove the button first.
+    const retry = await missing.getByRole('button', { name: 'Try again' }).elementHandle();
+    isDown = false;
+    await retry!.evaluate((button: HTMLElement) => button.click());
     await expect(shell.palette.getByRole('combobox')).toBeFocused();
     await expect(missing).toHaveCount(0);
   });
