@@ -167,7 +167,7 @@ test('a node that applies nothing degrades the cluster and is not ready', async 
   await world.write(one);
   await world.pass(360_000);
   for (const node of [one, two])
-    expect(await world.status(node)).toMatchObject({ verdict: 'degraded', canLose: 0, reasons: ['apply-stalled'] });
+    expect(await world.status(node)).toMatchObject({ verdict: 'degraded', canLose: 0, reasons: ['apply-stalled', 'replica-not-compared'] });
   expect(await failing()).toMatchObject([{ name: 'applied', okForReads: true, detail: expect.stringContaining('for 6 min') as unknown }]);
   two.node?.labSet({ holdApply: false });
   await world.pass(100);
@@ -223,7 +223,7 @@ test('a writer at a replaced primary stops, and its peer takes over', async () =
   world.stores.failOver(1);
   await world.pass(2_000);
   expect([await world.serves(one), await world.serves(two)]).toEqual([NOTHING, EVERYTHING]);
-  expect((await world.status(two)).reasons).toEqual(['store-went-back']);
+  expect((await world.status(two)).reasons).toEqual(['store-went-back', 'replica-not-compared']);
   world.stores.heal();
   await world.pass(6_000);
   expect([await world.serves(one), (await world.status(two)).reasons]).toEqual([EVERYTHING, []]);
