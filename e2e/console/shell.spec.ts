@@ -54,7 +54,7 @@ test.describe('while nothing can be loaded', () => {
     // An automatic retry may remove the button first.
     const retry = await missing.getByRole('button', { name: 'Try again' }).elementHandle();
     isDown = false;
-    await retry!.evaluate((button: HTMLElement) => button.click());
+    await retry.evaluate((button: HTMLElement) => button.click());
     await expect(shell.palette.getByRole('combobox')).toBeFocused();
     await expect(missing).toHaveCount(0);
   });
