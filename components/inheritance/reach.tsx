@@ -34,7 +34,7 @@ function useReach(
     queryKey: [...queryKeys.inherited(), namespace, 'reach', keys, filter],
     queryFn: async ({ signal }) => {
       try {
-        return (await inheritance.reach(namespace, { keys, ...filter, signal })).data;
+        return (await inheritance.reach(namespace, { keys, filter, signal })).data;
       } catch (failure) {
         // A node of version 0.6.0 has no filter.
         if (filter === undefined || !isConfmanError(failure, 'invalid-body')) throw failure;

@@ -6,6 +6,12 @@ import type { Answer, ReadOptions } from '../types.ts';
 import { Resource } from './resource.ts';
 import type { ConsumerFilter } from '../../contract/consumer-filter.ts';
 
+interface ReachOptions extends ReadOptions {
+  readonly keys?: readonly string[] | undefined;
+  /** Nested, because callers share their options with lists, where `limit` is the size of a page. Nodes of 0.6.0 refuse it. */
+  readonly filter?: Partial<ConsumerFilter> | undefined;
+}
+
 export interface InheritedOptions extends ReadOptions {
   readonly key?: string | undefined;
   readonly prefix?: string | undefined;
@@ -23,11 +29,8 @@ export class Inheritance extends Resource {
   }
 
   /** Returns the consumers that a change of some keys in a source reaches; by default, of all its keys. */
-  async reach(
-    namespace: string,
-    { keys, search, limit, ...options }: ReadOptions & Partial<ConsumerFilter> & { readonly keys?: readonly string[] | undefined } = {},
-  ): Promise<Answer<Reach>> {
+  async reach(namespace: string, { keys, filter, ...options }: ReachOptions = {}): Promise<Answer<Reach>> {
     const path = `${namespacePath(namespace)}/reach`;
-    return this.read(path, { method: 'POST', body: { keys, search, limit }, options, expects: 'consumers' });
+    return this.read(path, { method: 'POST', body: { keys, ...filter }, options, expects: 'consumers' });
   }
 }

@@ -41,7 +41,7 @@ test('a filter discloses neither the policy nor the links of a namespace that th
 
 test('the reach counts, filters and limits the readable consumers', async () => {
   const { inheritance } = client(await createKey({ role: 'viewer', scope: ['shared', 'shop'] }));
-  const reach = async (search: string, limit: number) => (await inheritance.reach('shared', { search, limit })).data;
+  const reach = async (search: string, limit: number) => (await inheritance.reach('shared', { filter: { search, limit } })).data;
   expect(await reach('', 0)).toMatchObject({ consumers: [], total: 2, hidden: { namespaces: 1 } });
   expect(await reach('SVC', 1)).toMatchObject({ consumers: [{ namespace: 'shop/svc2' }], matching: 2 });
   expect(await reach('search', 9)).toMatchObject({ consumers: [], total: 2, matching: 0, hidden: { namespaces: 1 } });
