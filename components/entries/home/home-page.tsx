@@ -108,7 +108,7 @@ export function ConfigHome({ attention, offer, Activity }: ConfigHomeProps): Rea
   );
 }
 
-function ChangeLine({ change: { namespace, event, entries } }: { readonly change: LatestChange }): ReactElement {
+function ChangeLine({ change: { namespace, event, entries, isTruncated } }: { readonly change: LatestChange }): ReactElement {
   const number = /^(?:request|rollout)\./.test(event.action) ? (requestOf(event) ?? null) : null;
   const request = useOpenRequests().find((one) => one.namespace === namespace && one.number === number);
   const pageHref = event.action === 'policy.weakened' ? paths.settings(namespace) : paths.namespace(namespace);
@@ -126,7 +126,7 @@ function ChangeLine({ change: { namespace, event, entries } }: { readonly change
         </span>
         <span className="truncate text-ink-soft">
           {entries > 1 ? (
-            `${pluralize(entries, 'key', 'keys')} changed`
+            `${isTruncated ? 'At least ' : ''}${pluralize(entries, 'key', 'keys')} changed`
           ) : (
             <>
               {actionText(event.action)} <span className="font-mono text-[0.8125rem] text-ink">{event.key}</span>

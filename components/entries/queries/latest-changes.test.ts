@@ -37,3 +37,26 @@ test('a namespace changed when any of its entries did, or its policy was weakene
     ['web', null, 0],
   ]);
 });
+
+test('a change counts its keys over all its batches, each once', () => {
+  const events = [
+    { ...event(9, 'web', null), action: 'request.opened' as const, change: 'import' },
+    { ...event(8, 'shop', 'c'), change: 'import' },
+    { ...event(7, 'shop', 'x'), change: 'other' },
+    { ...event(6, 'web', 'w'), change: 'import' },
+    ...['c', 'b', 'a'].map((key) => ({ ...event(5, 'shop', key), change: 'import' })),
+    event(4, 'shop', 'y'),
+  ];
+  expect(latestChanges(events)).toMatchObject([
+    { namespace: 'web', entries: 0 },
+    { namespace: 'shop', entries: 3 },
+  ]);
+});
+
+test('a count is a lower bound if the events end inside its change', () => {
+  const events = [event(9, 'web', 'w'), event(8, 'shop', 'b'), event(8, 'shop', 'a')];
+  const truncated = (all: AuditEvent[], hasOlder: boolean) => latestChanges(all, hasOlder).map(({ isTruncated }) => isTruncated);
+  expect(truncated(events, true)).toEqual([false, true]);
+  expect(truncated(events, false)).toEqual([false, false]);
+  expect(truncated([...events, event(7, 'shop', 'c')], true)).toEqual([false, false]);
+});

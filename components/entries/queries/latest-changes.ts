@@ -23,24 +23,35 @@ function isChange({ action }: AuditEvent): boolean {
 export interface LatestChange {
   readonly namespace: string;
   readonly event: AuditEvent;
-  /** Number of entries that were changed together, by one batch or one import. */
+  /** Number of entries that the change has written here. Without a change id, only its last batch counts. */
   readonly entries: number;
+  /** Whether the events that were read end inside the change, so that it may have more entries. */
+  readonly isTruncated: boolean;
 }
 
 /**
  * Returns the latest change of each namespace, newest first. The time in a namespace's own record would not do, because editing an entry
  * does not change it. Changes of policies are left to the audit log, unless they weaken a rule.
+ * @param hasOlder whether the audit log continues before these events
  */
-export function latestChanges(events: readonly AuditEvent[]): readonly LatestChange[] {
-  const latest = new Map<string, { readonly event: AuditEvent; entries: number }>();
+export function latestChanges(events: readonly AuditEvent[], hasOlder = false): readonly LatestChange[] {
+  const latest = new Map<string, { readonly event: AuditEvent; readonly written: Set<string>; oldest: AuditEvent | null }>();
   for (const event of events) {
     const isWeakening = event.action === 'policy.weakened' && !isSharing(event);
     if (event.namespace === null || !isChange(event) || (event.action.startsWith('policy.') && !isWeakening)) continue;
-    const newest = latest.get(event.namespace);
-    if (newest === undefined) latest.set(event.namespace, { event, entries: event.key === null ? 0 : 1 });
-    else if (newest.event.version === event.version && event.key !== null) newest.entries += 1;
+    const found = latest.get(event.namespace) ?? { event, written: new Set<string>(), oldest: null };
+    latest.set(event.namespace, found);
+    const isEarlierBatch = found.written.size > 0 && event.change !== undefined && event.change === found.event.change;
+    if (event.key === null || !(event.version === found.event.version || isEarlierBatch)) continue;
+    found.written.add(event.key);
+    found.oldest = event;
   }
-  return [...latest].map(([namespace, change]) => ({ namespace, ...change }));
+  return Array.from(latest, ([namespace, { event, written, oldest }]) => ({
+    namespace,
+    event,
+    entries: written.size,
+    isTruncated: hasOlder && oldest === events.at(-1),
+  }));
 }
 
 /** Query for the namespaces that were changed last. */
@@ -60,7 +71,7 @@ export function latestChangesQuery(api: ConsoleApi) {
         events.push(...data.items);
         cursor = data.nextCursor;
       }
-      return { data: latestChanges(events).slice(0, NAMESPACES_MAX), meta: first.meta };
+      return { data: latestChanges(events, cursor !== null).slice(0, NAMESPACES_MAX), meta: first.meta };
     },
   });
 }
