@@ -73,12 +73,16 @@ test.runIf(sops !== null && age !== null)('the SOPS recipe stores secrets that n
     expect.soft(shell(`${asViewer} ${read}`).output.join(''), read).not.toContain(SECRET);
   }
 
-  // The layout for services with required keys.
-  ok(`rm -r config/eu config/prod; confman policy set cart required=HOST 'restricted=SECRET_*'`);
+  // The service moves to the layout for required keys.
+  ok('rm -r config/eu config/prod; confman rm shop/eu/secrets --recursive --yes');
+  ok(`confman policy set shop required=HOST 'restricted=secrets/**,SECRET_*'`);
   writeFileSync(join(cwd, 'config/prod.env'), `SECRET_PHRASE=${SECRET}\n`);
   ok(encrypt.replace('age1…', ok('age-keygen -y age.key')).replace('prod/secrets.yaml', 'prod.env'));
-  ok(`${checkout} ${apply.replace('secrets.yaml', '*.env').replace('shop', 'cart')}`);
-  expect(ok(`${checkout} ${asViewer} ${plan.replace('secrets.yaml', 'prod.env').replace('shop', 'cart')}`)).toContain('No changes');
-  expect(shell('confman get cart/prod SECRET_PHRASE').stdout).toContain(SECRET);
-  expect(shell(`${asViewer} confman get cart/prod SECRET_PHRASE`).stderr).toContain('reveal');
+  ok(pipeline.replace('secrets.yaml', 'prod.env'));
+  expect(shell('confman check shop -r').status).toBe(1);
+  ok(`${/`(confman rm .*?)`/.exec(recipe)?.[1]} --yes`);
+  ok('confman check shop -r');
+  expect(ok(`${checkout} ${asViewer} ${plan.replace('secrets.yaml', 'prod.env')}`)).toContain('No changes');
+  expect(shell('confman get shop/prod SECRET_PHRASE').stdout).toContain(SECRET);
+  expect(shell(`${asViewer} confman get shop/prod SECRET_PHRASE`).stderr).toContain('reveal');
 });
