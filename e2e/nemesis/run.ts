@@ -105,20 +105,27 @@ class Run {
     const cluster = this.#cluster;
     const { lost } = this.#nemesis;
     const intact = cluster.nodes.filter((node) => !lost.has(node));
-    await cluster.ready(intact);
+    // A stuck node must not hide that the others have lost a write.
+    const stuck = new Map<NodeProcess, Finding>();
+    await Promise.all(
+      intact.map(async (node) =>
+        cluster.ready([node]).catch((error: unknown) => stuck.set(node, { rule: 'answers', text: String(error) })),
+      ),
+    );
+    const ready = intact.filter((node) => !stuck.has(node));
+    // Without a quorum there is nothing more to verify.
+    if (stuck.size > 0 && ready.length < 2) return [...stuck.values(), ...this.unexpectedExits()];
     await workload.end();
     // An entry is written through every node, and all nodes must show the last one.
     let token = '';
-    for (const node of intact) token = await writeUntilAcknowledged(cluster, node, this.recorder, OWN, `end-${node.id}`);
-    const stuck = new Map<NodeProcess, Finding>();
-    for (const node of intact) {
+    for (const node of ready) token = await writeUntilAcknowledged(cluster, node, this.recorder, OWN, `end-${node.id}`);
+    for (const node of ready) {
       const headers = { 'x-confman-min-version': token, 'x-confman-max-wait': '20s' };
-      const read = await cluster.get(node, OWN, `end-${intact.at(-1)?.id ?? ''}`, headers);
+      const read = await cluster.get(node, OWN, `end-${ready.at(-1)?.id ?? ''}`, headers);
       if (read.status !== 200)
         stuck.set(node, { rule: 'answers', text: `${node.id} does not reach ${token}: ${read.status} ${read.text}` });
     }
     const behind = await workload.endConsumers(token.slice(token.lastIndexOf('/') + 1));
-    // A stuck node must not hide that the others have lost a write.
     const current = intact.filter((node) => !stuck.has(node));
     if (current.length === 0) return [...stuck.values(), ...this.unexpectedExits()];
     this.evidence = await collectEvidence(cluster, this.recorder, current, token);
