@@ -1,7 +1,7 @@
 /** Caches the responses of reads, and returns them while the cluster is down. */
 import { formatToken } from '../contract/token.ts';
 import { absencePath, cacheNotice, type ResponseCache, type CachedResponse } from './cache.ts';
-import { type Deadline, startDeadline } from './transport/deadline.ts';
+import type { Deadline } from './transport/deadline.ts';
 import { ConfmanError, errorOfResponse, isAbsence } from './errors.ts';
 import type { Exchange } from './transport/exchange.ts';
 import type { RawResponse } from './transport/http.ts';
@@ -22,13 +22,14 @@ interface CachedReadDependencies {
 
 export async function cachedRead(dependencies: CachedReadDependencies, deadline: Deadline): Promise<Answer<unknown>> {
   const { exchange, request } = dependencies;
-  const { environment, timeouts } = exchange;
+  const { channel, environment, timeouts } = exchange;
   if (!acceptsCached(request.options) || (await savedResponse(dependencies)) === null) return readAndCache(dependencies, deadline);
-  const firstDeadline = startDeadline(environment, Math.min(timeouts.beforeCacheMs, deadline.remainingMs()), deadline.signal);
+  // It does not follow the call's deadline, whose expiry would count as an abort and prevent the fallback.
+  const firstDeadline = channel.deadline(Math.min(timeouts.beforeCacheMs, deadline.remainingMs()), request.options.signal);
   try {
     return await readAndCache(dependencies, firstDeadline, true);
   } catch (error) {
-    if (!(error instanceof ConfmanError) || !error.retryable) throw deadline.signal.aborted ? deadline.error(error) : error;
+    if (!(error instanceof ConfmanError) || !error.retryable) throw error;
     const cached = await usableResponse(dependencies);
     if (cached === null) return await readAndCache(dependencies, deadline);
     const meta = metaOfCached(cached, environment.now());

@@ -86,7 +86,10 @@ test.for([
     const [reader, service, writer] = [open('reader'), open('service'), open('writer')];
     for (const client of [reader, service]) await client.config.get(namespace, 'k');
     const options = { timeoutMs: DEADLINE_MS };
-    const read = async (client: typeof reader): Promise<string> => (await client.config.get(namespace, 'k', options)).data.value;
+    const read = async (client: typeof reader): Promise<string> => {
+      const { data, meta } = await client.config.get(namespace, 'k', options);
+      return meta.fromCache ? `saved ${data.value}` : data.value;
+    };
     // Plain callers have a proxy of their own, so that they do not find the bad node for the client.
     const other = await startProxy(title);
     const plain = async (path: string): Promise<string> => {

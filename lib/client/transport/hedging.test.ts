@@ -241,6 +241,27 @@ describe('an outage', () => {
     expect(await timed(get(clusterOf([FROZEN, FROZEN], { cache }).client))).toEqual(['5', 3000]);
   });
 
+  test.each([500, 2000, 3000, 3001])('gives saved values to a read with a deadline of %i ms', async (timeoutMs) => {
+    const { client, nodes } = clusterOf([10], { cache: memoryCache() });
+    await timed(get(client));
+    for (const behaviour of [FROZEN, [1, 'down'], [1, 'no-leader']] as const) {
+      nodes[0] = behaviour;
+      const [result, ms] = await timed(client.config.get('a', 'k', { timeoutMs }));
+      expect(result).toMatchObject({ data: { value: '1' }, meta: { fromCache: true } });
+      expect(ms).toBeLessThanOrEqual(timeoutMs);
+    }
+  });
+
+  test('gives no saved values to a read with a newer token, or one that is aborted', async () => {
+    const { client, nodes } = clusterOf([10], { cache: memoryCache() });
+    await timed(get(client));
+    nodes[0] = FROZEN;
+    expect(await timed(get(client.withToken('1:2'), { timeoutMs: 2000 }))).toMatchObject([{ code: 'deadline' }, 2000]);
+    expect(await timed(get(client, abortAfter(500)))).toMatchObject([{ code: 'aborted' }, 500]);
+    setTimeout(() => exchangeOf(client).channel.close(), 500);
+    expect(await timed(get(client))).toMatchObject([{ message: 'the client is closed' }, 500]);
+  });
+
   test('that a wrong CA causes is called permanent, also beside a stopped node and with saved values', async () => {
     const { client, nodes, notices } = clusterOf([10, [1, 'down']], { cache: memoryCache() });
     await timed(get(client));
