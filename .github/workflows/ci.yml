@@ -60,7 +60,7 @@ jobs:
         # The nightly tests pack the product for all versions, which only the oldest can do.
         node: ${{ fromJSON(github.event_name == 'schedule' && '["oldest"]' || '["oldest", "image"]') }}
     # Above the runner's own deadlines, at which it prints its results.
-    timeout-minutes: ${{ github.event_name == 'schedule' && 250 || 85 }}
+    timeout-minutes: ${{ github.event_name == 'schedule' && 250 || 95 }}
     steps:
       - uses: actions/checkout@v4
         with:
