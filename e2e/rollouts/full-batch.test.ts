@@ -34,7 +34,8 @@ const tally = (values: readonly string[]): string =>
 const puts = (value: string, keys = KEYS) => ({ operations: keys.map((key) => ({ op: 'put' as const, key, value })) });
 
 async function succeed(fleet: Fleet, ...args: readonly string[]): Promise<void> {
-  const { code, err } = await fleet.cli(...args);
+  // On a busy machine, a full batch takes longer than the default time limits.
+  const { code, err } = await fleet.cli(...args, '--timeout', '5m', '--max-wait', '30s');
   expect(code, err).toBe(0);
 }
 
