@@ -113,8 +113,8 @@ class Run {
       ),
     );
     const ready = intact.filter((node) => !stuck.has(node));
-    // Without a quorum there is nothing more to verify.
-    if (stuck.size > 0 && ready.length < 2) return [...stuck.values(), ...this.unexpectedExits()];
+    // The others may have no quorum then.
+    if (stuck.size > 0 && stuck.size + lost.size > 1) return [...stuck.values(), ...this.unexpectedExits()];
     await workload.end();
     // An entry is written through every node, and all nodes must show the last one.
     let token = '';
