@@ -23,7 +23,7 @@ function isChange({ action }: AuditEvent): boolean {
 export interface LatestChange {
   readonly namespace: string;
   readonly event: AuditEvent;
-  /** Number of entries that the change has written here. Without a change id, only its last batch counts. */
+  /** Number of entries that the change has written here, among the events that were read. Without a change id, only its last batch counts. */
   readonly entries: number;
   /** Whether the events that were read end inside the change, so that it may have more entries. */
   readonly isTruncated: boolean;
@@ -65,7 +65,7 @@ export function latestChangesQuery(api: ConsoleApi) {
       const first = await client.audit({ ...options, limit: FIRST_PAGE_SIZE }).page();
       const events = [...first.data.items];
       let cursor = first.data.nextCursor;
-      // One more namespace shows that the events of the last listed change are complete.
+      // One more namespace shows that the events of the last listed batch are complete.
       for (let page = 1; page < PAGES_MAX && cursor !== null && latestChanges(events).length <= NAMESPACES_MAX; page += 1) {
         const { data } = await client.audit({ ...options, cursor }).page();
         events.push(...data.items);
