@@ -141,8 +141,8 @@ for (const { title, isInstalled, startStore } of casesOf([RAFT], [POSTGRES]))
       expect(starts().filter((one) => one.includes('bad'))).toEqual(['good bad good']);
 
       const request = { title: 'Better', operations: [{ op: 'put' as const, key: 'v', value: 'better' }] };
-      const { data } = await clientOf().changeRequests.create(SOURCE, request);
-      expect(await ok('requests', 'show', SOURCE, String(data.number))).toMatch(
+      const { data, meta } = await clientOf().changeRequests.create(SOURCE, request);
+      expect(await ok('requests', 'show', SOURCE, String(data.number), '--min-version', meta.token ?? '')).toMatch(
         /Reaches 3 inheriting namespaces with 5 running instances; 1 overrides it/,
       );
       await clientOf().changeRequests.publish(data, { iteration: 1, rollout: { bake: '1s', stages: [1, 100] } });

@@ -27,6 +27,8 @@ test('webhook-failing, rollout-paused and state-nearly-full outlast the leader, 
   fleet.run(1);
   await fleet.confirmed(1);
   await fleet.start('new', { bake: 'manual' });
+  // Until the instance has restarted, `status` lists it and its namespace for those who may read that.
+  await fleet.until(({ counts }) => counts.accepted === 1);
   await run(n1, 'rollout', 'pause', fleet.namespace);
   expect(await reports(n1, 'state-nearly-full')).toMatchObject({ node: n2.id });
   expect(await cluster.metric(n2, 'confman_state_max_bytes')).toBe(limit);
