@@ -20,12 +20,16 @@ async function behind(policy: object) {
   apis.cluster.raiseLevel();
   await moveShop('g');
   const key = String((await api.post('/api/v1/keys', { name: 'viewer', role: 'viewer' })).json['secret']);
-  const watch = await EventReader.open(`${urls[2]}/api/v1/watch?values=true`, { 'x-api-key': key });
+  const open = async (headers = {}) => EventReader.open(`${urls[2]}/api/v1/watch?values=true`, { 'x-api-key': key, ...headers });
+  const watch = await open();
+  const start = await watch.next(({ event }) => event === 'bookmark');
   const late = apis.cluster.engine('n3');
   late.pauseApply(true);
   expect((await api.put(`${SHOP}/policy`, policy)).json['pending']).toEqual([]);
   await api.put(entry('shop'), { value: 'hunter2' });
-  const next = async (): Promise<unknown> => (await watch.next(({ event }) => event !== 'bookmark'))?.event;
+  const eventOf = async (stream: EventReader) => (await stream.next(({ event }) => event !== 'bookmark'))?.event;
+  // A node ends the stream if it lacks the policy for over a second. A client then resumes it.
+  const next = async (): Promise<unknown> => (await eventOf(watch)) ?? eventOf(await open({ 'last-event-id': start?.id }));
   return { api, late, next, viewer: { key, url: urls[2], headers: { 'x-confman-max-wait': '20ms' } } };
 }
 
