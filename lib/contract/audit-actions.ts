@@ -47,6 +47,8 @@ export const AUDIT_ACTIONS = [
   'request.acknowledged',
   'request.closed',
   'request.reopened',
+  'request.kept',
+  'rollout.waiting',
   'rollout.started',
   'rollout.stage',
   'rollout.paused',

@@ -4,7 +4,7 @@ import { CHANGES_LEVEL } from './command-levels.ts';
 /** Maximum number of operations. Replicas must agree on it, so another number needs another command level. */
 export const BATCH_OPERATIONS_MAX = 1000;
 /** The same below `CHANGES_LEVEL`. */
-export const RELEASED_BATCH_OPERATIONS_MAX = 128;
+export const BATCH_OPERATIONS_MAX_V06 = 128;
 /** Maximum bytes of all keys and values. */
 export const BATCH_BYTES_MAX = 4 * 1024 * 1024;
 /** Bytes of keys, values and descriptions with which a full batch still fits in a record of etcd. */
@@ -14,5 +14,5 @@ export const COMMAND_EVENTS_MAX = BATCH_OPERATIONS_MAX + 16;
 
 /** Maximum number of operations in a group at this command level. */
 export function batchOperationsMaxAt(level: number): number {
-  return level < CHANGES_LEVEL ? RELEASED_BATCH_OPERATIONS_MAX : BATCH_OPERATIONS_MAX;
+  return level < CHANGES_LEVEL ? BATCH_OPERATIONS_MAX_V06 : BATCH_OPERATIONS_MAX;
 }

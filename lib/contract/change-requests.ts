@@ -68,3 +68,11 @@ export function assumedChanges<C extends Change>(
   const puts = new Set(request.changes.flatMap(({ op, key }) => (op === 'put' ? key : [])));
   return related.changes.filter(({ op, key }) => op === 'delete' && puts.has(key));
 }
+
+/** A command line about a request. With `iteration`, it names that of an edited request. */
+export function commandFor(
+  command: string,
+  { namespace, number, iteration = 1 }: { readonly namespace: string; readonly number: number; readonly iteration?: number | undefined },
+): string {
+  return `confman ${command} ${namespace} ${number}${iteration === 1 ? '' : ` --iteration ${iteration}`}`;
+}

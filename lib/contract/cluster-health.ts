@@ -28,7 +28,7 @@ export function overloadedNodes(reasons: readonly Reason[]): ReadonlySet<string>
 
 /** Whether a reason is about the work of users, and says nothing about the nodes. */
 export function isAboutUsage({ code }: Reason): boolean {
-  return /^(?:webhook|rollout)-/.test(code);
+  return /^(?:webhook|rollout|upgrade)-/.test(code);
 }
 
 /** The number of failures that a cluster tolerates, in words: "1 node failure". */

@@ -35,6 +35,10 @@ export interface NodeRow {
   readonly replaces?: string | undefined;
   /** True for a member that never votes. */
   readonly readReplica?: boolean | undefined;
+  /** Highest command level that its program knows. Absent up to 0.7.0. */
+  readonly levelMax?: number | undefined;
+  /** Its setting `auto-finalize`. Absent up to 0.7.0. */
+  readonly autoFinalize?: boolean | undefined;
   /** Absent while the node has no encryption key and has never had to scrub. */
   readonly encryption?: NodeEncryption | undefined;
 }
@@ -78,9 +82,23 @@ export interface LogStore {
   readonly replicated: boolean;
   /** Set if the store does not show its members to Confman's user. `replicated` is false then, whatever the truth is. */
   readonly membersHidden?: boolean | undefined;
+  /** Which of its system identifier and timeline PostgreSQL hides from Confman's role. Nodes need them to tell its servers apart. */
+  readonly hidden?: readonly ('system' | 'timeline')[] | undefined;
   /** First index that is still in the log. `snapshotIndex` is the index of the newest snapshot in the store; null if there is none. */
   readonly from: number;
   readonly snapshotIndex: number | null;
+}
+
+/** An upgrade that waits for an administrator to finalize it. */
+export interface PendingUpgrade {
+  /** Command level after the finalization. */
+  readonly level: number;
+  /** The main features that wait for it. */
+  readonly features: readonly string[];
+  /** Release to which all nodes can return with every write; null if that is not certain. */
+  readonly rollbackTo: string | null;
+  /** Whether all members respond, and know `level`. */
+  readonly canFinalize: boolean;
 }
 
 export interface ClusterStatus {
@@ -89,13 +107,15 @@ export interface ClusterStatus {
     readonly lineage: string;
     readonly name: string;
     readonly level: number;
+    /** Absent unless `auto-finalize: false` keeps the cluster at its level. */
+    readonly upgrade?: PendingUpgrade | undefined;
     readonly verdict: Verdict;
     readonly reasons: readonly Reason[];
     /** Number of further nodes that may fail before writes stop. */
     readonly canLose: number;
     /** Whether the nodes use mTLS among themselves. */
     readonly peerTls?: boolean | undefined;
-    /** The store that keeps the log; null if it has not responded yet. Absent if the nodes keep the log themselves. */
+    /** The store that keeps the log; null until this node has reached its log. Absent if the nodes keep the log themselves. */
     readonly store?: LogStore | null | undefined;
   };
   /** Id of the node that responds. */

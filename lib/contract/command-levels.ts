@@ -11,15 +11,17 @@
  *     8  read replicas, inherited values
  *     9  keys and revisions in holds
  *    10  ids of changes, fields in place of text, large batches
+ *    11  waiting rollouts, pauses that end with their cause, untested consumers
  *
  * The cluster has one level, which its state contains. It begins at the lowest, and a `raise-level` entry raises it once every member runs
- * a program that knows the next one. Until then nobody proposes at that level, so that members of two versions understand each other.
+ * a program that knows the next one, or later if the finalization is deferred (`upgrades.ts`). Until then nobody proposes at that level or
+ * stores what it adds, so that members of two versions understand each other, and all can return to the older one.
  */
 
 /** Lowest level that this program still supports. */
 export const COMMAND_LEVEL_MIN = 1;
 /** Highest level that this program can apply. */
-export const COMMAND_LEVEL_MAX = 10;
+export const COMMAND_LEVEL_MAX = 11;
 /** Level at which a new cluster begins. */
 export const FIRST_LEVEL = 1;
 
@@ -79,3 +81,6 @@ export const METRICS_LEVEL = 9;
 
 /** Changes have ids, their facts are stored as fields, and batches have their full size. */
 export const CHANGES_LEVEL = 10;
+
+/** Every node starts rollouts in the order of their queue. Waits, pauses that end by themselves and untested consumers are stored. */
+export const QUEUE_LEVEL = 11;

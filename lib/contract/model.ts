@@ -78,6 +78,8 @@ export interface Revision {
   readonly message: string;
   readonly time: string;
   readonly deleted: boolean;
+  /** With `restricted: 'omit'`: set if a display should mask the value because it was restricted, or contains a secret. */
+  readonly secret?: boolean | undefined;
   /** Whether the value was erased by a purge. */
   readonly purged?: boolean | undefined;
   /** `file` if files changed the type, `caller` for any other put of a change with an id. Absent otherwise. */

@@ -116,6 +116,7 @@ export const PROBLEMS = {
   'too-many-groups': kind(409, 'The cluster already has as many groups as it can'),
   'nothing-to-change': kind(409, 'There is nothing to change'),
   'registry-changed': kind(409, 'The registry has changed in the meantime', true),
+  'upgrade-incomplete': kind(409, 'Not every member is upgraded and connected'),
   'level-too-low': kind(409, 'The cluster does not know this command yet'),
   'invalid-routing': kind(422, 'The change would make the registry invalid'),
   'claims-too-large': kind(422, 'The claims of the user are too large'),

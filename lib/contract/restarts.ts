@@ -55,8 +55,8 @@ export const HELD_KEYS_MAX = 2 * BATCH_OPERATIONS_MAX;
 /** Maximum number of revisions in a request: those that change, and those of a hold. */
 export const REVISIONS_MAX = 2 * HELD_KEYS_MAX;
 /** Both limits in clients and nodes of 0.6.0. */
-export const RELEASED_HELD_KEYS_MAX = 128;
-export const RELEASED_REVISIONS_MAX = 512;
+export const HELD_KEYS_MAX_V06 = 128;
+export const REVISIONS_MAX_V06 = 512;
 /** Time after a switch in which a failure is blamed on it. */
 export const BLAME_MS = 300_000;
 

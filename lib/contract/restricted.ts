@@ -54,3 +54,8 @@ export function withheldOf({ restricted, namespace, key, revision }: RevisionNam
 export function haveSameSource({ source: a }: Withheld, { source: b }: Withheld): boolean {
   return a !== undefined && a.namespace === b?.namespace && a.key === b.key && a.revision === b.revision;
 }
+
+/** Why an undo does not return a secret to a key that is no longer restricted. */
+export function liftedReason({ namespace, key }: Pick<Revision, 'namespace' | 'key'>): string {
+  return `${key} was restricted when it had this value, which every viewer would now get: restrict ${key} in ${namespace} first`;
+}

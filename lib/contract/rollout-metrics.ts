@@ -1,5 +1,8 @@
 /** Limits and windows of the metrics of a rollout plan. */
+import { queryWindow } from './query-window.ts';
 import { type Metric, type Plan, planMs } from './rollouts.ts';
+
+const DAY_MS = 86_400_000;
 
 export type Limits = Pick<Metric, 'min' | 'max'>;
 
@@ -37,21 +40,52 @@ export function metricText(metric: Metric, value: number | string): string {
   return `${name} is ${sideOf(rounded) === sideOf(value) ? rounded : value}, ${sideOf(value)} its limit of ${limitText(metric)}`;
 }
 
-const longer = (a: string, b: string): string => (planMs(b) > planMs(a) ? b : a);
+/** As a plan writes it, such as `1m15s`. */
+function planDuration(ms: number): string {
+  const seconds = Math.ceil(ms / 1000);
+  const parts = [`${Math.floor(seconds / 3600)}h`, `${Math.floor(seconds / 60) % 60}m`, `${seconds % 60}s`];
+  return parts.filter((part) => !part.startsWith('0')).join('');
+}
 
-/** The longest range of a query, such as `1m`; `0s` if it has none in hours, minutes and seconds. */
-export function windowOf({ query }: Pick<Metric, 'query'>): string {
-  const ranges = [...query.matchAll(/\[\s*((?:\d+[hms])+)\s*[\]:]/g)].map(([, range = '']) => range);
-  return ranges.filter((range) => planMs(range) < Infinity).reduce((a, b) => longer(a, b), '0s');
+export function windowText({ query }: Metric): string {
+  return planDuration(queryWindow(query).ms);
 }
 
 /** How long a stage really bakes: within its window, a query still sees the time before the candidate. */
 export function effectiveBake({ bake, metrics = [] }: Pick<Plan, 'bake' | 'metrics'>): string {
-  return metrics.reduce((longest, metric) => longer(longest, windowOf(metric)), bake);
+  const windowMs = Math.max(0, ...metrics.map(({ query }) => queryWindow(query).ms));
+  return windowMs > planMs(bake) ? planDuration(windowMs) : bake;
 }
 
-/** Says so if the metrics prolong the bake. */
-export function longerBakeLines(plan: Pick<Plan, 'bake' | 'metrics'>): readonly string[] {
+/** Why no bake is known to cover all that a metric looks at; undefined if one is. */
+export function windowGap({ name, query }: Metric): string | undefined {
+  const { hasRange, isUnbounded } = queryWindow(query);
+  if (hasRange && !isUnbounded) return undefined;
+  const cause = isUnbounded
+    ? 'has a window of unknown length, as with @ or a computed duration'
+    : 'has no range in h, m or s, such as [3m]';
+  return `${name} ${cause}, so samples from before the candidate may decide`;
+}
+
+/** Names the metrics that look back further than a stage waits. */
+export function windowWarnings(metrics: readonly Metric[] = []): readonly string[] {
+  return metrics.flatMap((metric) => {
+    const baseline = `${metric.name} looks back for days, which no stage waits for: that part is only a baseline`;
+    const warning = windowGap(metric) ?? (queryWindow(metric.query).hasBaseline ? baseline : undefined);
+    return warning === undefined ? [] : `the metric ${warning}`;
+  });
+}
+
+/**
+ * What to say about the windows of a plan's metrics, where it is saved and where a rollout starts.
+ * @param hasMetricWindows the capability: whether every node computes a window in this way
+ */
+export function windowLines(plan: Pick<Plan, 'bake' | 'metrics'>, hasMetricWindows: boolean): readonly string[] {
   const bake = effectiveBake(plan);
-  return bake === plan.bake ? [] : [`each stage bakes for ${bake} instead of ${plan.bake}, to cover the window of its metrics`];
+  const longer = hasMetricWindows
+    ? `each stage bakes for ${bake} instead of ${plan.bake}, to cover the window of its metrics`
+    : `each stage bakes for up to ${bake} instead of ${plan.bake}: nodes up to 0.7.0 wait for the longest range, but add no offsets or subqueries`;
+  if (bake === plan.bake) return windowWarnings(plan.metrics);
+  const advice = planMs(bake) >= DAY_MS ? '. Write a baseline in days, such as offset 1d, and no stage waits for it' : '';
+  return [...windowWarnings(plan.metrics), longer + advice];
 }

@@ -37,6 +37,21 @@ export const ROLLOUT_CAUSES = [
 ] as const;
 export type RolloutCause = (typeof ROLLOUT_CAUSES)[number];
 
+/** Why an approved rollout has not started: others go first, its group has too many, the plan is not met, or storage is full. */
+export const WAIT_CAUSES = ['rollout', 'queue', 'limit', 'no-instances', 'health-check-required', 'unhealthy', 'storage-full'] as const;
+
+export interface Wait {
+  readonly cause: (typeof WAIT_CAUSES)[number];
+  /** The namespace that has the request which goes first, or that lacks instances. */
+  readonly namespace: string;
+  /** Number of that request, or of the required instances; null if it is unknown, or the cause has none. */
+  readonly number: number | null;
+}
+
+export function isSameWait(a: Wait | null | undefined, b: Wait | null | undefined): boolean {
+  return a?.cause === b?.cause && a?.namespace === b?.namespace && a?.number === b?.number;
+}
+
 export const ROLLOUT_ACTIONS = ['pause', 'resume', 'advance', 'rollback'] as const;
 export type RolloutAction = (typeof ROLLOUT_ACTIONS)[number];
 
@@ -49,6 +64,10 @@ export const HEALTH_FAILURES_MAX = 3;
 export const METRIC_INTERVAL_MS = 10_000;
 /** Part of command level 4. */
 export const SELECTED_MAX = 10_000;
+/** Maximum number of active rollouts in a group. Part of command level 4. */
+export const ACTIVE_MAX = 100;
+/** How often a rollout resumes by itself. */
+export const RESUMES_MAX = 3;
 
 export type Metric = NonNullable<RolloutRule['metrics']>[number];
 

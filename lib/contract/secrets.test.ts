@@ -65,6 +65,13 @@ test.each([
   ['DB_URL', 'postgres://app:one@db', true],
   ['DB_PASSWORD', '12345678', true],
   ['DB_PASSWORD', '', true],
+  ['DB_PASSWORD', '123456', true],
+  ['db/password', 'none', true],
+  ['apiToken', '0', true],
+  ['STRIPE_API_KEY', '1234', true],
+  ['CLIENT_SECRET', 'https://example.com', true],
+  ['REQUIRE_PASSWORD', 'false', false],
+  ['PASSWORD_MIN_LENGTH', '8', false],
 ])('%s=%s is suggested as a secret: %s', (key, value, expected) => {
   expect(suggestsSecret(NONE, { key, value })).toBe(expected);
   expect(suggestsSecret({ secret: [{ value: key, from: '' }] }, { key, value })).toBe(true);

@@ -3,6 +3,8 @@ import { isRestrictedKey, type Patterns, patternsOfKey } from './policy.ts';
 
 const SECRET_NAME =
   /passw(?:or)?d|passphrase|secret|token|credential|(?:api|access|private|signing|encryption|master)[-_./]?key|[-_./](?:pass|pwd)$/i;
+/** The name ends in the secret's word, unlike `MAX_TOKENS` or `PASSWORD_MIN_LENGTH`. */
+const SECRET_ENDING = new RegExp(`(?:${SECRET_NAME.source})$`, 'i');
 const SALT_NAME = /(?:(?:^|[-_./])(?:salt|SALT|pepper|PEPPER)|Salt|Pepper)$/;
 /** Names of credentials, unless the value is a switch or an `AUTH_METHOD`. */
 const AUTH_NAME = /(?:[-_./]auth|(?:slack|discord|teams).?webhook(?:.?url)?)$/i;
@@ -12,6 +14,7 @@ const KEY_NAME = /(?:(?:^|[-_./])(?:key|KEY)|Key)[sS]?(?:[-_]?\d{1,2})?$/;
 const PUBLIC_NAME = /public|publishable/i;
 /** Names of settings that are about a secret, such as `TOKEN_URL`. */
 const METADATA_NAME = /(?:url|uri|endpoint|host|path|file|dir|name|id|header|type|prefix|issuer|audience|backend|ttl)$/i;
+const BOOLEAN_VALUE = /^(?:true|false|yes|no|on|off)$/i;
 const TRIVIAL_VALUE = /^(?:true|false|yes|no|on|off|none|null|\d{0,7})$/i;
 /** A URL without a user, query or fragment. The group is its path. */
 const BARE_URL = /^[a-z][a-z\d+.-]{0,32}:\/\/[^\s/@?#]+(\/[^\s@?#]*)?$/i;
@@ -66,6 +69,16 @@ export function hasSecretName(name: string, value = ''): boolean {
   return KEY_NAME.test(name) && !PUBLIC_NAME.test(name) && looksRandom(value);
 }
 
+/** Whether `hasSecretName` is true for some value. */
+export function mayHaveSecretName(name: string): boolean {
+  return [SECRET_NAME, SALT_NAME, AUTH_NAME, KEY_NAME].some((form) => form.test(name));
+}
+
+/** Whether a value is long enough to contain a secret that `secretFinder` recognizes. */
+export function mayContainSecret(value: string): boolean {
+  return value.length >= EMBEDDED_CHARS_MIN && !TRIVIAL_VALUE.test(value);
+}
+
 export function hasCredential(value: string): boolean {
   if (SECRET_VALUES.some((form) => form.test(value))) return true;
   for (const [, name = '', field] of value.matchAll(KEY_FIELD)) if (hasSecretName(name, field)) return true;
@@ -94,11 +107,13 @@ export function isSecretKey(policy: Masks, key: string, ...values: Values): bool
 }
 
 /**
- * Whether a form starts with a key ticked as a secret. A name alone masks a boolean, a short number or a URL without credentials, but is
- * no reason to restrict it. `secret` says that the value is masked where it comes from.
+ * Whether a form starts with a key ticked as a secret. A name that ends in a word such as `password` is enough, except for a boolean. One
+ * that only contains it is not enough for a short number or a URL without credentials either. `secret` says that the value is masked where
+ * it comes from.
  */
 export function suggestsSecret(policy: Masks, { key, value, secret }: Maskable): boolean {
   const text = value?.trim() ?? '';
+  if (SECRET_ENDING.test(key)) return isMarked(policy, key) ?? !BOOLEAN_VALUE.test(text);
   const url = BARE_URL.exec(text);
   const isSetting = url === null ? text !== '' && TRIVIAL_VALUE.test(text) : !hasCredential(text) && !looksRandom(url[1] ?? '');
   return isMarked(policy, key) ?? (hasSecretName(key) ? !isSetting : secret === true || isSecretKey(policy, key, value));
@@ -139,11 +154,7 @@ export function secretsOf(policy: Masks, { key, value, secret }: Maskable): read
 /** Returns a test of whether a value contains one of the secrets, as an expanded `${DB_PASSWORD}` does. It reads each value once. */
 export function secretFinder(secrets: readonly string[]): (value: string) => boolean {
   // A single lower-case word, such as the password `postgres`, is usually also the name of something.
-  const candidates = new Set(
-    secrets
-      .map((one) => one.trim())
-      .filter((one) => one.length >= EMBEDDED_CHARS_MIN && !TRIVIAL_VALUE.test(one) && !/^[a-z]{1,11}$/.test(one)),
-  );
+  const candidates = new Set(secrets.map((one) => one.trim()).filter((one) => mayContainSecret(one) && !/^[a-z]{1,11}$/.test(one)));
   const lengths = new Map<string, Set<number>>();
   for (const secret of candidates) {
     const start = secret.slice(0, EMBEDDED_CHARS_MIN);

@@ -2,9 +2,17 @@
 import { joinTruncated } from '../kernel/truncate.ts';
 import type { TimelineChange, TimelinePart, TimelinePreview } from './schemas/timeline.ts';
 
-/** What a timeline has only on request, because clients up to 0.6.0 do not expect it. */
-export const TIMELINE_EXTRAS = ['rollouts', 'restores', 'previews'] as const;
+/** What a timeline has only on request, because clients up to 0.6.0 do not expect it, and those of 0.7.0 not the last. */
+export const TIMELINE_EXTRAS = ['rollouts', 'restores', 'previews', 'waiting'] as const;
 export type TimelineExtra = (typeof TIMELINE_EXTRAS)[number];
+
+/** The extras that a cluster knows. A node that refuses one of them is asked again without any. */
+export function knownExtras(
+  { hasRolloutQueue }: { readonly hasRolloutQueue?: boolean | undefined },
+  wanted: readonly TimelineExtra[] = TIMELINE_EXTRAS,
+): readonly TimelineExtra[] {
+  return wanted.filter((extra) => extra !== 'waiting' || hasRolloutQueue === true);
+}
 
 /** Maximum number of keys that the summary of a change names. */
 export const PREVIEWS_MAX = 3;
@@ -15,9 +23,27 @@ export function isRolloutPart(part: TimelinePart): part is RolloutPart {
   return part.rollout !== undefined && part.request !== null;
 }
 
+export function isRolledBack({ rollout }: TimelinePart): boolean {
+  return rollout?.state === 'rolled-back';
+}
+
+/** Whether a part is a rollout that is waiting, running or paused. */
+export function isUnfinished({ rollout }: TimelinePart): boolean {
+  return rollout !== undefined && rollout.state !== 'rolled-back';
+}
+
+export function unfinishedRolloutsOf({ parts }: Pick<TimelineChange, 'parts'>): readonly RolloutPart[] {
+  return parts.filter(isRolloutPart).filter(isUnfinished);
+}
+
 /** The rollouts of a change that are running or paused. Some instances have their values, which are not published. */
-export function activeRolloutsOf({ parts }: Pick<TimelineChange, 'parts'>): readonly RolloutPart[] {
-  return parts.filter(isRolloutPart).filter(({ rollout }) => rollout.state !== 'rolled-back');
+export function activeRolloutsOf(change: Pick<TimelineChange, 'parts'>): readonly RolloutPart[] {
+  return unfinishedRolloutsOf(change).filter(({ rollout }) => rollout.state !== 'waiting');
+}
+
+/** Completes "the rollout is". */
+export function rolloutStateText({ state, waitsFor }: RolloutPart['rollout']): string {
+  return waitsFor === undefined ? state.replace('-', ' ') : `waiting for ${waitsFor}`;
 }
 
 /** Whether a change has published entries although one of its rollouts was rolled back. */
@@ -26,7 +52,7 @@ export function isPartlyRolledBack({ parts }: Pick<TimelineChange, 'parts'>): bo
   // A request can be published after its rollback.
   const isPublished = ({ namespace, request }: TimelinePart): boolean =>
     published.some((one) => one.namespace === namespace && one.request?.number === request?.number);
-  return published.length > 0 && parts.some((part) => part.rollout?.state === 'rolled-back' && !isPublished(part));
+  return published.length > 0 && parts.some((part) => isRolledBack(part) && !isPublished(part));
 }
 
 /** Whether a version names a change. A restored backup has no version of its own, but that of the last command in it. */
@@ -54,14 +80,24 @@ function previewText({ key, before, after, withheld }: TimelinePreview): string 
   return `${key} ${before === null ? '(none)' : quoted(before)} → ${after === null ? '(deleted)' : quoted(after)}`;
 }
 
-/** What a change did, on one line: `pool 40 → 0, ttl 60 → 1`. A value is attributed to its namespace if the change has several. */
+/** What a change did to a key. The values of a rollback are shown only if the change has nothing else. */
+function keyText({ parts: all, previews }: TimelineChange, key: string): string {
+  const parts = all.filter(({ keys }) => keys.length > 0);
+  const having = parts.filter(({ keys }) => keys.some((one) => one.key === key));
+  const standing = having.filter((part) => !isRolledBack(part));
+  const preview = previews?.find((one) => one.key === key);
+  const isDropped = standing.length === 0 && !parts.every(isRolledBack);
+  const text = isDropped ? `${key} (rolled back)` : preview === undefined ? key : previewText(preview);
+  const namespaces = (standing.length > 0 ? standing : having).map(({ namespace }) => namespace);
+  const place = preview?.namespace ?? namespaces[0] ?? '';
+  if (parts.every(({ namespace }) => namespace === place)) return text;
+  const others = new Set([place, ...namespaces]).size - 1;
+  return `${text} in ${place.split('/').at(-1)}${others === 0 ? '' : ` and ${others} more`}`;
+}
+
+/** What a change did, on one line: `pool 40 → 0 in us and 2 more, ttl 60 → 1 in eu`. */
 export function summaryOf(change: TimelineChange): string {
   const keys = keysOf(change);
-  const texts = keys.slice(0, PREVIEWS_MAX).map((key) => {
-    const preview = change.previews?.find((one) => one.key === key);
-    if (preview === undefined) return key;
-    const isElsewhere = change.parts.some((part) => part.namespace !== preview.namespace && part.keys.some((one) => one.key === key));
-    return previewText(preview) + (isElsewhere && preview.withheld === null ? ` in ${preview.namespace.split('/').at(-1)}` : '');
-  });
+  const texts = keys.slice(0, PREVIEWS_MAX).map((key) => keyText(change, key));
   return joinTruncated(texts, PREVIEWS_MAX, keys.length);
 }

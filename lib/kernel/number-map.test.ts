@@ -34,11 +34,12 @@ test('behaves like a Map', () => {
 
 test('reuses its slots for a sliding window of keys', () => {
   const map = new NumberMap<number>();
+  const wrong: number[] = [];
   for (let last = 0; last < 100_000; last += 1) {
     map.set(last, last);
-    if (last >= 1000) expect(map.take(last - 1000)).toBe(last - 1000);
+    if (last >= 1000 && map.take(last - 1000) !== last - 1000) wrong.push(last);
   }
-  expect(map.size).toBe(1000);
+  expect([map.size, wrong]).toEqual([1000, []]);
 });
 
 test('refuses a key that it would not find again', () => {

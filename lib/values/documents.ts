@@ -81,7 +81,8 @@ export function formatOfExport(text: string): 'json' | 'yaml' | null {
 export function documentError(source: string, parsed: ParseResult): string | null {
   const error = unreadableReason(source);
   if (error === null || parsed.kind === 'error') return error;
-  return parsed.entries.some(({ key, value }) => key !== 'sops' && unreadableReason(value) !== null) ? null : error;
+  // The value has to be of the same tool: the metadata of SOPS has a key that is encrypted with age or OpenPGP.
+  return parsed.entries.some(({ key, value }) => key !== 'sops' && unreadableReason(value) === error) ? null : error;
 }
 
 /**

@@ -24,6 +24,8 @@ export interface ParsedEntry {
   readonly fault?: string | undefined;
   /** Keys of the entries whose values were expanded into this one. */
   readonly expands?: readonly string[] | undefined;
+  /** Names of the later lines of its value that look like variables of dotenv. */
+  readonly enclosedNames?: readonly string[] | undefined;
   /** Whether a reference such as `${A:-x}` has expanded to its default. */
   readonly usesDefault?: boolean | undefined;
   /** Warning for the user. It never quotes the value. */

@@ -5,6 +5,7 @@ import { type Annotation, WARNING_PREFIX, annotatedEntry, readComments, writeCom
 import { isSection, sectionError } from './whole-file.ts';
 
 const NAME = /[^\S\n]*(?:export[^\S\n]+)?(\w[\w.\-/]*)[^\S\n]*=/y;
+const LATER_NAME = new RegExp(`\\n${NAME.source}`, 'g');
 const BLANK = /[^\S\n]*/y;
 const QUOTES: readonly string[] = ['"', "'", '`'];
 /** Matches the rest of a line after a value: the `;` of a shell, or a comment. */
@@ -14,6 +15,7 @@ const EXPORT = /^\s*export(?:[^\S\n]+[A-Za-z_]\w*)+[^\S\n]*;?[^\S\n]*(?:#.*)?$/;
 const UNRESOLVED = 'it refers to a variable that no line above sets, or to a shell feature: the reference is stored as written';
 const SHELL_DIFFERS =
   'a shell reads this value differently: put it in single quotes if it is meant as written, or in double quotes to expand references';
+const LINE_BREAK = 'in double quotes, \\n and \\r are stored as line breaks, which a shell would not do';
 /** Matches what a shell acts on outside quotes, and we do not: escapes, quotes, operators, `~`, and white space. */
 const BARE_SYNTAX = /\\(?!\$)|\\\\|['"`;&|<>()]|(?:^|:)~|\s/;
 /** Matches a default or an alternative whose quotes we read as a shell does. */
@@ -44,7 +46,8 @@ export function readEnv(source: string, onNote?: OnNote): readonly ParsedEntry[]
       const value = pieces.map((piece) => piece.text).join('');
       const isDetached = value !== '' && /\S=\s$/.test(text.slice(at, at + nameLength + 1));
       const differs = isDetached || scanned.isLoose === true || scanned.pieces.some(shellDiffers);
-      const note = pieces.some(({ unresolved }) => unresolved) ? UNRESOLVED : differs ? SHELL_DIFFERS : undefined;
+      const shellNote = differs ? SHELL_DIFFERS : scanned.pieces.some(hasEscapedLineBreak) ? LINE_BREAK : undefined;
+      const note = pieces.some(({ unresolved }) => unresolved) ? UNRESOLVED : shellNote;
       const annotation = readComments(comments, {
         line,
         onNote,
@@ -55,7 +58,15 @@ export function readEnv(source: string, onNote?: OnNote): readonly ParsedEntry[]
       const expands = scanned.pieces.flatMap(referencesIn).flatMap((used) => keys.get(used) ?? []);
       keys.set(key, entry.key);
       const usesDefault = pieces.some((piece) => piece.usesDefault === true) || undefined;
-      entries.push({ ...entry, line, note, usesDefault, ...(expands.length === 0 ? {} : { expands }) });
+      const enclosedNames = Array.from(text.slice(at, scanned.end).matchAll(LATER_NAME), ([, name = '']) => name);
+      entries.push({
+        ...entry,
+        line,
+        note,
+        usesDefault,
+        ...(expands.length > 0 && { expands }),
+        ...(enclosedNames.length > 0 && { enclosedNames }),
+      });
       comments = [];
     }
     for (let each = text.indexOf('\n', at); each !== -1 && each <= end; each = text.indexOf('\n', each + 1)) line += 1;
@@ -81,7 +92,11 @@ function shellDiffers({ quote, text }: Piece): boolean {
   if (quote === '') return BARE_SYNTAX.test(text.replaceAll(QUOTED_WORD, ''));
   if (quote !== '"') return quote === '`' || text.includes("\\'");
   const hidesBrace = /\$\{\w+:?[-+=]/.test(text) && /'[^'}]*\}[^']*'/.test(text);
-  return hidesBrace || /\\[nr\n]|`/.test(text.replaceAll(/\\[\\`]/g, ''));
+  return hidesBrace || /\\\n|`/.test(text.replaceAll(/\\[\\`]/g, ''));
+}
+
+function hasEscapedLineBreak({ quote, text }: Piece): boolean {
+  return quote === '"' && /\\[nr]/.test(text.replaceAll('\\\\', ''));
 }
 
 function endOfLine(text: string, from: number): number {

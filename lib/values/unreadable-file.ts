@@ -1,8 +1,9 @@
 /** Recognizes files that stand in for configuration, because a step of a pipeline has not run. Their content would replace real values. */
 
 const LFS_POINTER = 'version https://git-lfs.github.com/spec/';
+const SOPS_MAC = /\b(?:sops_)?mac"?\s*[:=]\s*["']?ENC\[AES256_GCM,/;
 const ENCRYPTION_MARKS: readonly (readonly [tool: string, ...marks: RegExp[]])[] = [
-  ['SOPS', /\b(?:sops_)?mac"?\s*[:=]\s*["']?ENC\[AES256_GCM,/],
+  ['SOPS', SOPS_MAC],
   ['dotenvx', /^(?:export )?DOTENV_PUBLIC_KEY\w*=/m, /^(?:export )?\w+=["']?encrypted:/m],
   ['Ansible Vault', /^\$ANSIBLE_VAULT;/],
   ['age', /^-----BEGIN AGE ENCRYPTED FILE-----/],
@@ -20,6 +21,11 @@ const VALUE_MARKS: typeof ENCRYPTION_MARKS = [
 
 function toolOf(tools: typeof ENCRYPTION_MARKS, text: string): string | null {
   return tools.find(([, ...marks]) => marks.every((mark) => mark.test(text)))?.[0] ?? null;
+}
+
+/** Whether a text has the checksum that SOPS adds to a file. */
+export function isSopsFile(text: string): boolean {
+  return SOPS_MAC.test(text);
 }
 
 /** Returns the tool with which a value, or a part of it, is encrypted. */

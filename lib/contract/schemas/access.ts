@@ -110,6 +110,10 @@ export const Session = z
         batchOperationsMax: z.int().meta({ description: 'Maximum number of operations in a batch or change request' }),
         logBytesMax: z.int().optional().meta({ description: 'If the log limits a full batch: bytes of its keys, values and descriptions' }),
         hasChangeRecords: z.boolean().meta({ description: 'Whether change ids and the fields of a change are stored' }),
+        hasRolloutQueue: z.boolean().optional().meta({ description: 'Whether an approved rollout waits for its turn. Absent up to 0.7.0' }),
+        hasRejections: z.boolean().optional().meta({ description: 'Whether a reader may report `rejected`. Absent up to 0.7.0' }),
+        hasAllRulesInForce: z.boolean().optional().meta({ description: 'Whether `inForce` of a policy has all rules. Absent up to 0.7.0' }),
+        hasMetricWindows: z.boolean().optional().meta({ description: 'Whether a bake covers offsets and subqueries. Absent up to 0.7.0' }),
       })
       .optional()
       .meta({ description: 'What the whole cluster supports. Nodes before 0.7.0 omit it' }),

@@ -18,8 +18,8 @@ import {
   Restricted,
 } from './common.ts';
 import { ProblemDetailError } from './problem.ts';
-import { RolloutId, RolloutPlan } from './rollouts.ts';
-import { ROLLOUT_CAUSES, ROLLOUT_STATES } from '../rollouts.ts';
+import { RolloutGaps, RolloutId, RolloutPlan } from './rollouts.ts';
+import { ROLLOUT_CAUSES, ROLLOUT_STATES, WAIT_CAUSES } from '../rollouts.ts';
 import { CONSUMERS_MAX } from '../inheritance.ts';
 import { FileTypeOrigin, putConditions } from './entries.ts';
 import { BATCH_OPERATIONS_MAX } from '../batch-limits.ts';
@@ -122,6 +122,9 @@ export const RequestSupersession = z
     unless: z.array(ProposedOperation).max(BATCH_OPERATIONS_MAX, TOO_MANY).optional().meta({
       description: 'The request stays open if it has exactly these changes and is not out of date. Their bases are ignored',
     }),
+    keepsStopped: z.literal(true).optional().meta({
+      description: '`unless` also keeps a request whose rollout a user has stopped. The caller then must not start it again',
+    }),
   })
   .meta({ id: 'RequestSupersession' });
 export type RequestSupersession = z.infer<typeof RequestSupersession>;
@@ -176,6 +179,27 @@ const Eligible = z.int().optional().meta({
   description: 'Approvers who have signed in before and wrote no iteration. Only for a single open request, and with up to 200 users',
 });
 
+const RolloutWait = z
+  .object({
+    cause: z.enum(WAIT_CAUSES),
+    since: Time,
+    text: z.string().meta({ description: 'What it waits for, such as "the rollout of #2"' }),
+    behind: z
+      .object({ namespace: NamespaceName, number: z.int() })
+      .optional()
+      .meta({ description: 'The request that goes first, if the caller may read its namespace' }),
+  })
+  .meta({ id: 'RolloutWait', description: 'The request is approved, and its rollout cannot start yet. Needs command level 11' });
+
+const PublicationStop = z
+  .object({
+    kind: z.enum(['cancelled', 'rolled-back']),
+    by: Actor,
+    byUser: z.boolean().meta({ description: 'A user has stopped its rollout, so `apply` does not start it again' }),
+    text: z.string().meta({ description: 'The reason; empty if a user has cancelled' }),
+  })
+  .meta({ id: 'PublicationStop', description: 'How the last attempt to publish this open request has ended' });
+
 export const RequestSummary = z
   .object({
     ...identity,
@@ -201,8 +225,11 @@ export const RequestSummary = z
     status: z.string().meta({ description: 'One sentence on what the request still needs' }),
     whenApproved: Actor.nullable().meta({ description: 'Who turned automatic publication on' }),
     plan: RolloutPlan.optional().meta({ description: 'With `whenApproved`: the plan of the rollout that starts then' }),
+    requiresRollout: z.literal(true).optional().meta({ description: 'A policy requires a rollout of this unfinished request' }),
+    waiting: RolloutWait.optional(),
+    stopped: PublicationStop.optional(),
     rollout: z
-      .object({ id: RolloutId, state: z.enum(ROLLOUT_STATES), outdated: z.literal(true).optional() })
+      .object({ id: RolloutId, state: z.enum(ROLLOUT_STATES), outdated: z.literal(true).optional(), gaps: RolloutGaps })
       .optional()
       .meta({ description: 'The latest rollout, if any. It is `outdated` if the changes of the open request were edited since' }),
     publishedVersion: Version.nullable(),

@@ -28,6 +28,8 @@ export const NodeRow = z
     build: z.string().optional(),
     replaces: z.string().optional(),
     readReplica: z.boolean().optional(),
+    levelMax: count.optional().meta({ description: 'Highest command level that its program knows. Nodes up to 0.7.0 omit it' }),
+    autoFinalize: z.boolean().optional().meta({ description: 'Its setting `auto-finalize`' }),
     encryption: NodeEncryption.optional(),
   })
   .meta({ id: 'Node' }) satisfies z.ZodType<cluster.NodeRow>;
@@ -68,10 +70,23 @@ export const LogStore = z
     name: z.string(),
     replicated: z.boolean(),
     membersHidden: z.boolean().optional(),
+    hidden: z.array(z.enum(['system', 'timeline'])).optional(),
     from: count,
     snapshotIndex: count.nullable(),
   })
   .meta({ id: 'LogStore' }) satisfies z.ZodType<cluster.LogStore>;
+
+const PendingUpgrade = z
+  .object({
+    level: count.meta({ description: 'Command level after the finalization' }),
+    features: z.array(z.string()).meta({ description: 'The main features that wait for it' }),
+    rollbackTo: z
+      .string()
+      .nullable()
+      .meta({ description: 'Release to which all nodes can return with every write; null if that is not certain' }),
+    canFinalize: z.boolean().meta({ description: 'All members respond, and know `level`' }),
+  })
+  .meta({ id: 'PendingUpgrade', description: 'An upgrade that waits for an administrator to finalize it' });
 
 export const ClusterStatus = z
   .object({
@@ -80,6 +95,7 @@ export const ClusterStatus = z
       lineage: z.string(),
       name: z.string(),
       level: count,
+      upgrade: PendingUpgrade.optional(),
       verdict: z.enum(['healthy', 'degraded', 'unavailable']),
       reasons: z.array(Reason),
       canLose: count,
@@ -94,6 +110,14 @@ export const ClusterStatus = z
   })
   .meta({ id: 'ClusterStatus' }) satisfies z.ZodType<cluster.ClusterStatus>;
 export type ClusterStatus = cluster.ClusterStatus;
+
+export const FinalizedUpgrade = z
+  .object({
+    level: count.meta({ description: 'Command level of the cluster' }),
+    changed: z.boolean().meta({ description: 'False if the cluster had this level already' }),
+  })
+  .meta({ id: 'FinalizedUpgrade' });
+export type FinalizedUpgrade = z.infer<typeof FinalizedUpgrade>;
 
 export const TransferLeaderRequest = z.strictObject({ node: NodeId }).meta({ id: 'TransferLeaderRequest' });
 export type TransferLeaderRequest = z.infer<typeof TransferLeaderRequest>;

@@ -168,6 +168,10 @@ export const Revision = z
     message: z.string(),
     time: Time,
     deleted: z.boolean(),
+    secret: z.boolean().optional().meta({
+      description:
+        'Only with `X-Confman-Restricted: omit`: a display should mask the value because it was restricted, or contains a secret',
+    }),
   })
   .meta({ id: 'Revision' }) satisfies z.ZodType<model.Revision>;
 export type Revision = model.Revision;

@@ -115,6 +115,17 @@ export const PolicyInForce = z
     required: z.array(inForce(z.string())).optional(),
     review: z.array(inForce(ReviewRule)).optional(),
     emergency: z.boolean().optional(),
+    emergencyForbiddenBy: z.array(z.string()).optional().meta({ description: 'Paths whose policies have `emergency: false`' }),
+    rollout: inForce(RolloutRule.omit({ paceWrites: true }))
+      .nullable()
+      .optional()
+      .meta({ description: 'The required or default plan; null if no policy has one. Nodes up to 0.7.0 omit it' }),
+    paceWrites: inForce(RolloutRule.pick({ maxUnavailable: true }))
+      .nullable()
+      .optional()
+      .meta({ description: 'The limit on restarts after a direct write; null if there is none' }),
+    inherits: z.array(inForce(z.string())).optional(),
+    sharedWith: z.array(inForce(z.string())).optional(),
   })
   .meta({ id: 'PolicyInForce' });
 

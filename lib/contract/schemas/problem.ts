@@ -73,6 +73,11 @@ export const Problem = z
     groups: z.array(WaitReport).optional(),
     current: Entry.nullable().optional().meta({ description: 'version-conflict: the entry as it is, null if there is none' }),
     idempotencyKey: z.string().optional().meta({ description: 'write-outcome-unknown: ask again with this Idempotency-Key' }),
+    reason: z.string().optional().meta({ description: 'write-outcome-unknown: the detail without its advice' }),
+    partial: z.literal(true).optional().meta({ description: 'write-outcome-unknown: at least a part of the change was made' }),
+    recorded: z.literal(true).optional().meta({
+      description: 'The log has stored this refusal, so no request with the same Idempotency-Key and body takes effect',
+    }),
     history: z.string().nullable().optional().meta({ description: 'The history of the version that was refused; null for a bare one' }),
     version: z.string().optional().meta({ description: 'The element of the token that was refused' }),
     oldest: z.string().optional().meta({ description: 'The oldest that is kept' }),

@@ -13,6 +13,12 @@ export const READER_NAME = /^[\w.:@/+-]{1,128}$/;
 /** Maximum number of key patterns in one list of a report. */
 export const READER_KEYS_MAX = 256;
 
+export const Rejection = z.object({ first: Version, last: Version, failure: InstanceFailure }).meta({
+  id: 'Rejection',
+  description: 'Published versions that a reader has rejected since the last one that it took, and the latest cause',
+});
+export type Rejection = z.infer<typeof Rejection>;
+
 export const ReaderRow = z
   .object({
     name: z.string().meta({ description: 'As the reader calls itself, or else the name of its API key' }),
@@ -33,6 +39,7 @@ export const ReaderRow = z
       .optional()
       .meta({ description: 'It runs on last known good values, is held back, or waits for a permit' }),
     failure: InstanceFailure.optional().meta({ description: 'Why it runs on last known good values' }),
+    rejected: Rejection.optional(),
     unaffected: z.boolean().optional().meta({ description: 'Only between nodes' }),
     reports: z
       .array(z.object({ version: z.string(), at: z.string() }))
@@ -74,6 +81,7 @@ export const ReportReaderRequest = z
       .optional()
       .meta({ description: 'Keys that it still uses at an older version' }),
     fallback: InstanceFailure.optional().meta({ description: 'Why the reader runs on last known good values, if it does' }),
+    rejected: Rejection.optional(),
     rollout: RolloutId.optional(),
     status: z
       .enum([...LIVE_STATUSES, ...FINAL_STATUSES])

@@ -82,6 +82,10 @@ const HeldKeys = z
 
 const UndoCommand = z.string().optional().meta({ description: 'The command that undoes the write, for the first 10 holds' });
 
+const Idle = z.boolean().optional().meta({
+  description: 'True if the service has instances, and none in the namespace is held back, down or on last known good values',
+});
+
 const RestartHold = z
   .object({
     namespace: NamespaceName,
@@ -92,6 +96,7 @@ const RestartHold = z
     failure: InstanceFailure.optional(),
     keys: HeldKeys,
     undo: UndoCommand,
+    idle: Idle,
     status: z.string().meta({ description: 'The above in words' }),
     since: Time,
   })
@@ -114,7 +119,7 @@ const SourceRestarts = z
     namespace: NamespaceName,
     rollout: z.int().nullable().meta({ description: 'The change request that is being rolled out' }),
     heldServices: z.array(z.string()).meta({ description: 'Services of the consumer that are on hold' }),
-    holds: z.array(z.object({ service: z.string(), keys: HeldKeys, undo: UndoCommand })).optional(),
+    holds: z.array(z.object({ service: z.string(), keys: HeldKeys, undo: UndoCommand, idle: Idle })).optional(),
     failed: z.array(z.string()).meta({ description: 'Its instances whose failure has caused a hold' }),
     instances: z.array(InstanceCondition).meta({ description: 'Its instances that do not run the current values of the source' }),
   })

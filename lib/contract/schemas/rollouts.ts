@@ -114,6 +114,11 @@ export const RolloutRule = FullPlan.partial().extend({
 
 export const RolloutId = z.string().min(1).max(64).meta({ description: 'Identifies one attempt to roll out a change request' });
 
+export const RolloutGaps = z
+  .array(z.string())
+  .optional()
+  .meta({ description: 'What a published rollout has not tested: consumers without instances, and gaps in metrics' });
+
 export const RolloutControl = z
   .strictObject({
     id: RolloutId,
@@ -183,6 +188,8 @@ export const Rollout = z
       .string()
       .optional()
       .meta({ description: 'What the metrics of a published rollout did not cover. `status` includes it' }),
+    gaps: RolloutGaps,
+    resumes: z.literal(true).optional().meta({ description: 'The pause ends by itself with its cause' }),
     bakeRemainingMs: z.int().nullable(),
     total: z.int().meta({ description: 'Instances at the latest selection, without those known to be unaffected' }),
     counts: z.record(InstanceStatus, z.int()),

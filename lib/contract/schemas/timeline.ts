@@ -10,10 +10,11 @@ const TimelineKey = z.object({
 });
 
 const TimelineRollout = z.object({
-  state: z.enum(['running', 'paused', 'rolled-back']),
-  id: z.string().nullable().meta({ description: 'Null once the request has had another rollout' }),
+  state: z.enum(['running', 'paused', 'rolled-back', 'waiting']).meta({ description: 'The last only with `include=waiting`' }),
+  id: z.string().nullable().meta({ description: 'Null while it waits, and once the request has had another rollout' }),
   iteration: z.int().nullable().meta({ description: 'The iteration of the request that has its values' }),
   reason: z.string().meta({ description: 'Why it was paused or rolled back. Empty, like `keys`, for a viewer' }),
+  waitsFor: z.string().optional().meta({ description: 'For the state `waiting`, such as "the rollout of #2"' }),
 });
 
 const TimelinePreview = z.object({
@@ -37,7 +38,13 @@ const TimelinePart = z.object({
   keys: z.array(TimelineKey).meta({ description: 'Of a source: those that altered a resolved value, or were moved' }),
   links: z.object({ before: z.array(z.string()), after: z.array(z.string()) }).nullable(),
   request: z.object({ number: z.int(), rollout: z.boolean(), emergency: z.boolean() }).nullable(),
-  rollout: TimelineRollout.optional().meta({ description: 'For the kind `rollout`, whose `version` and `time` are those of its start' }),
+  rollout: TimelineRollout.optional().meta({
+    description: 'For the kind `rollout`, whose `version` and `time` are those of its start or wait',
+  }),
+  gaps: z
+    .array(z.string())
+    .optional()
+    .meta({ description: 'With `include=rollouts`, for editors: what its published rollout has not tested' }),
 });
 export type TimelinePart = z.infer<typeof TimelinePart>;
 

@@ -36,7 +36,10 @@ export const UndoTarget = z
         within: Paths.optional().meta({ description: 'Reverts it only at and below these paths' }),
         keep,
       }),
-      z.strictObject({ rollouts: NamespaceName.meta({ description: 'Undoes the running rollouts that reach this path' }), keep }),
+      z.strictObject({
+        rollouts: NamespaceName.meta({ description: 'Undoes the newest running or waiting rollout that reaches this path' }),
+        keep,
+      }),
     ],
     { error: 'send `change`, or `writes` that each have `namespace` and `version`, or `namespace` and `to`, or `rollouts`' },
   )
@@ -61,6 +64,7 @@ const UndoEdit = z.object({
   description: z.string().optional().meta({ description: 'Set if the description has to be restored' }),
   keepResolvedAt: KeepResolvedAt,
   returnsSecret: z.boolean().optional().meta({ description: 'Set if an earlier value of a secret comes back' }),
+  wasRestricted: z.boolean().optional().meta({ description: 'Set if that value was restricted, but its key no longer is' }),
   warning: z.string().optional().meta({ description: 'Set if this keeps the key for a consumer. Write it before the others' }),
 });
 
@@ -82,6 +86,7 @@ const UndoRequest = z.object({
   iteration: z.int(),
   change: z.string().optional(),
   rollout: z.string().nullable().meta({ description: 'Id of its running rollout' }),
+  waiting: z.literal(true).optional().meta({ description: 'Its approved rollout has not started. Closing the request cancels it' }),
   rollsBack: z.boolean(),
   closes: z.boolean(),
   detail: z.string(),
@@ -103,12 +108,16 @@ export const UndoPlan = z
     edits: z.array(UndoEdit).meta({ description: 'Without the keys that are already as they were' }),
     obstacles: z.array(Obstacle).meta({ description: 'What cannot be undone. Unless this is empty, ask before writing the rest' }),
     kept: z.array(KeptEntry).optional().meta({ description: 'Every entry that stays, with the obstacles. Absent up to 0.6.0' }),
-    requests: z
-      .array(UndoRequest)
-      .optional()
-      .meta({ description: 'Running rollouts, and open requests of the change. Roll back and close them as marked, before the edits' }),
+    requests: z.array(UndoRequest).optional().meta({
+      description: 'Running and waiting rollouts, and open requests of the change. End them as marked, in this order, before the edits',
+    }),
     restore: RestoreSummary.optional(),
     message: z.string().optional().meta({ description: 'Of the reverted change' }),
+    origin: z
+      .object({ author: z.string(), time: Time })
+      .nullable()
+      .optional()
+      .meta({ description: 'Who began the reverted change, and when. Null if it did nothing `within` the paths. Absent up to 0.7.0' }),
     notes: z.array(z.string()),
   })
   .meta({ id: 'UndoPlan' });

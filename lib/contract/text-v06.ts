@@ -124,7 +124,7 @@ export function subjectOf({ subject, action, message }: EventText & Pick<AuditEv
   return action.startsWith('key.') ? message.replace(/ \(.*/, '') : message.replace(/[ :].*/s, '');
 }
 
-/** Where the user's text begins in an event's message. Released clients read what is before it, and the messages of other events. */
+/** Where the user's text begins in an event's message. Clients up to 0.6.0 read what is before it, and the messages of other events. */
 export function userTextOffset(action: string, message: string): number {
   if (/^(?:config|policy|message)\./.test(action)) return 0;
   return /^(?:request|rollout|access-rule)\./.test(action) && message.includes(': ') ? message.indexOf(': ') + 2 : message.length;
@@ -165,6 +165,12 @@ export function weakenedHeadline(sharedWith: string | null, userMessage: string)
 /** The value of `confirm` that an error without that field asks for. */
 export function confirmationIn(message: string): string | undefined {
   return /\?confirm=([\w.%-]+)/.exec(message)?.[1]?.replaceAll('%2F', '/');
+}
+
+/** The cause of an unknown outcome without advice, and whether a part is done. Nodes up to 0.7.0 state these only in `detail`. */
+export function unknownOutcomeOf({ reason, partial, detail }: Problem): { readonly reason: string; readonly partial: boolean } {
+  if (reason !== undefined) return { reason, partial: partial === true };
+  return { reason: detail.replace(/: (?:repeat the request|retry it) with.*/, ''), partial: detail.startsWith('the change was made') };
 }
 
 /** What has to change before a link is accepted. Nodes up to 0.6.0 state it only in `detail`. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { linkConflictOf } from './released-text.ts';
+import { linkConflictOf } from './text-v06.ts';
 
 const MISSING = 'there is no namespace shop/copy: create it first';
 
