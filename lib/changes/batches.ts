@@ -1,4 +1,4 @@
-import { BATCH_BYTES_MAX, RELEASED_BATCH_OPERATIONS_MAX } from '../contract/batch-limits.ts';
+import { BATCH_BYTES_MAX, BATCH_OPERATIONS_MAX_V06 } from '../contract/batch-limits.ts';
 import type { BatchOperation } from '../contract/schemas/entries.ts';
 import type { Capabilities } from './capabilities.ts';
 
@@ -43,7 +43,7 @@ export function inBatches(
     const last = batches.at(-1);
     const logSize = logBytesMax === Infinity ? 0 : logBytesOf(operation);
     // The log's limit is a cautious estimate, so it does not divide a batch that every release sends whole.
-    const fillsLog = (last?.length ?? 0) >= RELEASED_BATCH_OPERATIONS_MAX && logBytes + logSize > logBytesMax;
+    const fillsLog = (last?.length ?? 0) >= BATCH_OPERATIONS_MAX_V06 && logBytes + logSize > logBytesMax;
     if (last === undefined || last.length === batchOperationsMax || fillsLog || bytes + size > BATCH_BYTES_MAX) {
       batches.push([operation]);
       [bytes, logBytes] = [size, logSize];

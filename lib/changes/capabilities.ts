@@ -1,6 +1,6 @@
 import type { SignIn } from '../client/resources/sign-in.ts';
 import type { ReadOptions } from '../client/types.ts';
-import { RELEASED_BATCH_OPERATIONS_MAX } from '../contract/batch-limits.ts';
+import { BATCH_OPERATIONS_MAX_V06 } from '../contract/batch-limits.ts';
 
 export interface Capabilities {
   readonly batchOperationsMax: number;
@@ -8,9 +8,15 @@ export interface Capabilities {
   readonly logBytesMax?: number | undefined;
   /** Whether change ids and the fields of a change are stored. */
   readonly hasChangeRecords: boolean;
+  /** Whether an approved rollout waits for its turn, and its request says what for. */
+  readonly hasRolloutQueue?: boolean | undefined;
+  /** Whether `inForce` of a policy has the rules for rollouts and shared values too. */
+  readonly hasAllRulesInForce?: boolean | undefined;
+  /** Whether a stage also waits for the offsets and subqueries of its metrics. */
+  readonly hasMetricWindows?: boolean | undefined;
 }
 
-export const RELEASED_CAPABILITIES: Capabilities = { batchOperationsMax: RELEASED_BATCH_OPERATIONS_MAX, hasChangeRecords: false };
+export const CAPABILITIES_V06: Capabilities = { batchOperationsMax: BATCH_OPERATIONS_MAX_V06, hasChangeRecords: false };
 
 /** Asks what the cluster supports. Any role may. A node that lags behind an upgrade reports too little, but none reports too much. */
 export async function capabilitiesOf(
@@ -18,5 +24,5 @@ export async function capabilitiesOf(
   options: ReadOptions = {},
 ): Promise<Capabilities> {
   const { data } = await client.signIn.whoAmI(options);
-  return data.capabilities ?? RELEASED_CAPABILITIES;
+  return data.capabilities ?? CAPABILITIES_V06;
 }

@@ -24,7 +24,9 @@ export interface ReviewChoices {
 export interface ProposedNamespaces {
   /** The namespaces whose edits become change requests. */
   readonly namespaces: readonly string[];
-  /** For each such namespace whose request has to wait, the namespaces of the requests that it waits for. */
+  /** The namespaces whose edits are rolled out, whatever the user chooses. */
+  readonly requiredIn: readonly string[];
+  /** For each namespace whose request has to wait, the namespaces of the requests that it waits for. */
   readonly waiting: ReadonlyMap<string, readonly string[]>;
 }
 
@@ -39,13 +41,15 @@ function requirementsOf({ namespace, edits }: EditBatch, policyOf: PolicyOf): Re
 /** What relies on a change request cannot be written before its publication, so it is proposed too. @param groups in write order */
 export function proposedNamespaces(groups: readonly EditBatch[], after: WriteOrder['after'], policyOf: PolicyOf): ProposedNamespaces {
   const [namespaces, waiting] = [new Set<string>(), new Map<string, readonly string[]>()];
+  const requiredIn: string[] = [];
   for (const group of groups) {
     const needs = requirementsOf(group, policyOf);
+    if (needs.rollout) requiredIn.push(group.namespace);
     const awaited = [...(after.get(group.namespace) ?? [])].filter((one) => namespaces.has(one));
     if (awaited.length > 0) waiting.set(group.namespace, awaited);
     if (awaited.length > 0 || needs.approval || (after.size > 0 && needs.rollout)) namespaces.add(group.namespace);
   }
-  return { namespaces: [...namespaces], waiting };
+  return { namespaces: [...namespaces], requiredIn, waiting };
 }
 
 /** Returns what the executor is to do with the edits of one namespace. */
@@ -53,8 +57,9 @@ export function namespaceChangeOf(group: EditBatch, choices: ReviewChoices, poli
   const { namespace, edits } = group;
   const needs = requirementsOf(group, policyOf);
   const wasOffered = choices.gradualIn?.includes(namespace);
-  const rollout = wasOffered === false ? undefined : choices.rollout;
-  const publishesItself = rollout !== undefined || (!needs.approval && !needs.rollout);
+  const chosen = wasOffered === false ? undefined : choices.rollout;
+  const rollout = needs.rollout ? {} : chosen;
+  const publishesItself = rollout !== undefined || !needs.approval;
   return {
     namespace,
     operations: edits.map(operationOf),

@@ -30,8 +30,12 @@ export interface Edit {
   readonly ifRestricted?: boolean | undefined;
   /** Masks the values even if the policy of `namespace` would not, because their source does. */
   readonly secret?: boolean | undefined;
+  /** Shows the values unmasked, because the key is exempted from masking before they are written. */
+  readonly isPlain?: boolean | undefined;
   /** The restricted entry that `after` is copied from. */
   readonly restrictedOrigin?: Pick<Entry, 'namespace' | 'key'> | undefined;
+  /** Whether `after` is an earlier value that was restricted until it was replaced. */
+  readonly wasRestricted?: boolean | undefined;
   /** What joins the parts of the key, if it comes from a flattened document. */
   readonly separator?: string | null | undefined;
   /** Warning that the review shows beside the edit. */

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { createClient } from '../client/create-client.ts';
 import { isConfmanError } from '../client/errors.ts';
-import { dependenciesOf } from '../contract/released-text.ts';
+import { dependenciesOf } from '../contract/text-v06.ts';
 import { ChangeExecutor } from './executor.ts';
 import type { NamespaceChange, PlannedChange } from './steps.ts';
 import { type Effect, type Fault, ModelCluster } from './testing/model-cluster.ts';

@@ -30,6 +30,10 @@ export interface RunOptions {
   /** Called before each step. `false` ends the run. */
   readonly beforeStep?: (step: Step) => boolean;
   readonly afterStep?: (step: DoneStep) => Promise<void> | void;
+  /** Called instead of throwing if a request cannot be opened. The run continues without that namespace, and those that rely on it. */
+  readonly onUnopened?: (step: Step, refusal: ConfmanError) => void;
+  /** Called after `afterStep`. `true` leaves out the rest of that namespace, and the namespaces that rely on it. */
+  readonly endsNamespace?: (step: DoneStep) => boolean;
 }
 
 export interface RunResult {
@@ -94,6 +98,10 @@ export class ChangeExecutor {
         const input = [step.operations, message, step.proposal && { ...step.proposal, publication: null }];
         done = await idempotent(input, async (key) => this.#send(step, { ...options, ...key, message }));
       } catch (error) {
+        if (run.onUnopened !== undefined && step.proposal !== undefined && isRefusal(error)) {
+          run.onUnopened(step, error);
+          return false;
+        }
         if (run.skip === undefined || step.proposal !== undefined || !isRefusal(error)) throw error;
         batches = await this.#afterRefusal(run, step, batches.slice(1), error, options);
         continue;
@@ -102,6 +110,7 @@ export class ChangeExecutor {
       if (done.request !== undefined) this.#receipts.set(namespace, [...(this.#receipts.get(namespace) ?? []), done.request.receipt]);
       batches = batches.slice(1);
       await run.afterStep?.(done);
+      if (run.endsNamespace?.(done) === true) return false;
     }
     return !run.refusals.has(namespace);
   }

@@ -2,6 +2,7 @@
 import { policyPaths } from '../contract/coverage.ts';
 import { type PolicyOf, isRestrictedKey } from '../contract/policy.ts';
 import type { LayerEntry, Layers } from '../contract/resolution.ts';
+import { liftedReason } from '../contract/restricted.ts';
 import { hasCredential, isSecretKey, secretFinder, secretsOf } from '../contract/secrets.ts';
 import { groupBy } from '../kernel/group-by.ts';
 import { encryptionOf } from '../values/unreadable-file.ts';
@@ -114,6 +115,7 @@ function factsOf(edits: readonly Edit[], context: Context): Facts {
 
 function exposedReason(edit: Edit, facts: Facts): string | undefined {
   if (facts.restricts(edit.namespace, edit.key)) return undefined;
+  if (edit.wasRestricted === true) return liftedReason(edit);
   return movedReason(edit, facts) ?? fieldReason(edit, facts) ?? copiedReason(edit, facts) ?? droppedReason(edit, facts);
 }
 

@@ -1,5 +1,6 @@
 import { systemEnvironment } from '../client/environment.ts';
 import { isConfmanError } from '../client/errors.ts';
+import { isRecorded, withoutRefusal } from '../client/transport/write-outcome.ts';
 
 export type Idempotent = <T>(input: unknown, send: (options: { readonly idempotencyKey: string }) => Promise<T>) => Promise<T>;
 
@@ -17,10 +18,13 @@ export function createIdempotent(): Idempotent {
     } catch (error) {
       if (!isConfmanError(error)) throw error;
       if (error.outcomeUnknown) attempt.unknown = error;
-      // A temporary refusal says nothing about an earlier attempt. A final one would be replayed with the same key.
-      else if (error.retryable) throw attempt.unknown ?? error;
-      else if (error.code !== 'unauthenticated') lastAttempt = null;
-      throw error;
+      if (error.outcomeUnknown || error.code === 'unauthenticated') throw error;
+      // Only a refusal that the log has recorded says something about an earlier attempt.
+      if (error.retryable) throw attempt.unknown ?? error;
+      const isInDoubt = attempt.unknown !== undefined && !isRecorded(error);
+      // A recorded refusal would be replayed with the same key. After a doubt, which is reported once, the key still prevents a second effect.
+      lastAttempt = isInDoubt ? { input, idempotencyKey: attempt.idempotencyKey } : null;
+      throw isInDoubt ? withoutRefusal(error) : error;
     }
   };
 }

@@ -1,5 +1,5 @@
 /** The import planner of the CLI and the console: decides what an import does to each key of one namespace. */
-import { isTypeFromFile } from '../contract/released-text.ts';
+import { isTypeFromFile } from '../contract/text-v06.ts';
 import { keyError } from '../contract/names.ts';
 import { checkValue } from '../values/check-value.ts';
 import { valueOfFile } from '../values/file-type.ts';

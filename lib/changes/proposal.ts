@@ -3,7 +3,7 @@ import type { CoreClient } from '../client/core-client.ts';
 import { isConfmanError } from '../client/errors.ts';
 import type { ConfirmedWriteOptions, WriteOptions } from '../client/types.ts';
 import { type Dependency, TITLE_CHARS_MAX } from '../contract/change-requests.ts';
-import { dependencyLine, partLabel, withRetypeMark } from '../contract/released-text.ts';
+import { dependencyLine, partLabel, withRetypeMark } from '../contract/text-v06.ts';
 import type { NewChangeRequest, RequestPublication, RequestReceipt } from '../contract/schemas/change-requests.ts';
 import type { BatchOperation } from '../contract/schemas/entries.ts';
 import type { Capabilities } from './capabilities.ts';
@@ -24,6 +24,8 @@ export interface RequestProposal extends Pick<NewChangeRequest, 'draft' | 'origi
 
 export interface OpenedRequest {
   readonly receipt: RequestReceipt;
+  /** Id of its change, if this call has opened it and the cluster stores that. */
+  readonly change?: string | undefined;
   /** Whether an earlier attempt with the same idempotency key had already opened it. */
   readonly replayed: boolean;
   /** Whether it was opened without its `part`, because the cluster is being upgraded. */
@@ -50,7 +52,7 @@ export async function openChangeRequest(
   const { existing, publication, draft } = proposal;
   const opened =
     existing === undefined
-      ? await create(client, proposal.namespace, (hasChangeRecords ? bodyOf : releasedBodyOf)(proposal), { ...options, idempotencyKey })
+      ? await create(client, proposal.namespace, (hasChangeRecords ? bodyOf : bodyV06Of)(proposal), { ...options, idempotencyKey })
       : { receipt: existing, replayed: false, unordered: false };
   if (publication === undefined || draft === true) return opened;
   const publish = async (rollout: RequestPublication['rollout']): Promise<OpenedRequest> => {
@@ -78,7 +80,7 @@ async function create(
 ): Promise<OpenedRequest> {
   const send = async (request: NewChangeRequest, unordered: boolean, idempotencyKey = options.idempotencyKey): Promise<OpenedRequest> => {
     const { data, meta } = await client.changeRequests.create(namespace, request, { ...options, idempotencyKey });
-    return { receipt: data, replayed: meta.replayed, unordered };
+    return { receipt: data, change: meta.change, replayed: meta.replayed, unordered };
   };
   try {
     return await send({ ...body, origin, part }, false);
@@ -104,7 +106,7 @@ function bodyOf({ message, operations, draft, origin, part, publishMode, depends
 }
 
 /** For a cluster without change records. */
-function releasedBodyOf({ message, operations, draft, origin, part, dependsOn = [] }: RequestProposal): NewChangeRequest {
+function bodyV06Of({ message, operations, draft, origin, part, dependsOn = [] }: RequestProposal): NewChangeRequest {
   const text = message || defaultTitle(operations);
   const marked = operations.some(hasTypeOrigin) ? withRetypeMark(text) : text;
   const texts = titleAndDescription(marked, partLabel(part), dependsOn.map(dependencyLine).join('\n'));

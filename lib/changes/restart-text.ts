@@ -3,6 +3,8 @@ import { failureText } from '../contract/instances.ts';
 import { type Condition, type UnavailableState } from '../contract/restarts.ts';
 import type { InstanceCondition, RestartHold, Restarts } from '../contract/schemas/restarts.ts';
 import type { UnavailableInstance } from '../contract/schemas/rollouts.ts';
+import type { Rejection } from '../contract/schemas/readers.ts';
+import { formatBareToken, parseToken } from '../contract/token.ts';
 import { durationText } from '../kernel/duration-text.ts';
 import { joinTruncated } from '../kernel/truncate.ts';
 import { countOf } from '../kernel/count-of.ts';
@@ -28,6 +30,12 @@ export function unavailableText({ state, forMs, failure }: UnavailableInstance):
   return `${UNAVAILABLE_LABELS[state]} for ${durationText(forMs)}${failure === undefined ? '' : `: ${failureText(failure)}`}`;
 }
 
+/** Such as "rejected 2:100 to 2:104: the validation exited with code 1". */
+export function rejectionText({ first, last, failure }: Rejection): string {
+  const versions = new Set([first, last].map((version) => formatBareToken(parseToken(version))));
+  return `rejected ${[...versions].join(' to ')}: ${failureText(failure)}`;
+}
+
 /** Names the instances that count against `maxUnavailable`; null if there are none. @param qualified as for `conditionLine` */
 export function unavailableLine(instances: readonly UnavailableInstance[] = [], qualified = false): string | null {
   const names = instances.map((one) => `${one.name}${qualified ? ` in ${one.namespace}` : ''} (${unavailableText(one)})`);
@@ -50,6 +58,9 @@ export function downOnHold(restarts: Restarts | null | undefined, service?: stri
   const held = new Set(restarts?.holds.map((hold) => hold.service).filter((name) => name === (service ?? name)));
   return restarts?.unavailable?.filter((one) => one.state !== 'switching' && held.has(one.service)) ?? [];
 }
+
+/** Takes the place of the advice to undo or fix, while a hold is `idle`. */
+export const IDLE_TEXT = 'The hold stops no instance, and none is down. If the failure had another cause, release it';
 
 /** What ends a hold besides a release. */
 export function fixText(keys: RestartHold['keys']): string {

@@ -3,9 +3,9 @@ import type { RolloutCoverage, RolloutPreview } from '../contract/schemas/rollou
 import { finalCoverage, gapLines, planEffect, serviceLines } from './rollout-text.ts';
 
 const plan = { stages: [100], bake: '1s', timeout: '5m', maxSilent: 5 };
-const released: RolloutPreview = { plan, required: false, instances: 1, otherReaders: 0, latest: null };
+const previewV02: RolloutPreview = { plan, required: false, instances: 1, otherReaders: 0, latest: null };
 const preview = (coverage: Partial<RolloutCoverage>, more: Partial<RolloutPreview> = {}): RolloutPreview => ({
-  ...released,
+  ...previewV02,
   coverage: { services: [], serviceCount: 0, withoutHealthCheck: 0, disconnected: 0, consulReaders: 0, missing: [], ...coverage },
   ...more,
 });
@@ -18,8 +18,8 @@ test('names every kind of reader that is not covered, and nothing if all are', (
   ]);
 });
 
-test('claims no protection that released nodes do not give', () => {
-  expect([serviceLines(released), gapLines(released)]).toEqual([[], [expect.stringContaining('until all nodes are upgraded')]]);
+test('claims no protection that nodes up to 0.2.0 do not give', () => {
+  expect([serviceLines(previewV02), gapLines(previewV02)]).toEqual([[], [expect.stringContaining('until all nodes are upgraded')]]);
 });
 
 test('counts the services that it does not list', () => {

@@ -67,9 +67,12 @@ function instancesReached(percent: number, listedSizes: readonly number[], total
   return [...listedSizes, others].reduce((sum, size) => sum + Math.ceil((percent * size) / 100), 0);
 }
 
-type EffectiveStage = Rollout['stages'][number] & { readonly stage: number; readonly reach: number };
+type EffectiveStage = Rollout['stages'][number] & { readonly stage: number; readonly reach: number; readonly pending: number };
 
-/** The stages that have added an instance or are expected to. `reach` includes the instances of earlier stages. */
+/**
+ * The stages that have added an instance or are expected to. `reach` includes the instances of earlier stages, and the `pending` ones
+ * that a stage which has begun is yet to select.
+ */
 export function effectiveStages({ stages, stage, state, total, services = [] }: Rollout): readonly EffectiveStage[] {
   const sizes = services.map(({ selected, waiting }) => selected + waiting);
   let [selected, reach] = [0, 0];
@@ -77,8 +80,14 @@ export function effectiveStages({ stages, stage, state, total, services = [] }: 
     const before = reach;
     selected += one.selected;
     reach = Math.max(selected, isActive(state) && at + 1 >= stage ? instancesReached(one.percent, sizes, total) : 0);
-    return reach > before || one.selected > 0 ? { ...one, stage: at + 1, reach } : [];
+    return reach > before || one.selected > 0 ? { ...one, stage: at + 1, reach, pending: one.selected > 0 ? reach - selected : 0 } : [];
   });
+}
+
+/** How many stages run unless the rollout fails; null if that is unknown, because a rollback does not keep the sizes of several services. */
+export function stageCount(rollout: Rollout): number | null {
+  if (rollout.state !== 'rolled-back') return effectiveStages(rollout).length;
+  return (rollout.services?.length ?? 0) > 1 ? null : effectiveStages({ ...rollout, state: 'running', services: [] }).length;
 }
 
 /** A plan in instances and minutes. A stage that adds no instance is skipped. */

@@ -1,12 +1,12 @@
 /** Sends one batch as a write or a dry run, in a form that the cluster accepts. */
 import type { CoreClient } from '../client/core-client.ts';
 import type { Answer, ConfirmedWriteOptions } from '../client/types.ts';
-import { withRetypeMark } from '../contract/released-text.ts';
+import { withRetypeMark } from '../contract/text-v06.ts';
 import type { BatchAnswer, BatchOperation, WriteAnswer } from '../contract/schemas/entries.ts';
 import { type BatchLimits, fitsInBatch } from './batches.ts';
-import { type Capabilities, RELEASED_CAPABILITIES } from './capabilities.ts';
+import { type Capabilities, CAPABILITIES_V06 } from './capabilities.ts';
 
-const RELEASED_MESSAGE_CHARS_MAX = 1000;
+const MESSAGE_CHARS_MAX_V06 = 1000;
 
 /** Gives the same result throughout a change. A small write does not call it, and so takes no extra request. */
 export type ReadCapabilities = () => Promise<Capabilities>;
@@ -21,7 +21,7 @@ export interface BatchOptions extends ConfirmedWriteOptions {
 
 /** Returns the limits by which this number of operations is divided. */
 export async function batchLimitsFor(count: number, capabilities: ReadCapabilities): Promise<BatchLimits> {
-  return count > RELEASED_CAPABILITIES.batchOperationsMax ? capabilities() : RELEASED_CAPABILITIES;
+  return count > CAPABILITIES_V06.batchOperationsMax ? capabilities() : CAPABILITIES_V06;
 }
 
 export function hasTypeOrigin(operation: BatchOperation): boolean {
@@ -42,7 +42,7 @@ export async function batchBody(
   return {
     operations: operations.map(withoutTypeOrigin),
     message: withRetypeMark(message ?? '')
-      .slice(0, RELEASED_MESSAGE_CHARS_MAX)
+      .slice(0, MESSAGE_CHARS_MAX_V06)
       .toWellFormed(),
   };
 }

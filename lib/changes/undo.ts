@@ -1,8 +1,11 @@
 /** What the CLI and the console do around the edits of an undo: get its plan from any node, and end its requests. */
 import type { ConfmanClient } from '../client/create-client.ts';
-import { isConfmanError } from '../client/errors.ts';
+import { type ConfmanError, isConfmanError } from '../client/errors.ts';
 import type { ReadOptions, WriteOptions } from '../client/types.ts';
 import type { UndoPlan, UndoRequest, UndoTarget } from '../contract/schemas/undo.ts';
+
+/** Gets a sentence about what was done to a request. */
+type Report = (text: string, request: UndoRequest) => unknown;
 
 const LATEST = { consistency: 'linearizable' } as const;
 
@@ -42,22 +45,68 @@ export function undoesMoreThan(plan: UndoPlan, requests: readonly Pick<UndoReque
   return plan.edits.length > 0 || endedRequests(plan).some(isOther);
 }
 
-/**
- * Rolls a request back and closes it, as the plan says. It is safe to repeat.
- *
- * @returns a sentence about what was done
- * @throws ConfmanError if the request was published or edited since the plan, which is then outdated
- */
-export async function endRequest({ changeRequests }: ConfmanClient, request: UndoRequest, options: WriteOptions = {}): Promise<string> {
+/** Whether an undo ends a running or waiting rollout. */
+export function endsRollout({ rollsBack, closes, waiting }: UndoRequest): boolean {
+  return rollsBack || (closes && waiting === true);
+}
+
+/** A waiting rollout may have started since the plan. Closing its request has then rolled it back. */
+async function cancellationText({ changeRequests }: ConfmanClient, request: UndoRequest): Promise<string> {
+  const rollout = await changeRequests.rollout(request, LATEST).catch(() => null);
+  return rollout?.data.cause === 'closed' ? 'rolled back' : 'cancelled';
+}
+
+/** Rolls a request back and closes it, as the plan says, and reports each step that has succeeded. */
+async function endRequest(client: ConfmanClient, request: UndoRequest, report: Report, options: WriteOptions): Promise<void> {
+  const { changeRequests } = client;
   const { namespace, number, iteration, rollout, rollsBack, closes } = request;
-  if (rollsBack && rollout !== null)
-    await changeRequests.controlRollout(request, { id: rollout, action: 'rollback' }, options).catch(async (error: unknown) => {
-      if (!isConfmanError(error, 'rollout-ended') || (await changeRequests.rollout(request, LATEST)).data.state !== 'rolled-back')
-        throw error;
-    });
-  if (closes)
+  const done: string[] = [];
+  try {
+    if (rollsBack && rollout !== null) {
+      await changeRequests.controlRollout(request, { id: rollout, action: 'rollback' }, options).catch(async (error: unknown) => {
+        if (!isConfmanError(error, 'rollout-ended') || (await changeRequests.rollout(request, LATEST)).data.state !== 'rolled-back')
+          throw error;
+      });
+      done.push('rolled back');
+    }
+    if (!closes) return;
     await changeRequests.close(request, { iteration }, options).catch(async (error: unknown) => {
       if (!isConfmanError(error, 'request-state') || (await changeRequests.get(request, LATEST)).data.state !== 'closed') throw error;
     });
-  return `${namespace} #${number} is ${[rollsBack ? 'rolled back' : [], closes ? 'closed' : []].flat().join(' and ')}.`;
+    done.push(...(request.waiting === true ? [await cancellationText(client, request)] : []), 'closed');
+  } finally {
+    if (done.length > 0) await report(`${namespace} #${number} is ${done.join(' and ')}.`, request);
+  }
+}
+
+/**
+ * Ends requests in the order of their plan. It is safe to repeat. A request that was published or edited since the plan does not stop the
+ * others. Any other failure does, because a rollback could then start a rollout that is still waiting.
+ *
+ * @throws ConfmanError the first failure. The plan is then outdated
+ */
+export async function endRequests(
+  client: ConfmanClient,
+  requests: readonly UndoRequest[],
+  report: Report,
+  options: WriteOptions = {},
+): Promise<void> {
+  let conflict: ConfmanError | undefined;
+  for (const request of requests)
+    await endRequest(client, request, report, options).catch((error: unknown) => {
+      if (!isConfmanError(error) || error.status !== 409) throw error;
+      conflict ??= error;
+    });
+  if (conflict !== undefined) throw conflict;
+}
+
+/** Gives a request the reason for which an undo has ended it. */
+export async function commentOn(
+  { changeRequests }: ConfmanClient,
+  request: UndoRequest,
+  reason: string,
+  options: WriteOptions = {},
+): Promise<void> {
+  const text = reason.trim();
+  if (text !== '') await changeRequests.comment(request, { iteration: request.iteration, text }, options);
 }

@@ -68,7 +68,7 @@ export function refusalsIn(error: ConfmanError, batch: readonly BatchOperation[]
 }
 
 /** Whether a valid change is refused only because it has to be proposed. */
-export function needsRequest({ error: { code } }: Refusal): boolean {
+export function needsRequest({ error: { code } }: { readonly error: Pick<ConfmanError, 'code'> }): boolean {
   return code === 'review-required' || code === 'rollout-required';
 }
 

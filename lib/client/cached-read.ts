@@ -15,7 +15,7 @@ interface CachedReadDependencies {
   readonly cache: ResponseCache;
   readonly request: ReadRequest;
   /** Reads from the cluster, with retries. */
-  readonly read: (deadline: Deadline, hasSaved: boolean) => Promise<RawResponse>;
+  readonly read: (deadline: Deadline, savedAfterMs?: number) => Promise<RawResponse>;
   /** Returns a number that changes whenever a write of this client begins or ends. */
   readonly writes: () => number;
 }
@@ -25,9 +25,9 @@ export async function cachedRead(dependencies: CachedReadDependencies, deadline:
   const { channel, environment, timeouts } = exchange;
   if (!acceptsCached(request.options) || (await savedResponse(dependencies)) === null) return readAndCache(dependencies, deadline);
   // It does not follow the call's deadline, whose expiry would count as an abort and prevent the fallback.
-  const firstDeadline = channel.deadline(Math.min(timeouts.beforeCacheMs, deadline.remainingMs()), request.options.signal);
+  const firstDeadline = channel.deadline({ totalMs: deadline.remainingMs(), silenceMs: timeouts.beforeCacheMs }, request.options.signal);
   try {
-    return await readAndCache(dependencies, firstDeadline, true);
+    return await readAndCache(dependencies, firstDeadline, timeouts.beforeCacheMs);
   } catch (error) {
     if (!(error instanceof ConfmanError) || !error.retryable) throw error;
     const cached = await usableResponse(dependencies);
@@ -55,7 +55,7 @@ async function usableResponse(dependencies: CachedReadDependencies): Promise<Cac
   return checkToken(state, requiredToken(request.options, exchange.session)) === 'satisfied' ? cached : null;
 }
 
-async function readAndCache(dependencies: CachedReadDependencies, deadline: Deadline, hasSaved = false): Promise<RawResponse> {
+async function readAndCache(dependencies: CachedReadDependencies, deadline: Deadline, savedAfterMs?: number): Promise<RawResponse> {
   const { exchange, cache, request, read, writes } = dependencies;
   const { path, options } = request;
   const writesBefore = writes();
@@ -72,7 +72,7 @@ async function readAndCache(dependencies: CachedReadDependencies, deadline: Dead
     // A response that was read during a write may be older than the write, and must not be cached after it.
     if (writes() === writesBefore) await cache.store({ ...response, ...proof, atMs: exchange.environment.now() });
   };
-  const response = await read(deadline, hasSaved).catch(async (error: unknown) => {
+  const response = await read(deadline, savedAfterMs).catch(async (error: unknown) => {
     if (!isAbsence(error)) throw error;
     // Without the id of its request, an unchanged response has the same body.
     const body = JSON.stringify({ ...error.problem, instance: undefined });

@@ -274,7 +274,12 @@ describe('the error of a write', () => {
   test('stays unknown if a retry is refused for good, which the first attempt may have caused', async () => {
     server.script((_, number) => (number === 1 ? cut : problem('version-conflict')));
     const error = await failure(client().policies.put('app', { protected: true }, { ifMatch: '1' }));
-    expect(error).toMatchObject({ code: 'version-conflict', outcomeUnknown: true });
+    expect(error).toMatchObject({
+      code: 'write-outcome-unknown',
+      outcomeUnknown: true,
+      problem: null,
+      cause: { code: 'version-conflict' },
+    });
   });
 
   test('is a conflict of an entry after a lost response, because the log would have replayed a success', async () => {

@@ -46,7 +46,7 @@ export class ConfmanError extends Error {
   readonly token: string | null;
   /** Name of the node that responded, if it was stale, so that another one may decide differently; otherwise null. */
   readonly staleNode: string | null;
-  /** Whether a write may have taken effect despite the error. Retrying it with its idempotency key settles that. */
+  /** Whether a write may have taken effect despite the error, or may still do so. `code` is then never that of a refusal. */
   readonly outcomeUnknown: boolean = false;
 
   constructor(code: ProblemCode | ClientCode, message: string, details: ConfmanErrorDetails = {}) {
@@ -70,6 +70,13 @@ export function isConfmanError(error: unknown, code?: ProblemCode | ClientCode):
 
 export function staleReplicaError(endpoint?: string): ConfmanError {
   return new ConfmanError('no-leader', 'the node is out of contact with the leader, or lags behind it', { retryable: true, endpoint });
+}
+
+/** The failure of a connection, which `fetch` and this client wrap in errors of their own. Browsers do not report its fields. */
+export function socketErrorOf(error: unknown): { readonly code?: unknown; readonly syscall?: unknown } {
+  if (typeof error !== 'object' || error === null) return {};
+  const { code, cause } = error as { readonly code?: unknown; readonly cause?: unknown };
+  return error instanceof ConfmanError || typeof code !== 'string' ? socketErrorOf(cause) : error;
 }
 
 /** Whether the cluster has responded that an entry or its namespace does not exist. */

@@ -165,19 +165,23 @@ export interface RetryPolicy {
 export interface Timeouts {
   /** Time limit of a whole call. */
   readonly totalMs: number;
-  /** Time limit of one attempt, in addition to the time that the node may wait. */
+  /** Time for which an attempt may make no progress, in addition to the time that the node may wait. */
   readonly attemptMs: number;
   /** Silence after which a call is also sent to another endpoint or connection; `Infinity` for never. */
   readonly hedgeMs?: number | undefined;
-  /** With a cache, time after which a cached response is returned instead. */
+  /** With a cache, time without progress after which a cached response is returned instead. */
   readonly beforeCacheMs: number;
   /** Time after which a silent stream counts as broken. Nodes send at least every 5 s. */
   readonly streamIdleMs: number;
 }
 
+export type EndpointOrder = 'listed' | 'random';
+
 export interface ClientOptions {
-  /** Base URLs of nodes, tried in this order; `''` is the origin of the page. */
+  /** Base URLs of nodes; `''` is the origin of the page. */
   readonly endpoints: readonly string[];
+  /** The client prefers its first endpoint. `random` shuffles the list once, so that a fleet spreads over all. The default is `listed`. */
+  readonly endpointOrder?: EndpointOrder | undefined;
   /**
    * API key, or a token of the platform. Without one, the browser's session cookie is sent. A function is called before each request and
    * each new stream, for tokens that change while a program runs.

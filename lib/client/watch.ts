@@ -4,13 +4,14 @@ import { type Token, TokenError, formatToken, mergeTokens, parseToken } from '..
 import { LONG_OUTAGE, pauseBefore } from './transport/backoff.ts';
 import { type Deadline, pauseWithin } from './transport/deadline.ts';
 import { ConfmanError, isConfmanError, staleReplicaError } from './errors.ts';
-import { parseReplicas } from './transport/meta.ts';
+import { parseReplicas, staleNodeOf } from './transport/meta.ts';
 import { acceptsStale, query } from './transport/request.ts';
 import { type ServerEvent, readEvents } from './transport/sse.ts';
-import { StaleStream } from './transport/stale-stream.ts';
+import { NEW_STREAM, type StreamState, afterCurrentHeartbeat, afterStaleHeartbeat, avoids } from './transport/failover/stale-stream.ts';
 import { type NamespaceFilter, withSubtreeFallback, matchesFilter } from './subtree.ts';
 import type { WatchBookmark, WatchCompacted, WatchEvent } from '../contract/schemas/audit.ts';
 import type { Exchange } from './transport/exchange.ts';
+import type { FetchAnswer } from './transport/fetch.ts';
 import type { ReadOptions } from './types.ts';
 import type { RolloutEvent } from '../contract/schemas/rollouts.ts';
 
@@ -82,7 +83,9 @@ export function watchLive(exchange: Exchange, options: LiveOptions): AsyncGenera
 interface WatchState {
   readonly position: Position;
   readonly lifetime: Deadline;
-  readonly staleness: StaleStream;
+  failover: StreamState;
+  /** The stale nodes that it has met since it was current. */
+  readonly staleNodes: Set<string>;
   /** False for a plain watch, which also gets the bookmarks that advance it. */
   readonly isLive: boolean;
   isReconnect: boolean;
@@ -97,7 +100,8 @@ async function* watchWithRetries(exchange: Exchange, options: LiveOptions, isLiv
     position,
     lifetime,
     isLive,
-    staleness: new StaleStream(channel),
+    failover: NEW_STREAM,
+    staleNodes: new Set(),
     isReconnect: false,
     hasReportedStale: false,
   };
@@ -156,20 +160,11 @@ function historyChangedItem(error: unknown): WatchItem | null {
  * error; otherwise the error that ended it
  */
 async function* watchOnce(exchange: Exchange, options: LiveOptions, state: WatchState): AsyncGenerator<LiveItem, void, undefined> {
-  const [{ channel }, { position, lifetime, staleness, isLive }] = [exchange, state];
+  const [{ channel }, { position, lifetime, isLive }] = [exchange, state];
   const { answer: response, close, endpoint } = await openWatch(exchange, options, state);
   // This token is the start of the watch. Without it, changes would be lost if the connection broke before the first event.
   const start = response.headers.get('x-confman-token');
   if (position.isEmpty() && start !== null) position.advance(start);
-  const onHeartbeat = (isStale: boolean): void => {
-    state.hasReportedStale &&= isStale;
-    if (!isStale) return staleness.recordCurrent();
-    const node = parseReplicas(response.headers.get('x-confman-replica') ?? '')[0]?.node ?? endpoint;
-    if (!acceptsStale(options) && staleness.shouldLeave(node)) throw staleReplicaError();
-    if (state.hasReportedStale || !(acceptsStale(options) || staleness.isStranded)) return;
-    state.hasReportedStale = true;
-    exchange.notifyStale(node);
-  };
   let events = 0;
   try {
     for await (const event of untilFailback(
@@ -182,12 +177,11 @@ async function* watchOnce(exchange: Exchange, options: LiveOptions, state: Watch
         const { version, stale = false } = parseData(event) as WatchBookmark;
         const token = event.id ?? version;
         if (!isLive && position.advance(token)) yield { type: 'bookmark', token: position.text() };
-        if (events === 1 && stale && staleness.isSearching) onHeartbeat(stale);
         // The first bookmark precedes the changes that the consumer has missed, so it proves nothing.
         if (events === 1) continue;
         position.advance(token);
         yield { type: 'heartbeat', token: position.text(), stale };
-        onHeartbeat(stale);
+        onHeartbeat(exchange, options, state, endpoint, stale ? response : null);
         continue;
       }
       if (event.event === 'rollout') {
@@ -206,7 +200,8 @@ async function* watchOnce(exchange: Exchange, options: LiveOptions, state: Watch
   } catch (error) {
     if (lifetime.signal.aborted) throw lifetime.error(error);
     if (error instanceof TokenError) throw error;
-    recordEnd(exchange, endpoint, error);
+    if (isConfmanError(error, 'no-leader')) channel.recordStream(endpoint, 'stale');
+    else channel.recordFailure(endpoint, 'down', true);
     if (error instanceof ConfmanError) throw error;
     throw new ConfmanError('unreachable', 'the stream broke', { retryable: true, endpoint, cause: error });
   } finally {
@@ -218,16 +213,29 @@ async function* watchOnce(exchange: Exchange, options: LiveOptions, state: Watch
   throw new ConfmanError('unreachable', 'the stream ended', { retryable: true, endpoint });
 }
 
-function recordEnd({ channel }: Exchange, endpoint: string, error: unknown): void {
-  const isStale = isConfmanError(error, 'no-leader');
-  // One address may well lead calls to a current node.
-  if (!isStale || channel.endpoints.count > 1) channel.recordFailure(endpoint, isStale ? 'stale' : 'down', true);
+/** @param stale the response of the stream, if the heartbeat is stale @throws ConfmanError `no-leader` if the stream has to leave its node */
+function onHeartbeat(exchange: Exchange, options: LiveOptions, state: WatchState, endpoint: string, stale: FetchAnswer | null): void {
+  const { channel, environment } = exchange;
+  if (stale === null) {
+    if (state.failover.name !== 'current') channel.recordStream(endpoint, 'recovered');
+    state.hasReportedStale = false;
+    state.failover = afterCurrentHeartbeat(channel.endpoints.count);
+    return state.staleNodes.clear();
+  }
+  const replicas = parseReplicas(stale.headers.get('x-confman-replica') ?? '');
+  const node = replicas[0]?.node ?? endpoint;
+  const beat = { url: endpoint, node, wasMarked: staleNodeOf(replicas) !== undefined, hasMetOthers: state.staleNodes.add(node).size > 1 };
+  if (!acceptsStale(options)) state.failover = afterStaleHeartbeat(state.failover, beat, channel.endpoints.count, environment.random());
+  if ('left' in state.failover) throw staleReplicaError();
+  if (state.hasReportedStale || !(acceptsStale(options) || state.failover.name === 'stranded')) return;
+  state.hasReportedStale = true;
+  exchange.notifyStale(node);
 }
 
 async function openWatch(
   exchange: Exchange,
   options: LiveOptions,
-  { position, lifetime, isReconnect }: WatchState,
+  { position, lifetime, isReconnect, failover, staleNodes }: WatchState,
 ): ReturnType<Exchange['stream']> {
   const resume = position.resumeText();
   const since = resume === null ? options.since : undefined;
@@ -238,7 +246,11 @@ async function openWatch(
   const readOptions = { session, consistency, restricted: options.restricted, minVersion, maxWaitMs };
   return withSubtreeFallback(options, async (subtree) => {
     const path = `/api/v1/watch${query({ namespace, subtree, prefix, values, since, via })}`;
-    return exchange.stream({ kind: 'read', method: 'GET', path, headers, options: readOptions }, lifetime, isReconnect ? 'wait' : 'hedge');
+    const request = { kind: 'read', method: 'GET', path, headers, options: readOptions } as const;
+    return exchange.stream(request, lifetime, isReconnect ? 'wait' : 'hedge', {
+      left: 'left' in failover ? failover.left : [],
+      avoids: (node) => avoids(failover, node, staleNodes.add(node).size > 1),
+    });
   });
 }
 

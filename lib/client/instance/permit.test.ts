@@ -139,6 +139,20 @@ describe('permits', () => {
     expect(world.state.current).toEqual(input(3));
   });
 
+  test('a program that fails with what ran before a candidate asks for the values that it has skipped, which may be held', () => {
+    const world = healthy({ paced: true });
+    world.change(input(2));
+    world.change(candidate(input(3), input(2)));
+    world.event({ type: 'permitted' });
+    world.allExited();
+    world.exit(1);
+    world.allExited();
+    expect(world.take().at(-1)).toBe('start 1');
+    world.check(null, status500, status500, status500);
+    world.change();
+    expect([world.state.current, world.take().at(-1)]).toEqual([input(1), 'ask 2']);
+  });
+
   test('a failing program stays held through a candidate that it has already', () => {
     const world = healthy({ paced: true });
     world.change(input(2));

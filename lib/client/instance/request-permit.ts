@@ -1,12 +1,12 @@
 /** One request about a restart permit, in the form that the node's version understands. */
 import { SERVICE_HEADER } from '../../contract/instances.ts';
-import { RELEASED_REVISIONS_MAX, PERMIT_POLL_MS, WAS_HELD_HEADER, isAvailability } from '../../contract/restarts.ts';
+import { REVISIONS_MAX_V06, PERMIT_POLL_MS, WAS_HELD_HEADER, isAvailability } from '../../contract/restarts.ts';
 import { INSTANCE_HEADER } from '../../contract/rollouts.ts';
 import type { Permit, PermitRequest } from '../../contract/schemas/restarts.ts';
 import { isNotFound } from '../errors.ts';
 import type { Exchange } from '../transport/exchange.ts';
 import { isUnknownField } from '../view/reporter.ts';
-import { releasedRevisions } from './switch.ts';
+import { revisionsV06 } from './switch.ts';
 
 type Sender = Readonly<{ id: string; service: string | undefined; wasHeld: boolean; heldKeys: Permit['heldKeys'] }>;
 
@@ -32,8 +32,8 @@ export async function requestPermit(exchange: Exchange, sender: Sender, body: Pe
   try {
     return (await exchange.call<Permit>({ ...call, headers, body, lasting, options: { signal, retry: false, ...limits } })).data;
   } catch (error) {
-    if (body.revisions !== undefined && body.revisions.length > RELEASED_REVISIONS_MAX && isUnknownField(error))
-      return requestPermit(exchange, sender, { ...body, revisions: releasedRevisions(body.revisions, sender.heldKeys) }, signal);
+    if (body.revisions !== undefined && body.revisions.length > REVISIONS_MAX_V06 && isUnknownField(error))
+      return requestPermit(exchange, sender, { ...body, revisions: revisionsV06(body.revisions, sender.heldKeys) }, signal);
     // Nodes up to 0.5.0 take no revisions.
     if (body.revisions !== undefined && isUnknownField(error))
       return requestPermit(exchange, sender, { ...body, revisions: undefined, condition: undefined, healthyMs: undefined }, signal);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { releasedRevisions, changedRevisions, digestOf, pacedParts, withHeldKeys } from './switch.ts';
+import { revisionsV06, changedRevisions, changedSince, digestOf, pacedParts, provableIn, withHeldKeys } from './switch.ts';
 import { mergeLayers } from '../view/merge.ts';
 import type { Snapshot } from '../view/state.ts';
 
@@ -73,8 +73,25 @@ test('a switch names all keys of a full batch, and to a node of 0.6.0 still the 
   const large = published(Object.fromEntries(Array.from({ length: 1000 }, (_, at) => [`k${at}`, 1])), 1, 'bulk');
   const changed = changedRevisions({ from: [published({}, 0, 'bulk'), BASE], to: [large, published({ a: 2, b: 1 }, 1)] });
   expect(changed).toHaveLength(1001);
-  expect(releasedRevisions(changed, [{ namespace: 'bulk', key: 'k999' }]).slice(64)).toEqual([
+  expect(revisionsV06(changed, [{ namespace: 'bulk', key: 'k999' }]).slice(64)).toEqual([
     { namespace: 'shop', key: 'a', revision: 2, previous: 1 },
     { namespace: 'bulk', key: 'k999', revision: 1 },
   ]);
+});
+
+test('the rollback of a shared value to saved values is paced', () => {
+  const source: Snapshot = { ...published({ s: 5 }, 0, 'shared'), rollout: { id: 'r', published: SHARED } };
+  const saved: Snapshot = { ...inheriting(BASE), layers: undefined, fromCache: true };
+  expect(pacedParts({ from: [inheriting(BASE, source)], to: [saved] })).toContainEqual({ namespace: 'shared', leaves: 'r' });
+});
+
+test('a rollback that ends where its permit began names the keys of the candidate, unless it would be held as a write', () => {
+  const keysOf = (wasHeld: boolean) => changedSince([BASE], { from: [CANDIDATE], to: [BASE] }, wasHeld).map(({ key }) => key);
+  expect([keysOf(false), keysOf(true)]).toEqual([['a'], []]);
+});
+
+test('a program proves nothing with a candidate, and no variable that only a restart would give it', () => {
+  expect(provableIn({ to: [CANDIDATE] })).toBeNull();
+  const proof = provableIn({ to: [BASE], lacks: () => ['a'] });
+  expect(['a', 'b'].map((key) => proof?.uses?.('shop', key))).toEqual([false, true]);
 });

@@ -1,7 +1,7 @@
 /** Describes a program's switch from one state of its namespaces to another, for a request for a permit. Pure. */
 import {
-  RELEASED_HELD_KEYS_MAX,
-  RELEASED_REVISIONS_MAX,
+  HELD_KEYS_MAX_V06,
+  REVISIONS_MAX_V06,
   HELD_KEYS_MAX,
   REVISIONS_MAX,
   SWITCH_KEYS_MAX,
@@ -170,15 +170,15 @@ export function withHeldKeys(
 }
 
 /** Those of a request's revisions that a client of 0.6.0 would name. */
-export function releasedRevisions(revisions: readonly KeyRevision[], heldKeys: Permit['heldKeys'] = []): KeyRevision[] {
+export function revisionsV06(revisions: readonly KeyRevision[], heldKeys: Permit['heldKeys'] = []): KeyRevision[] {
   const changed = limitChanges(
     revisions.filter(({ previous }) => previous !== undefined),
-    RELEASED_HELD_KEYS_MAX,
+    HELD_KEYS_MAX_V06,
   );
   const unnamed = new Set(heldKeys.map(idOf));
   for (const one of changed) unnamed.delete(idOf(one));
   const held = revisions.filter((one) => unnamed.has(idOf(one))).map(({ namespace, key, revision }) => ({ namespace, key, revision }));
-  return [...changed, ...held].slice(0, RELEASED_REVISIONS_MAX);
+  return [...changed, ...held].slice(0, REVISIONS_MAX_V06);
 }
 
 export const namespacesOf = (all: Switch['to']): NamespaceSwitch[] =>

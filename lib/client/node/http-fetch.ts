@@ -56,6 +56,11 @@ export function httpFetch(options: NodeFetchOptions = {}): NodeFetch {
           : { agent: agentFor(secure) }),
         signal,
       });
+      outgoing.once('socket', (socket) => {
+        if (!socket.connecting) return;
+        init.onConnecting?.(true);
+        socket.prependOnceListener(secure ? 'secureConnect' : 'connect', () => init.onConnecting?.(false));
+      });
       outgoing.on('error', reject);
       outgoing.on('response', resolve);
       outgoing.end(body);

@@ -14,6 +14,7 @@ import type {
   AddMemberRequest,
   MemberRole,
   ClusterStatus,
+  FinalizedUpgrade,
   LabRequest,
   LabState,
   RemoveMemberAnswer,
@@ -78,6 +79,11 @@ export class Cluster extends Resource {
       expects: 'group',
       repeatable: 'always',
     });
+  }
+
+  /** Raises the command level once all members are upgraded. This cannot be undone: no node can return to an earlier release. */
+  async finalizeUpgrade(options: WriteOptions = {}): Promise<Answer<FinalizedUpgrade>> {
+    return this.write('POST', '/api/v1/cluster/finalize-upgrade', { options, expects: 'level', repeatable: 'key' });
   }
 
   /** Adds a node as a learner, which becomes a voter when it has caught up. The node itself is started with `--join`. */

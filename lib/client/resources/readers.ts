@@ -21,9 +21,9 @@ export class Readers extends Resource {
   async report(
     namespace: string,
     version: string,
-    { keys, pinned, fallback, ...options }: CallOptions & ReaderUsage = {},
+    { keys, pinned, fallback, rejected, ...options }: CallOptions & ReaderUsage & Pick<ReportReaderRequest, 'rejected'> = {},
   ): Promise<Answer<ReportReaderAnswer>> {
-    const body = { namespace, version, keys, pinned, fallback };
+    const body = { namespace, version, keys, pinned, fallback, rejected };
     return this.write('POST', '/api/v1/readers', { body, options, expects: 'name', repeatable: 'always' });
   }
 }

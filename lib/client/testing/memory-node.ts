@@ -13,7 +13,10 @@ export class MemoryNode {
   readonly availabilities: PermitRequest[] = [];
   readonly permits: PermitRequest[] = [];
   /** Whether it lacks permits and refuses the newer fields of reports, as a node before 0.3.0 does. */
-  isReleased = false;
+  isV02 = false;
+  /** Whether it has the capability `hasRejections`, and accepts `rejected` in reports. */
+  knowsRejections = true;
+  refusedReportCount = 0;
   /** Response to requests for a permit. */
   permit: PermitState = 'granted';
   /** Whether it says that the other instances use up the limit. */
@@ -36,6 +39,8 @@ export class MemoryNode {
     if (pathname.endsWith('/watch')) return this.#watch(init);
     if (pathname.endsWith('/permits')) return this.#permit(JSON.parse(init.body ?? '') as PermitRequest, init);
     if (pathname.endsWith('/readers')) return this.#report(JSON.parse(init.body ?? '') as ReportReaderRequest);
+    if (pathname.endsWith('/session'))
+      return this.#respond(200, { role: 'viewer', capabilities: this.isV02 ? undefined : { hasRejections: this.knowsRejections } });
     const items = [{ ...entry, key: 'a', value: this.#value, revision: this.#revision, version: `1:${this.#revision}` }];
     return this.#respond(200, { items, nextCursor: null });
   };
@@ -96,13 +101,17 @@ export class MemoryNode {
   }
 
   #report(report: ReportReaderRequest): FetchAnswer {
-    if (this.isReleased && ('failure' in report || 'fallback' in report)) return this.#respond(422, problem('invalid-parameter').body);
+    const unknownFields = this.isV02 ? ['failure', 'fallback', 'rejected'] : this.knowsRejections ? [] : ['rejected'];
+    if (unknownFields.some((field) => field in report)) {
+      this.refusedReportCount += 1;
+      return this.#respond(422, problem('invalid-parameter').body);
+    }
     this.reports.push(report);
     return this.#respond(200, { name: '' });
   }
 
   async #permit(request: PermitRequest, { signal }: FetchInit): Promise<FetchAnswer> {
-    if (this.isReleased) return this.#respond(404, problem('not-found').body);
+    if (this.isV02) return this.#respond(404, problem('not-found').body);
     if (isAvailability(request.status)) {
       this.availabilities.push(request);
       return this.#respond(200, { state: 'none' });

@@ -1,10 +1,14 @@
 /** What a client and those derived from it have in common: the endpoints, the limits, and one lifetime. */
+import { orderEndpoints } from '../endpoint-order.ts';
 import { type Environment, systemEnvironment } from '../environment.ts';
 import type { ClientOptions, Timeouts } from '../types.ts';
 import { type Backoff, backoffOf } from './backoff.ts';
 import { checkedEndpoints } from './checked-options.ts';
-import { type Deadline, startDeadline } from './deadline.ts';
-import { type Cause, Endpoints } from './endpoints.ts';
+import { type Deadline, type Limits, startDeadline } from './deadline.ts';
+import type { Cause } from './failover/endpoint.ts';
+import { EndpointList } from './failover/endpoint-list.ts';
+import type { Endpoints } from './failover/endpoints.ts';
+import { SingleAddress } from './failover/single-address.ts';
 import type { Fetch, FetchAnswer } from './fetch.ts';
 
 const defaultTimeouts: Timeouts = { totalMs: 30_000, attemptMs: 10_000, beforeCacheMs: 3000, streamIdleMs: 16_000 };
@@ -27,10 +31,9 @@ export class Channel {
     this.timeouts = { ...defaultTimeouts, ...options.timeouts, hedgeMs: options.timeouts?.hedgeMs ?? HEDGE_MS };
     this.retry = backoffOf(options.retry);
     this.fetch = options.fetch ?? (async (url, init) => globalThis.fetch(url, init));
-    this.endpoints = new Endpoints(
-      checkedEndpoints(options.endpoints),
-      Number.isFinite(this.timeouts.hedgeMs) ? this.timeouts.hedgeMs : HEDGE_MS,
-    );
+    const urls = orderEndpoints(checkedEndpoints(options.endpoints), options.endpointOrder ?? 'listed', () => this.environment.random());
+    const hedgeMs = Number.isFinite(this.timeouts.hedgeMs) ? this.timeouts.hedgeMs : HEDGE_MS;
+    this.endpoints = urls.length > 1 ? new EndpointList(urls, hedgeMs) : new SingleAddress(urls[0] ?? '', hedgeMs);
     this.#headers = options.headers;
   }
 
@@ -44,12 +47,16 @@ export class Channel {
   }
 
   /** Starts the deadline of a call or stream, which also ends with the client. */
-  deadline(timeoutMs: number, signal?: AbortSignal): Deadline {
-    return startDeadline(this.environment, timeoutMs, signal, this.closed);
+  deadline(limits: Limits, signal?: AbortSignal): Deadline {
+    return startDeadline(this.environment, limits, signal, this.closed);
   }
 
   recordFailure(url: string, cause: Cause, spreads = false): void {
     this.endpoints.recordFailure(url, cause, this.environment.now(), this.environment.random(), spreads);
+  }
+
+  recordStream(url: string, state: 'stale' | 'recovered'): void {
+    this.endpoints.recordStream(url, state, this.environment.now(), this.environment.random());
   }
 
   /** Checks the first endpoint in the background if that is due, and returns to it if it is ready. No call waits for this. */

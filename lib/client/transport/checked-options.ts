@@ -3,18 +3,19 @@ import { hidePasswords } from '../../kernel/hide-passwords.ts';
 import { ConfmanError } from '../errors.ts';
 import type { ClientOptions } from '../types.ts';
 
-/** @throws ConfmanError `invalid-options` if one is not the address of a node */
+/** Returns each endpoint once, without a trailing slash. @throws ConfmanError `invalid-options` if one is not the address of a node */
 export function checkedEndpoints(endpoints: unknown): readonly string[] {
   if (!Array.isArray(endpoints) || endpoints.length === 0)
     throw new ConfmanError('invalid-options', 'a client needs a list of at least one endpoint');
-  return endpoints.map((endpoint: unknown) => {
+  const urls = endpoints.map((endpoint: unknown) => {
     const text = String(endpoint).trim();
     // In a browser, an address may be relative to that of the page.
     if (text === '' || text.startsWith('/') || (URL.canParse(text) && /^https?:$/.test(new URL(text).protocol) && !text.includes(',')))
-      return text;
+      return text.replace(/\/+$/, '');
     const detail = `"${hidePasswords(text)}" is no endpoint: write http://host:port or https://host:port, each as one element of the list`;
     throw new ConfmanError('invalid-options', detail);
   });
+  return [...new Set(urls)];
 }
 
 /** Returns a key without white space around it, which files and variables often add. @throws ConfmanError `invalid-options` */

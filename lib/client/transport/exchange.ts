@@ -1,8 +1,5 @@
-/** Makes a whole call for one session. It builds the attempts, repeats reads without refused versions, and keeps cache and views in step. */
+/** Makes a whole call for one session. It builds the attempts, and keeps cache and views in step. */
 import { withNamesInQuery } from '../../contract/api-paths.ts';
-import { HISTORY_PROBLEMS } from '../../contract/problem-types.ts';
-import type { ProblemCode } from '../../contract/problems.ts';
-import { keepHistory, formatToken, parseToken } from '../../contract/token.ts';
 import { onAbort } from '../../kernel/on-abort.ts';
 import { type ResponseCache, dropWritten } from '../cache.ts';
 import { cachedRead } from '../cached-read.ts';
@@ -15,23 +12,15 @@ import { type Backoff, blamesEndpoint, mayRetry } from './backoff.ts';
 import { Channel } from './channel.ts';
 import { currentKey } from './checked-options.ts';
 import type { Deadline } from './deadline.ts';
-import type { Ticket } from './endpoints.ts';
-import { explainDropped } from './explain-failure.ts';
+import type { Target } from './failover/endpoints.ts';
 import { findResponsive } from './find-responsive.ts';
 import { type Attempt, type HttpDependencies, type OpenStream, type RawResponse, attemptOnce, openStream } from './http.ts';
-import { parseReplicas, staleNodeOf } from './meta.ts';
+import { parseReplicas, staleNodeIn, staleNodeOf } from './meta.ts';
 import { openDownload } from './open-download.ts';
-import { type RacePlan, race } from './race.ts';
-import {
-  type Expecting,
-  type ReadRequest,
-  type Request,
-  type WriteRequest,
-  acceptsStale,
-  demandedToken,
-  headersOf,
-  isDryRun,
-} from './request.ts';
+import { outcomeOf } from './outcome-of.ts';
+import { type RacePlan, type RaceResult, race } from './race.ts';
+import { dropRefused } from './refused-versions.ts';
+import { type Expecting, type ReadRequest, type Request, type WriteRequest, acceptsStale, headersOf, isDryRun } from './request.ts';
 import { type CallRules, Retries } from './retries.ts';
 import { WAIT_MS_DEFAULT } from './write-outcome.ts';
 import { CHANGE_KEY, newChangeKey } from '../../contract/change-key.ts';
@@ -42,21 +31,23 @@ const HEDGED_BODY_CHARS_MAX = 64 * 1024;
 export type Stream = OpenStream & { readonly endpoint: string };
 
 /** How one kind of call is sent. */
-interface Sending<T> extends Pick<RacePlan<T>, 'staleNodeOf' | 'searches' | 'awaitsTwins' | 'discard' | 'spreads'> {
+interface Sending<T> extends Pick<RacePlan<T>, 'kind' | 'discard' | 'left'> {
   readonly send: (attempt: Attempt) => Promise<T>;
+  readonly describe: (response: T) => { readonly staleNode: string | null; readonly isReplay?: boolean };
+  /** Whether a stale node's response or error stands only if no current node is found. */
+  readonly searches: (error: ConfmanError | null, staleNode: string) => boolean;
   /** `probe`: a health check is hedged in place of the request. */
   readonly onSilence: 'hedge' | 'probe' | 'wait';
   /** Whether no attempt is made after this failure, whatever its reason. */
   readonly isLast?: (error: ConfmanError, endpoint: string) => boolean;
 }
 
-const STREAMS = {
-  staleNodeOf: ({ answer }: Stream): string | null => staleNodeOf(parseReplicas(answer.headers.get('x-confman-replica') ?? '')) ?? null,
-  discard: ({ close }: Stream): void => close(),
+const STREAMS: Pick<Sending<Stream>, 'describe' | 'discard'> = {
+  describe: ({ answer }) => ({ staleNode: staleNodeOf(parseReplicas(answer.headers.get('x-confman-replica') ?? '')) ?? null }),
+  discard: ({ close }) => close(),
 };
 
-const staleNodeIn = ({ meta }: RawResponse): string | null =>
-  meta.consistency === 'linearizable' ? null : (staleNodeOf(meta.replicas) ?? null);
+const describeResponse: Sending<RawResponse>['describe'] = ({ meta }) => ({ staleNode: staleNodeIn(meta), isReplay: meta.replayed });
 
 /** An open view or follower of a namespace. */
 export interface Subscription {
@@ -138,7 +129,8 @@ export class Exchange {
       (options.maxWaitMs === undefined
         ? this.timeouts.totalMs
         : Math.max(this.timeouts.totalMs, options.maxWaitMs + this.timeouts.attemptMs));
-    const deadline = this.channel.deadline(totalMs, options.signal);
+    const silenceMs = request.kind === 'read' ? request.options.savedAfterMs : undefined;
+    const deadline = this.channel.deadline({ totalMs, silenceMs: silenceMs ?? Infinity }, options.signal);
     try {
       const { data, meta } = await (request.kind === 'read' ? this.#read(request, deadline) : this.#write(request, deadline));
       // The types of the contract describe what a node sends; its own tests check them against the schemas.
@@ -152,15 +144,22 @@ export class Exchange {
    * Opens an event stream, without retries: its reader knows where to resume, and leaves a stale node by the stream's heartbeats.
    *
    * @param onSilence `wait` for a reconnection, which a whole fleet makes at once after a node's failure
+   * @param search for a stream that leaves stale nodes. `avoids`: whether that stale node is taken only if no current one is found
    * @throws ConfmanError when the stream cannot be opened
    */
-  async stream(request: ReadRequest, deadline: Deadline, onSilence: Sending<Stream>['onSilence']): Promise<Stream> {
+  async stream(
+    request: ReadRequest,
+    deadline: Deadline,
+    onSilence: Sending<Stream>['onSilence'],
+    search?: Pick<RacePlan<Stream>, 'left'> & { readonly avoids: (staleNode: string) => boolean },
+  ): Promise<Stream> {
     const opened = await this.#send(request, deadline, {
       ...STREAMS,
       send: async (attempt) => ({ ...(await openStream(this.#dependencies, attempt)), endpoint: attempt.endpoint }),
       onSilence,
-      searches: (outcome) => outcome instanceof ConfmanError && !acceptsStale(request.options),
-      spreads: true,
+      kind: 'stream',
+      left: search?.left,
+      searches: (error, staleNode) => !acceptsStale(request.options) && (error !== null || search?.avoids(staleNode) === true),
       isLast: () => true,
     });
     return closedWith(deadline, opened);
@@ -179,7 +178,8 @@ export class Exchange {
       ...STREAMS,
       send: async (attempt) => openDownload(this.#dependencies, attempt, this.timeouts.attemptMs),
       onSilence: 'probe',
-      searches: (outcome) => this.channel.endpoints.count === 1 && outcome instanceof ConfmanError && !acceptsStale(request.options),
+      kind: 'read',
+      searches: (error) => this.channel.endpoints.count === 1 && error !== null && !acceptsStale(request.options),
       isLast: (error, endpoint) => {
         noQuorum ||= error.code === 'read-index-timeout';
         return failedEndpoints.add(endpoint).size >= this.channel.endpoints.count && noQuorum;
@@ -206,11 +206,10 @@ export class Exchange {
       response = await this.#send({ ...request, headers, options: { ...options, requestId } }, deadline, {
         send: async (attempt) => attemptOnce(this.#dependencies, attempt, request.expects),
         onSilence: !mayChange || request.repeatable === 'hedged' ? 'hedge' : 'probe',
-        staleNodeOf: staleNodeIn,
+        kind: mayChange ? 'write' : 'read',
+        describe: describeResponse,
         // Every other refusal comes from the log, or does not depend on the state.
-        searches: (outcome) =>
-          outcome instanceof ConfmanError && options.node === undefined && [401, 403, 404, 503].includes(outcome.status),
-        awaitsTwins: (outcome) => mayChange && (outcome instanceof ConfmanError || outcome.meta.replayed),
+        searches: (error) => error !== null && options.node === undefined && [401, 403, 404, 503].includes(error.status),
       });
     } finally {
       if (changes !== undefined) this.#writes.events++;
@@ -227,8 +226,8 @@ export class Exchange {
 
   async #read(request: ReadRequest & Expecting, deadline: Deadline): Promise<Answer<unknown>> {
     if (request.cacheable !== true || this.cache === null) return this.#readFromCluster(request, deadline);
-    const read = async (limit: Deadline, hasSaved: boolean): Promise<RawResponse> =>
-      this.#readFromCluster({ ...request, options: { ...request.options, hasSaved } }, limit);
+    const read = async (limit: Deadline, savedAfterMs?: number): Promise<RawResponse> =>
+      this.#readFromCluster({ ...request, options: { ...request.options, savedAfterMs } }, limit);
     return cachedRead({ exchange: this, cache: this.cache, request, read, writes: () => this.#writes.events }, deadline);
   }
 
@@ -239,10 +238,11 @@ export class Exchange {
       const response = await this.#send(request, deadline, {
         send: async (attempt) => attemptOnce(this.#dependencies, attempt, request.expects),
         onSilence: 'hedge',
-        staleNodeOf: staleNodeIn,
+        kind: 'read',
+        describe: describeResponse,
         searches: () => !acceptsStale(request.options),
       });
-      staleNode = staleNodeIn(response);
+      staleNode = staleNodeIn(response.meta);
       return response;
     } catch (error) {
       if (error instanceof ConfmanError && !error.retryable && error.status < 500) ({ staleNode } = error);
@@ -265,33 +265,40 @@ export class Exchange {
     const failed = new Map<unknown, Attempt>();
     let number = 0;
     const plan: RacePlan<T> = {
-      ...sending,
+      kind: sending.kind,
+      discard: sending.discard,
+      left: sending.left,
       hedges,
       waitMs,
-      mayChange: rules.mayChange,
-      isLastResort: request.kind === 'read' && request.options.hasSaved,
-      send: async (ticket, limit, onHeaders) => {
-        const attempt = { ...this.#buildAttempt(request, idempotencyKey, ticket, limit), body, number: ++number, onHeaders };
+      hasSaved: request.kind === 'read' && request.options.savedAfterMs !== undefined,
+      acceptsStale: request.kind === 'write' || acceptsStale(request.options),
+      send: async (target, limit, listener) => {
+        const attempt = { ...this.#buildAttempt(request, idempotencyKey, target, limit), body, number: ++number, listener };
         return sending.send(attempt).catch((error: unknown) => {
           failed.set(error, attempt);
           throw error;
         });
       },
-      searches: (outcome) =>
-        sending.searches(outcome) &&
-        (outcome instanceof ConfmanError && outcome.retryable ? blamesEndpoint(outcome) && mayRetry(outcome, rules) : rules.repeatable),
-      onError: (error) => retries.record(error),
+      outcomeOf: (result) => {
+        const error = result instanceof ConfmanError ? result : null;
+        if (error !== null) retries.record(error);
+        const facts = error === null ? sending.describe(result as T) : { staleNode: error.staleNode };
+        const maySearch = error?.retryable === true ? blamesEndpoint(error) && mayRetry(error, rules) : rules.repeatable;
+        const startsSearch = facts.staleNode !== null && sending.searches(error, facts.staleNode) && maySearch;
+        return outcomeOf(result, { ...facts, startsSearch, hasKey: idempotencyKey !== null });
+      },
       retryAfter: (error, url, isAlone) => (sending.isLast?.(error, url) === true ? null : retries.pauseAfter(error, url, isAlone)),
     };
-    for (;;) {
-      try {
-        return await race(this.channel, plan, deadline);
-      } catch (error) {
-        if (!(error instanceof ConfmanError)) throw error;
-        const attempt = failed.get(error);
-        if (attempt === undefined || !(this.#dropRefused(request, attempt, error) || this.#fallBackToPathNames(request, attempt, error)))
-          throw retries.explain(error);
-      }
+    for (let wasInDoubt = false; ;) {
+      const { value, isInDoubt }: RaceResult<T> = await race(this.channel, plan, deadline, wasInDoubt);
+      if (!(value instanceof ConfmanError)) return value;
+      const attempt = failed.get(value);
+      if (
+        attempt === undefined ||
+        !(dropRefused(this.#dependencies, this.#options, request, attempt, value) || this.#fallBackToPathNames(request, attempt, value))
+      )
+        throw retries.explain(value, isInDoubt);
+      wasInDoubt = isInDoubt;
     }
   }
 
@@ -301,7 +308,6 @@ export class Exchange {
     return {
       kind,
       repeatable: this.#retries(request) && (kind === 'read' || request.repeatable === 'always' || idempotencyKey !== null),
-      mayChange: kind === 'write' && !isDryRun(request),
       isPersistent: hasDeadline && this.#options.retry?.attemptsMax === undefined,
       waitIsExplicit: options.maxWaitMs !== undefined,
       nodeIsExplicit: options.node !== undefined,
@@ -318,9 +324,9 @@ export class Exchange {
     return callerKey === undefined ? this.environment.uniqueId() : callerKey;
   }
 
-  #buildAttempt(request: Request, idempotencyKey: string | null, ticket: Ticket, deadline: Deadline): Omit<Attempt, 'body' | 'number'> {
+  #buildAttempt(request: Request, idempotencyKey: string | null, target: Target, deadline: Deadline): Omit<Attempt, 'body' | 'number'> {
     const key = currentKey(this.#options);
-    const { url: endpoint, connection, connectMs } = ticket;
+    const { url: endpoint, connection, connectMs } = target;
     const headers = { ...this.#options.headers, ...(key === undefined ? {} : { authorization: `Bearer ${key}` }) };
     const updateHeaders = (): void => {
       Object.assign(headers, headersOf(request, this.session, idempotencyKey, deadline.remainingMs()));
@@ -349,35 +355,6 @@ export class Exchange {
     // Several requests may find this out at the same time.
     if (error.code !== 'invalid-name' || path === request.path) return false;
     this.channel.pathOnlyEndpoints.add(endpoint);
-    return true;
-  }
-
-  /**
-   * Drops the refused history from the session and reports it once, so that the read can be repeated. If the refused version may be the
-   * caller's own, the error is left to the caller.
-   *
-   * @returns whether to repeat the request; each repetition demands less, so this ends
-   */
-  #dropRefused(request: Request, attempt: Attempt, error: ConfmanError): boolean {
-    const history = error.problem?.history;
-    if (request.kind !== 'read' || history === undefined || !(HISTORY_PROBLEMS as ReadonlySet<string>).has(error.code)) return false;
-    const partOf = (token: string | null | undefined): string => formatToken(keepHistory(parseToken(token ?? '0:0'), history));
-    const sent = attempt.headers['x-confman-min-version'];
-    if (sent === this.#options.headers?.['x-confman-min-version']) return false;
-    const refused = partOf(sent);
-    if (request.options.session === false || refused === partOf(request.options.minVersion)) return false;
-    // Another call has dropped the history already, and may have seen newer versions since.
-    if (refused !== partOf(demandedToken(request.options, this.session))) return true;
-    const held = partOf(this.session.export().token);
-    if (refused !== held && !held.split(',').includes(error.problem?.version ?? '')) return false;
-    const version = this.session.drop(history) ?? '';
-    this.notify({
-      type: 'version-dropped',
-      code: error.code,
-      history,
-      version,
-      message: explainDropped(error.code as ProblemCode, version),
-    });
     return true;
   }
 }

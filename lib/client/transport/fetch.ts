@@ -14,6 +14,8 @@ export interface FetchInit {
   readonly reconnect?: true;
   /** Time limit for opening a connection, which grows with the endpoint's failures. An adapter may leave that to `signal`. */
   readonly connectMs?: number | undefined;
+  /** For an adapter that can tell: called with true when it opens a connection, and with false before it sends the request on that. */
+  readonly onConnecting?: ((isConnecting: boolean) => void) | undefined;
   /** Present if the request demands the session's token. Updates `headers`, for an adapter that adds to the session and sends again. */
   readonly updateMinVersion?: (() => void) | undefined;
 }

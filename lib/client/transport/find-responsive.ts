@@ -1,6 +1,7 @@
 import { ConfmanError } from '../errors.ts';
 import type { Channel } from './channel.ts';
 import type { Deadline } from './deadline.ts';
+import { FROM_CURRENT_NODE, outcomeOf } from './outcome-of.ts';
 import { type RacePlan, race } from './race.ts';
 
 /** Keeps a request away from a frozen endpoint, by hedging a health check in its place. Never rejects. */
@@ -9,9 +10,9 @@ export async function findResponsive(channel: Channel, call: Deadline): Promise<
   if (endpoints.count === 1 || timeouts.hedgeMs === Infinity) return;
   let failures = 0;
   const plan: RacePlan<null> = {
-    waitMs: 0,
+    kind: 'read',
     hedges: true,
-    send: async ({ url }, { signal }, onHeaders) => {
+    send: async ({ url }, { signal }, { onHeaders }) => {
       try {
         // Only silence counts, because a proxy may refuse this path.
         await (await channel.probe(`${url}/health`, signal)).text();
@@ -21,11 +22,10 @@ export async function findResponsive(channel: Channel, call: Deadline): Promise<
       onHeaders();
       return null;
     },
-    staleNodeOf: () => null,
-    searches: () => false,
+    outcomeOf: (result) => outcomeOf(result, FROM_CURRENT_NODE),
     retryAfter: () => (++failures < endpoints.count ? 0 : null),
   };
   const deadline = channel.deadline(Math.min(timeouts.beforeCacheMs, call.remainingMs() / 2), call.signal);
-  await race(channel, plan, deadline).catch(() => null);
+  await race(channel, plan, deadline);
   deadline.close();
 }

@@ -192,14 +192,14 @@ describe('a slow cluster', () => {
   });
 
   test.each([
-    [500, false],
-    [FROZEN, true],
-  ])('refuses a write definitely only if every attempt is refused: %i ms', async (ms, outcomeUnknown) => {
+    [500, 'invalid-value', false],
+    [FROZEN, 'write-outcome-unknown', true],
+  ])('refuses a write only if every attempt is refused: %i ms', async (ms, code, outcomeUnknown) => {
     const { client } = clusterOf([
       [ms, 'invalid-value'],
       [10, 'invalid-value'],
     ]);
-    expect((await timed(put(client)))[0]).toMatchObject({ code: 'invalid-value', outcomeUnknown });
+    expect((await timed(put(client)))[0]).toMatchObject({ code, outcomeUnknown });
   });
 });
 

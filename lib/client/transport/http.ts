@@ -1,16 +1,25 @@
 /** Makes one attempt over HTTP: sends the request, follows redirects, reads the response, and adds its token to the session. */
 import { hidePasswords } from '../../kernel/hide-passwords.ts';
-import { ConfmanError, type ConfmanErrorDetails, errorOfResponse, foreignResponse, parseObject } from '../errors.ts';
+import { ConfmanError, type ConfmanErrorDetails, errorOfResponse, foreignResponse, parseObject, socketErrorOf } from '../errors.ts';
 import { retryAfter } from './backoff.ts';
 import { type Deadline, startDeadline } from './deadline.ts';
-import { metaOfResponse, parseReplicas, staleNodeOf } from './meta.ts';
+import { metaOfResponse, parseReplicas, staleNodeIn, staleNodeOf } from './meta.ts';
 import type { Environment } from '../environment.ts';
 import type { Fetch, FetchAnswer, FetchInit } from './fetch.ts';
 import type { Session } from '../session.ts';
 import { isBehind } from '../token-check.ts';
-import type { Answer, Notice } from '../types.ts';
+import { readBody } from './read-body.ts';
+import type { Answer, AnswerMeta, Notice } from '../types.ts';
 
 const redirectsMax = 3;
+const OLD_RESPONSE = 'the response is older than the requested version: a proxy has to pass X-Confman-Min-Version on, and must not cache';
+
+export interface AttemptListener extends Pick<FetchInit, 'onConnecting'> {
+  /** Called when any response begins. */
+  readonly onHeaders: () => void;
+  /** Called for the headers of a success, and for each part of its body. @param source `unknown` if only the body can show that it is a node's */
+  readonly onProgress: (source: 'current' | 'stale' | 'unknown') => void;
+}
 
 export interface Attempt extends Pick<FetchInit, 'updateMinVersion' | 'connectMs'> {
   readonly method: string;
@@ -19,11 +28,11 @@ export interface Attempt extends Pick<FetchInit, 'updateMinVersion' | 'connectMs
   readonly headers: Record<string, string>;
   /** JSON text; null for no body. */
   readonly body: string | null;
+  /** Longest time without progress. */
   readonly timeoutMs: number;
   readonly lasting?: boolean | undefined;
   readonly reconnect?: boolean | undefined;
-  /** Called when the response begins. */
-  readonly onHeaders?: (() => void) | undefined;
+  readonly listener?: AttemptListener | undefined;
   readonly deadline: Deadline;
   /** Number of the attempt, counted from 1. */
   readonly number: number;
@@ -47,16 +56,23 @@ export interface HttpDependencies {
  * @throws ConfmanError for every other response
  */
 export async function attemptOnce(dependencies: HttpDependencies, attempt: Attempt, expects: string): Promise<RawResponse> {
-  const limit = startDeadline(dependencies.environment, attempt.timeoutMs, attempt.deadline.signal);
+  const limit = startDeadline(dependencies.environment, { totalMs: Infinity, silenceMs: attempt.timeoutMs }, attempt.deadline.signal);
   try {
     const response = await fetchWithRedirects(dependencies, attempt, limit.signal, attempt.lasting === true ? { lasting: true } : {});
-    const body = await response.text();
+    const meta = metaOfResponse(response, attempt.endpoint, attempt.number);
+    const isOld = isOlderThanRequested(meta, attempt);
+    const isFromNode = meta.token !== null || meta.replicas.length > 0;
+    const source = !isFromNode || isOld ? 'unknown' : staleNodeIn(meta) === null ? 'current' : 'stale';
+    const body = await readBody(response, () => {
+      limit.renew();
+      if (response.status < 300) attempt.listener?.onProgress(source);
+    });
     observe(dependencies, response);
-    refuseIfBehind(dependencies, response, attempt);
+    if (isOld)
+      throw new ConfmanError('version-not-reached', OLD_RESPONSE, { ...detailsOf(dependencies, response, attempt), retryable: true });
     const data = response.status < 300 ? parseObject(body) : null;
     const isUnchanged = response.status === 304 && attempt.method === 'GET' && 'if-none-match' in attempt.headers;
-    if (data === null ? isUnchanged : hasToken(response) || hasField(data, expects))
-      return { body, data, meta: metaOfResponse(response, attempt.endpoint, attempt.number) };
+    if (data === null ? isUnchanged : hasToken(response) || hasField(data, expects)) return { body, data, meta };
     throw errorOfResponse(response.status, body, detailsOf(dependencies, response, attempt));
   } catch (error) {
     throw toConfmanError(error, attempt, limit);
@@ -66,13 +82,11 @@ export async function attemptOnce(dependencies: HttpDependencies, attempt: Attem
 }
 
 /** No node reads an older state than it is asked for, but a proxy may drop the header or respond from its cache. */
-function refuseIfBehind(dependencies: HttpDependencies, response: FetchAnswer, attempt: Attempt): void {
-  const isRead = response.headers.get('x-confman-consistency') !== null && (response.status < 400 || response.status === 404);
+function isOlderThanRequested({ consistency, status, token }: AnswerMeta, { headers, path }: Attempt): boolean {
+  const isRead = consistency !== null && (status < 400 || status === 404);
   // Later pages show the state of the first one.
-  if (!isRead || attempt.headers['x-confman-consistency'] === 'eventual' || /[?&]cursor=/.test(attempt.path)) return;
-  if (!isBehind(response.headers.get('x-confman-token'), attempt.headers['x-confman-min-version'])) return;
-  const message = 'the response is older than the requested version: a proxy has to pass X-Confman-Min-Version on, and must not cache';
-  throw new ConfmanError('version-not-reached', message, { ...detailsOf(dependencies, response, attempt), retryable: true });
+  if (!isRead || headers['x-confman-consistency'] === 'eventual' || /[?&]cursor=/.test(path)) return false;
+  return isBehind(token, headers['x-confman-min-version']);
 }
 
 /** Gateways state their own name and version, so those two fields count only in Confman's form. */
@@ -141,6 +155,7 @@ async function fetchWithRedirects(
     headers: attempt.headers,
     updateMinVersion: attempt.updateMinVersion,
     connectMs: attempt.connectMs,
+    onConnecting: attempt.listener?.onConnecting,
     signal,
     redirect: 'manual',
     credentials: 'same-origin',
@@ -158,7 +173,7 @@ async function fetchWithRedirects(
       });
     // Only 307 and 308 keep method and body, and nodes send no other redirects.
     if (response.status !== 307 && response.status !== 308) {
-      attempt.onHeaders?.();
+      attempt.listener?.onHeaders();
       return response;
     }
     const location = response.headers.get('location');
@@ -225,8 +240,7 @@ function toConfmanError(error: unknown, attempt: Attempt, limit: Deadline): Conf
 
 /** Whether the certificate is not trusted, or the endpoint has no TLS. Browsers do not report these codes. */
 function isTlsMismatch(error: unknown): boolean {
-  // `fetch` wraps the error of the socket.
-  const { code } = ((error as Error | undefined)?.cause ?? error ?? {}) as { readonly code?: unknown };
+  const { code } = socketErrorOf(error);
   return /CERT|^UNABLE_TO_|^INVALID_(?:CA|PURPOSE)$|^EPROTO$|^ERR_SSL_(?:WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG)$/.test(String(code));
 }
 

@@ -69,3 +69,8 @@ function parseCount(text: string | undefined): number | null {
 export function staleNodeOf(replicas: readonly ReplicaReport[]): string | undefined {
   return replicas.find(({ stale, role }) => stale && role !== 'agent')?.node;
 }
+
+/** The node whose stale replica has served a call. The leader has confirmed a linearizable read, wherever it was served. */
+export function staleNodeIn({ consistency, replicas }: AnswerMeta): string | null {
+  return consistency === 'linearizable' ? null : (staleNodeOf(replicas) ?? null);
+}

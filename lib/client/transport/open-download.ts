@@ -17,7 +17,8 @@ export async function openDownload(
   const { endpoint } = attempt;
   const [frozen, opened] = [new AbortController(), new AbortController()];
   const probeDeadline = startDeadline(environment, Number.POSITIVE_INFINITY, opened.signal);
-  const probe = { ...attempt, method: 'GET', path: '/health', headers: {}, body: null, timeoutMs: probeMs, deadline: probeDeadline };
+  const request = { method: 'GET', path: '/health', headers: {}, body: null };
+  const probe = { ...attempt, ...request, timeoutMs: probeMs, deadline: probeDeadline, listener: undefined };
   const pollLiveness = async (): Promise<void> => {
     while (!frozen.signal.aborted) {
       await pause(environment, probeMs / 2, opened.signal);

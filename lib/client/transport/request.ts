@@ -13,8 +13,8 @@ export interface ReadRequest {
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly body?: unknown;
-  /** `hasSaved`: saved values stand in if no endpoint responds soon. */
-  readonly options: ReadOptions & { readonly hasSaved?: boolean };
+  /** `savedAfterMs`: the read fails after this time without progress, because saved values stand in. */
+  readonly options: ReadOptions & { readonly savedAfterMs?: number | undefined };
   /** Whether a cached response may be returned while the cluster is down. */
   readonly cacheable?: boolean | undefined;
   /** The present entries that a cacheable read returns: one key, or a list. */

@@ -5,11 +5,10 @@ import { type RetryRules, blamesEndpoint, mayRetry, pauseBefore } from './backof
 import type { Channel } from './channel.ts';
 import type { Deadline } from './deadline.ts';
 import { explainsLess, withOutage } from './explain-failure.ts';
-import { RETRY_MS_MIN, mayHaveTakenEffect, withUnknownOutcome } from './write-outcome.ts';
+import { RETRY_MS_MIN, mayHaveTakenEffect, unknownOutcome } from './write-outcome.ts';
 
 export interface CallRules extends RetryRules {
   readonly kind: 'read' | 'write';
-  readonly mayChange: boolean;
   /** Whether only the deadline limits the attempts. */
   readonly isPersistent: boolean;
 }
@@ -36,7 +35,7 @@ export class Retries {
   }
 
   record(error: ConfmanError): void {
-    if (this.#rules.mayChange && mayHaveTakenEffect(error)) this.#ambiguous = error;
+    if (mayHaveTakenEffect(error)) this.#ambiguous = error;
     if (error.problem !== null) this.#problemCode = error.code;
     if (error.retryable && (this.#reason === null || !explainsLess(error, this.#reason))) this.#reason = error;
   }
@@ -60,9 +59,9 @@ export class Retries {
   }
 
   /** Returns the error of the call, which `last` has ended. */
-  explain(last: ConfmanError): ConfmanError {
+  explain(last: ConfmanError, isInDoubt: boolean): ConfmanError {
     if (this.#rules.kind === 'read' && this.#reason !== null && explainsLess(last, this.#reason)) return this.#reason;
     const error = withOutage(last, this.#problemCode);
-    return this.#ambiguous === null ? error : withUnknownOutcome(error, this.#ambiguous);
+    return isInDoubt ? unknownOutcome(error, this.#ambiguous) : error;
   }
 }

@@ -1,12 +1,10 @@
 /** The client behind one address, whose connections lead to the nodes in turn. */
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { createClient } from '../create-client.ts';
 import { systemEnvironment } from '../environment.ts';
 import type { Fetch } from './fetch.ts';
-import { Channel } from './channel.ts';
-import { StaleStream } from './stale-stream.ts';
 import { entry } from '../testing/samples.ts';
-import { problem } from '../testing/scripted-server.ts';
+import { eventText, problem } from '../testing/scripted-server.ts';
 import type { Notice } from '../types.ts';
 
 type Node = 'current' | 'stale' | 'stale 404' | 'no leader';
@@ -70,19 +68,90 @@ test('if all nodes are stale, reads are served, and a busy client searches again
   expect(world.connections - 1).toBe(28);
 });
 
-// A heartbeat comes every 5 s: a digit names a stale node, and a dot is a current one.
-test.each([
-  ['tries each endpoint, and then moves after a growing backoff', 3, '12333111112', 'xx--x----x-'],
-  ['tries three connections to one address', 1, '12333111111', 'xx--x-----x'],
-  ['redials while a balancer chooses the node that it has left', 1, '123333311', 'xx--xxx--'],
-  ['tries more of them once, while they lead to the same node', 1, '11111111111111', 'xxxxxxx--x----'],
-  ['at one address outlasts a single stale heartbeat', 1, '.1.11', '----x'],
-])('a stream %s', (_title, endpointCount, heartbeats, moves) => {
-  const environment = { ...systemEnvironment, random: () => 0 };
-  const failover = new StaleStream(new Channel({ endpoints: LIST.slice(0, endpointCount), environment }));
-  const seen = heartbeats.replaceAll(/./g, (node) => {
-    if (node === '.') failover.recordCurrent();
-    return node !== '.' && failover.shouldLeave(node) ? 'x' : '-';
-  });
-  expect(seen).toBe(moves);
+/** @param nodeOf the node of each connection, by its endpoint and number @returns the nodes that a watch has connected to, by second */
+async function connectionsOf(
+  endpoints: string[],
+  nodeOf: (endpoint: number, number: number) => number,
+  isStale: (node: number) => boolean,
+  mark = ';stale',
+) {
+  vi.useRealTimers().useFakeTimers({ now: 0 });
+  onTestFinished(() => void vi.useRealTimers());
+  const opened: Record<number, string> = {};
+  let [count, open] = [0, 0];
+  const fetch: Fetch = async (url, { signal }) => {
+    if (url.endsWith('/health/ready')) return new Response('', { status: 503 });
+    const node = nodeOf(endpoints.indexOf(new URL(url).origin) + 1, count++);
+    const second = Math.round(Date.now() / 1000);
+    opened[second] = `${opened[second] ?? ''}${node}`;
+    open++;
+    const start = (stream: ReadableStreamDefaultController): void => {
+      const beat = (): void => stream.enqueue(Buffer.from(eventText('bookmark', '1:1', { version: '1:1', stale: isStale(node) })));
+      for (const _ of ['first', 'caught up']) beat();
+      const timer = setInterval(beat, 5000);
+      signal.addEventListener('abort', () => void [open--, clearInterval(timer)]);
+    };
+    const headers = { 'x-confman-token': '1:1', 'x-confman-replica': `n${node}${isStale(node) ? mark : ''}` };
+    return new Response(new ReadableStream({ start }), { headers });
+  };
+  const watch = createClient({ endpoints, fetch, environment: { ...systemEnvironment, random: () => 0 } }).watch();
+  void watch.next().then(async () => watch.next());
+  await vi.dynamicImportSettled();
+  await vi.advanceTimersByTimeAsync(55_000);
+  expect(open).toBe(1);
+  return opened;
+}
+
+const BALANCER = ['http://balancer'];
+
+test('a stream searches as a call does, and stays with the current node', async () => {
+  expect(
+    await connectionsOf(
+      LIST,
+      (endpoint) => endpoint,
+      (node) => node < 3,
+    ),
+  ).toEqual({ 0: '123' });
+});
+
+test.each([[LIST], [BALANCER]])('a stream at %j also leaves nodes that only their heartbeats show to be stale', async (endpoints) => {
+  const nodeOf = (endpoint: number, at: number): number => (endpoints === LIST ? endpoint : at + 1);
+  expect(await connectionsOf(endpoints, nodeOf, (node) => node < 3, '')).toEqual({ 0: '123' });
+  expect(Object.values(await connectionsOf(endpoints, nodeOf, () => true, '')).map(({ length }) => length)).toEqual([3, 1, 1, 1]);
+});
+
+test('a stream that finds no current endpoint moves on after a growing backoff', async () => {
+  expect(
+    await connectionsOf(
+      LIST,
+      (endpoint) => endpoint,
+      () => true,
+    ),
+  ).toEqual({ 0: '123', 10: '3', 30: '1', 50: '2' });
+});
+
+test('a stream tries three connections to one address, and later redials while a balancer chooses the node that it has left', async () => {
+  const nodes = [1, 2, 3, 2, 2, 2, 3, 1, 2];
+  expect(
+    await connectionsOf(
+      BALANCER,
+      (_, at) => nodes[at]!,
+      () => true,
+    ),
+  ).toEqual({ 0: '123', 10: '2223', 30: '1', 50: '2' });
+});
+
+test('a stream tries more connections only once, if they all lead to the same node', async () => {
+  expect(
+    await connectionsOf(
+      BALANCER,
+      () => 1,
+      () => true,
+    ),
+  ).toEqual({ 0: '11111111', 10: '1', 30: '1', 50: '1' });
+});
+
+test('a stream at one address outlasts a single stale heartbeat', async () => {
+  const isStale = (node: number): boolean => node === 0 && (Date.now() === 5000 || Date.now() >= 15_000);
+  expect(await connectionsOf(BALANCER, (_, at) => at, isStale)).toEqual({ 0: '0', 20: '1' });
 });

@@ -1,5 +1,6 @@
 /** Decides whether a failed write may have taken effect, and gives a node the time to respond that it has not. Pure. */
-import type { ConfmanError } from '../errors.ts';
+import { unknownOutcomeOf } from '../../contract/text-v06.ts';
+import { ConfmanError, socketErrorOf } from '../errors.ts';
 
 /** Time that a node waits unless the request sets another. */
 export const WAIT_MS_DEFAULT = 5000;
@@ -23,22 +24,38 @@ export function mayHaveTakenEffect({ problem, code, status, cause }: ConfmanErro
   if (problem !== null) return UNKNOWN_OUTCOME_CODES.test(code);
   if (code === 'invalid-options') return false;
   if (status !== 0) return status >= 500;
-  // `fetch` wraps the error of the socket.
-  const socket = ((cause as Error | undefined)?.cause ?? cause ?? {}) as { readonly syscall?: string; readonly code?: string };
-  return !UNSENT_ERRORS.test(`${socket.syscall} ${socket.code}`);
+  const socket = socketErrorOf(cause);
+  return !UNSENT_ERRORS.test(`${String(socket.syscall)} ${String(socket.code)}`);
 }
 
 /**
- * Returns the error of a write of which an attempt may have taken effect. A temporary refusal of a later attempt says nothing about that
- * one, and a final one may be its consequence: the revision of a policy is compared before the idempotency key.
+ * Whether the log has stored a refusal under the request's idempotency key, so that every other attempt gets it too. Nodes up to 0.7.0 do
+ * not say so, but their conflict of an entry comes from the log.
  */
-export function withUnknownOutcome(lastError: ConfmanError, ambiguousError: ConfmanError): ConfmanError {
-  const isRefusal = lastError.problem !== null && !mayHaveTakenEffect(lastError);
-  // The conflict of an entry comes from the log, which would have replayed a success.
-  if (lastError.problem?.current !== undefined) return lastError;
-  const error = isRefusal && lastError.retryable ? ambiguousError : lastError;
-  // The advice to retry with the problem's key is for callers without this client.
-  const cause = error.message.replace(/: (?:repeat the request|retry it) with.*/, '');
-  const message = cause.startsWith('the change was ') ? cause : `${cause}; the change may have been made. Check whether it was saved`;
+export function isRecorded({ problem }: ConfmanError): boolean {
+  return problem !== null && (problem.recorded === true || problem.current !== undefined);
+}
+
+/**
+ * Returns the error of a write of which an attempt may take effect. It is never a refusal: that of one attempt says nothing about another,
+ * which may arrive later, or may have caused it.
+ *
+ * @param ambiguous the error of that attempt; null if it was given up
+ */
+export function unknownOutcome(last: ConfmanError, ambiguous: ConfmanError | null): ConfmanError {
+  const isRefusal = (last.problem !== null || !last.retryable) && !mayHaveTakenEffect(last);
+  const error = isRefusal ? (last.retryable ? ambiguous : null) : last;
+  if (error === null) return withoutRefusal(last);
+  // The detail of the problem has advice for callers without this client.
+  const { reason, partial } =
+    error.problem?.code === 'write-outcome-unknown' ? unknownOutcomeOf(error.problem) : { reason: error.message, partial: false };
+  const message = partial ? reason : `${reason || error.message}; the change may have been made. Check whether it was saved`;
   return Object.assign(error, { message, outcomeUnknown: true });
+}
+
+/** Returns an unknown outcome in place of a refusal, which becomes its cause. */
+export function withoutRefusal(refusal: ConfmanError): ConfmanError {
+  const message = `the change may have been made, or may yet be: one attempt has no known outcome, and another was refused (${refusal.message})`;
+  const details = { retryable: true, requestId: refusal.requestId ?? undefined, cause: refusal };
+  return Object.assign(new ConfmanError('write-outcome-unknown', message, details), { outcomeUnknown: true });
 }

@@ -1,6 +1,7 @@
 /** Drives the machine of `instance/machine.ts` with the callbacks of `subscribe`: a reload is a call of `apply`, and the check is `healthy`. */
 import { type Failure, failureText } from '../../contract/instances.ts';
 import { REPORT_MS, type RejectionReason } from '../../contract/rollouts.ts';
+import type { Rejection } from '../../contract/schemas/readers.ts';
 import { assert } from '../../kernel/assert.ts';
 import { linkedSignal } from '../../kernel/on-abort.ts';
 import { pause } from '../environment.ts';
@@ -15,6 +16,7 @@ import type { ProgramEffect, InstanceOptions } from '../instance/types.ts';
 import type { Permits } from '../instance/permits.ts';
 import type { Layers } from './layers.ts';
 import { type SubscribeOptions, machineOptions } from './options.ts';
+import { afterAcceptance, afterFailure } from './rejection.ts';
 import type { UsageReport } from './reporter.ts';
 import { NO_VALUES, type VisibleState, type ViewValues } from './shown.ts';
 import type { SnapshotSource } from './source.ts';
@@ -58,6 +60,7 @@ export class ViewDriver {
   /** Resolves when the machine has evaluated a shutdown; null until `leave`. */
   #leaveDone: Promise<void> | null = null;
   #onLeft: (() => void) | null = null;
+  #rejection: Rejection | undefined;
 
   constructor(dependencies: DriverDependencies, options: SubscribeOptions) {
     const { exchange, source, shown, layers, permits } = dependencies;
@@ -134,7 +137,17 @@ export class ViewDriver {
     }
     if (healthy === undefined && (isCurrent || fallback === undefined))
       this.#runner.dispatch({ type: 'worked', values: this.#dependencies.shown.valuesOf(snapshot), isCurrent });
+    if (healthy === undefined && fallback === undefined) this.#setRejection(afterAcceptance(this.#rejection, usage.version ?? token));
     this.#dependencies.layers.report({ version: token ?? '0:0', ...(fallback && { fallback: fallback.failure }), ...usage }, snapshot);
+  }
+
+  reportRejection({ token }: Snapshot, failure: Failure): void {
+    this.#setRejection(afterFailure(this.#rejection, token, failure));
+  }
+
+  #setRejection(rejection: Rejection | undefined): void {
+    if (rejection !== this.#rejection) this.#dependencies.layers.setRejection(rejection);
+    this.#rejection = rejection;
   }
 
   setFailing(failure: Failure | null): void {
@@ -203,6 +216,7 @@ export class ViewDriver {
     const id = snapshot.rollout?.id ?? '';
     if (effect.type === 'reload') this.#reload(effect.fallback === null ? snapshot : shown.standInFor(snapshot), effect.keepsChecks);
     if (effect.type === 'accept' && effect.fallback === null) this.#onAccepted(snapshot);
+    if (effect.type === 'failed' && (effect.isNew || lastKnownGood === null)) this.reportRejection(snapshot, effect.failure);
     if (effect.type === 'revoke') source.save({ ...snapshot, fromCache: false });
     if (effect.type === 'abandon') layers.decline(id, 'left', effect.failure);
     if (effect.type === 'reject')
@@ -225,6 +239,7 @@ export class ViewDriver {
   #onAccepted(snapshot: Snapshot): void {
     const { layers, source } = this.#dependencies;
     for (const trial of layers.trials(snapshot)) trial.accept();
+    this.#setRejection(afterAcceptance(this.#rejection, snapshot.token));
     if (snapshot.rollout === undefined && snapshot !== source.lastKnownGood) source.save(snapshot);
   }
 

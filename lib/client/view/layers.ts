@@ -2,6 +2,7 @@
  * The layers of a view, resolved: its own namespace, and the sources that it inherits from. Each has its own stream, so they are not atomic
  * together. A deletion therefore stays invisible until all layers have caught up, in case the key has moved.
  */
+import type { Rejection } from '../../contract/schemas/readers.ts';
 import type { Failure } from '../../contract/instances.ts';
 import type { RejectionReason } from '../../contract/rollouts.ts';
 import { onAbort } from '../../kernel/on-abort.ts';
@@ -201,6 +202,11 @@ export class Layers {
     }
     for (const { namespace, token } of used?.layers ?? [])
       this.#allLayers.find((layer) => layer.namespace === namespace)?.reporter.report({ ...usage, version: token ?? '0:0' });
+  }
+
+  /** A program takes all layers or none, so each of them gets the rejection. */
+  setRejection(rejected: Rejection | undefined): void {
+    for (const { reporter } of this.#allLayers) reporter.setRejection(rejected);
   }
 
   #open(listed: ListedLayer): Layer {

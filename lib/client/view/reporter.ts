@@ -1,7 +1,9 @@
 /** Reports to the cluster which version of a namespace the program uses. */
+import type { Rejection } from '../../contract/schemas/readers.ts';
 import { isConfmanError } from '../errors.ts';
 import type { Exchange } from '../transport/exchange.ts';
 import { type ReaderUsage, Readers } from '../resources/readers.ts';
+import { SignIn } from '../resources/sign-in.ts';
 import type { NamespaceState } from './state.ts';
 
 interface ReporterDependencies {
@@ -25,6 +27,11 @@ export function isUnknownField(error: unknown): boolean {
 export class Reporter {
   readonly #dependencies: ReporterDependencies;
   #cancel: (() => void) | null = null;
+  #usage: UsageReport = { version: '0:0' };
+  #rejected: Rejection | undefined;
+  /** Whether the cluster is known to have that capability. */
+  #hasRejections = false;
+  #sendCount = 0;
 
   constructor(dependencies: ReporterDependencies) {
     this.#dependencies = dependencies;
@@ -34,9 +41,19 @@ export class Reporter {
     const { exchange, closed } = this.#dependencies;
     if (closed.aborted) return;
     this.stop();
+    this.#usage = usage;
     this.#cancel = exchange.environment.after(reportMs, () => this.report(usage));
     // A lost report only affects the list of readers, and the next one replaces it.
     this.#send(usage).catch(() => undefined);
+  }
+
+  /** Adds a rejection to all reports, or removes it. A report that follows at once takes it along, so that the two cannot overtake each other. */
+  setRejection(rejected: Rejection | undefined): void {
+    const { exchange, closed } = this.#dependencies;
+    if (closed.aborted) return;
+    this.stop();
+    this.#rejected = rejected;
+    this.#cancel = exchange.environment.after(0, () => this.report(this.#usage));
   }
 
   stop(): void {
@@ -49,15 +66,23 @@ export class Reporter {
     // A view with a prefix gets no event for other keys, and is up to date all the same.
     const reached = prefix !== undefined && version === state.changeToken ? (state.head.token ?? version) : version;
     const options = { signal: closed, retry: false };
+    const { namespace } = state.head;
+    const sendCount = ++this.#sendCount;
+    if (this.#rejected !== undefined && !this.#hasRejections) {
+      const session = await new SignIn(exchange).whoAmI({ ...options, session: false }).catch(() => null);
+      this.#hasRejections ||= session?.data.capabilities?.hasRejections === true;
+      // A newer report has taken the place of this one.
+      if (sendCount !== this.#sendCount) return;
+    }
+    const rejected = this.#hasRejections ? this.#rejected : undefined;
+    const report = { keys: prefix === undefined ? undefined : [`${prefix}*`], ...usage, rejected, ...options };
     try {
-      await readers.report(state.head.namespace, reached, {
-        keys: prefix === undefined ? undefined : [`${prefix}*`],
-        ...usage,
-        ...options,
-      });
+      await readers.report(namespace, reached, report);
     } catch (error) {
-      // Nodes of every release accept a version alone.
-      if (isUnknownField(error)) await readers.report(state.head.namespace, usage.pinned?.version ?? version, options);
+      if (!isUnknownField(error)) return;
+      // The cluster may have been restored to an older release. Nodes of every release accept a version alone.
+      this.#hasRejections = false;
+      await readers.report(namespace, usage.pinned?.version ?? version, options);
     }
   }
 }

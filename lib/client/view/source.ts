@@ -151,9 +151,9 @@ export class SnapshotSource {
     const isUsable = (): boolean => isRecent() && satisfies(completeUpTo(snapshot), requiredToken(options, session));
     if (isRecent()) this.#restoredSnapshot = snapshot;
     if (!isUsable()) return this.list(options);
-    const timeoutMs = Math.min(timeouts.beforeCacheMs + (options.maxWaitMs ?? 0), options.timeoutMs ?? timeouts.totalMs);
+    const savedAfterMs = timeouts.beforeCacheMs + (options.maxWaitMs ?? 0);
     try {
-      return await this.list({ ...options, timeoutMs, hasSaved: true });
+      return await this.list({ ...options, timeoutMs: options.timeoutMs ?? timeouts.totalMs, savedAfterMs });
     } catch (error) {
       if (!isConfmanError(error) || !error.retryable) throw error;
       if (!isUsable()) return this.list(options);

@@ -168,7 +168,7 @@ describe('a candidate', () => {
   });
 
   test('is reported to an earlier release without causes, and not at all while it fails after acceptance', async () => {
-    node.isReleased = true;
+    node.isV02 = true;
     const view = await open({ healthy });
     await offer('new');
     applied.push('sick');
@@ -358,10 +358,12 @@ describe('fallback', () => {
   });
 
   test('reports the version in use to an earlier release', async () => {
-    node.isReleased = true;
+    node.isV02 = true;
     await open({ fallback: true });
     node.reports.length = 0;
     await write('bad');
-    expect(node.reports).toEqual([{ namespace: 'app', version: '1:1' }]);
+    // The rejection and the fallback are reported one after the other.
+    const report = { namespace: 'app', version: '1:1' };
+    expect(node.reports).toEqual([report, report]);
   });
 });

@@ -252,6 +252,11 @@ export class View {
     this.#layers.report(usage);
   }
 
+  /** Reports that the program cannot use a published snapshot, until it accepts that or a later one. For views with `autoAccept: false`. */
+  reportRejection(snapshot: Snapshot, failure: Failure): void {
+    this.#driver.reportRejection(snapshot, failure);
+  }
+
   /** Reports that the program's own check fails with the state that `apply` got last, or with null that it passes again. */
   setFailing(failure: Failure | null): void {
     this.#driver.setFailing(failure);
