@@ -68,7 +68,7 @@ test.each([undefined, 'old'])('every cursor continues at the next event, across 
   }
 });
 
-test('events below the level have their released ids, and SQL finds the index of both forms', () => {
+test('events below the level have the ids of 0.6.0, and SQL finds the index of both forms', () => {
   const { sqlite } = connectMemory(upgraded().machine.serialize());
   onTestFinished(() => void sqlite.close());
   const column = (sql: string): unknown[] => sqlite.prepare(`SELECT ${sql} FROM audit ORDER BY id`).pluck().all();

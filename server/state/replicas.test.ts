@@ -5,7 +5,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { PEOPLE_LEVEL } from '../../lib/contract/command-levels.ts';
-import { SqliteStateMachine } from './sqlite-state-machine.ts';
+import { newState } from './testing/new-state.ts';
+import type { SqliteStateMachine } from './sqlite-state-machine.ts';
 import { ALL_CHANGES, ALL_ENTRIES, EXPIRE_NOTHING, GENESIS, Harness, START_MS, TestLog, del, put, write } from './testing/harness.ts';
 import type { ApplyInput, CommandBody, Operation } from './types.ts';
 import type { WatchChange } from './watch-types.ts';
@@ -82,7 +83,7 @@ const DELETION_MODES = Object.keys(ENDS) as DeletionMode[];
 
 function machineOf(end: DeletionMode): SqliteStateMachine {
   const { level, endedAtOnceMax } = ENDS[end];
-  return SqliteStateMachine.open(':memory:', { create: { ...GENESIS, level }, endedAtOnceMax });
+  return newState({ ...GENESIS, level }, { endedAtOnceMax });
 }
 
 function logOf(all: readonly Step[], end: DeletionMode): readonly ApplyInput[] {
@@ -128,7 +129,7 @@ describe('replicas', () => {
         const inputs = logOf([...all, { body: write('a', [put('x', 'one')]), scope: null }], 'at once');
         const differing = logOf([...all, { body: write('a', [put('x', 'two')]), scope: null }], 'at once');
         const [one, two] = [inputs, differing].map((log) => {
-          const machine = SqliteStateMachine.open(':memory:', { create: GENESIS });
+          const machine = newState(GENESIS);
           machine.apply(log);
           const hash = machine.hash();
           machine.close();

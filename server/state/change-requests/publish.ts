@@ -13,7 +13,7 @@ import type { PublishBody, RequestHead, RequestRefusal } from './types.ts';
 import { updateRollout, findRollout, refuseInProgress, isRolling } from '../rollouts/record.ts';
 import { valueFields } from '../stored-value.ts';
 import { CHANGES_LEVEL } from '../../../lib/contract/command-levels.ts';
-import { isTypeFromFile } from '../../../lib/contract/released-text.ts';
+import { isTypeFromFile } from '../../../lib/contract/text-v06.ts';
 import { batchOperationsMaxAt } from '../../../lib/contract/batch-limits.ts';
 
 function approvalsStand({ reviews, writers }: RequestHead, approvals: readonly string[]): boolean {
@@ -64,7 +64,7 @@ export function checkPublishable(context: ApplyContext, head: RequestHead, appro
 }
 
 export function applyPublish(context: ApplyContext, body: PublishBody): CommandResult {
-  const { namespace, number, emergency, createNamespace, metricWarning } = body;
+  const { namespace, number, emergency, createNamespace, metricWarning, untested } = body;
   const head = findRequest(context, body);
   if ('kind' in head) return head;
   if (head.state === 'published') return resultOf(head);
@@ -95,14 +95,11 @@ export function applyPublish(context: ApplyContext, body: PublishBody): CommandR
   const revisions = written.changes.map((change) => (change.op === 'delete' ? 0 : change.entry.revision));
   const published = { at: { group: context.group, ...context.position }, by: actorOf(context), revisions, emergency, acknowledgedBy: null };
   const action = emergency === null ? 'request.published' : 'request.emergency';
-  if (isRolling(head))
-    context.audit({
-      action: 'rollout.published',
-      namespace,
-      message: metricWarning === undefined ? `#${number}` : `#${number}: ${metricWarning}`,
-    });
+  const gaps = [metricWarning ?? [], untested === undefined ? [] : `consumers without instances: ${untested.count}`].flat().join('; ');
+  const hasGaps = (metricWarning ?? untested) !== undefined;
+  if (isRolling(head)) context.audit({ action: 'rollout.published', namespace, message: hasGaps ? `#${number}: ${gaps}` : `#${number}` });
   const ended = isRolling(head)
-    ? updateRollout(context, head, { state: 'published', cause: null, silent: body.silent, metricWarning })
+    ? updateRollout(context, head, { state: 'published', cause: null, silent: body.silent, metricWarning, untested })
     : head;
   return recordStep(
     context,

@@ -51,6 +51,15 @@ function isRolloutOutdated(store: ReturnType<typeof prepareRequestStore>, head: 
   return changeIdsOf(rolloutIteration) !== changeIdsOf(iteration);
 }
 
+function lastAttemptOf(store: ReturnType<typeof prepareRequestStore>, head: RequestHead): Pick<RequestRow, 'stop' | 'isRolloutOutdated'> {
+  const { namespace, number, state } = head;
+  const stop = state === 'open' ? store.lastAttempt.get({ namespace, number }) : undefined;
+  return {
+    ...(stop?.kind === 'cancel-auto-publish' || stop?.kind === 'rollout-rollback' ? { stop } : {}),
+    ...(isRolloutOutdated(store, head) ? { isRolloutOutdated: true } : {}),
+  };
+}
+
 export function prepareRequestReads(
   db: BetterSQLite3Database,
   group: string,
@@ -73,8 +82,8 @@ export function prepareRequestReads(
     const waitsFor = changes.length === 0 ? undefined : awaitedPart(head, store);
     const isEmergency = head.published !== null && head.published.emergency !== null;
     const keys = (isEmergency ? store.changes(head) : changes).map(({ key }) => key);
-    const outdated = isRolloutOutdated(store, head) ? ({ isRolloutOutdated: true } as const) : {};
-    return { ...head, keys, outOfDate: changed.map(({ key }) => key), ...(waitsFor === undefined ? {} : { waitsFor }), ...outdated };
+    const outOfDate = changed.map(({ key }) => key);
+    return { ...head, keys, outOfDate, ...(waitsFor === undefined ? {} : { waitsFor }), ...lastAttemptOf(store, head) };
   }
 
   function changesOf(head: RequestHead, withBases: boolean, point: ReadPoint, asOf?: number): readonly RequestChangeRow[] {

@@ -64,7 +64,7 @@ export function storeHead(context: ApplyContext, head: RequestHead): RequestResu
     createdMs,
     endedMs: isEnded ? context.timeMs : null,
     automatic,
-    head: JSON.stringify(head),
+    head: JSON.stringify(head.whenApproved === null ? { ...head, waiting: undefined } : head),
   });
   return resultOf(head);
 }

@@ -8,6 +8,8 @@ import type { RequestHead, RequestRefusal, RequestResult, Step, StepBody } from 
 import { guardSecret } from '../identity/apply/documents.ts';
 import { applyRolloutStep } from '../rollouts/apply.ts';
 import { refuseInProgress, isRolling } from '../rollouts/record.ts';
+import { storeWait } from '../rollouts/wait.ts';
+import { QUEUE_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { plaintextBytes } from '../../libraries/encryption/envelope.ts';
 import { storedOf, valueCells } from '../stored-value.ts';
 import { BATCH_BYTES_MAX, batchOperationsMaxAt } from '../../../lib/contract/batch-limits.ts';
@@ -31,6 +33,7 @@ const ALLOWED_STATES: Readonly<
   withdraw: ['open'],
   dismiss: ['open'],
   'auto-publish': ['open'],
+  'rollout-wait': ['open'],
   'cancel-auto-publish': ['open'],
   acknowledge: ['published'],
   close: ['draft', 'open'],
@@ -39,12 +42,13 @@ const ALLOWED_STATES: Readonly<
   'rollout-start': ['open'],
 };
 
-/** Steps that end something. They are possible beyond `STEPS_MAX`. */
+/** Steps that end something, or add no row. They are possible beyond `STEPS_MAX`. */
 const ENDING_STEPS: ReadonlySet<Step['kind']> = new Set([
   'close',
   'supersede',
   'acknowledge',
   'cancel-auto-publish',
+  'rollout-wait',
   'rollout-stage',
   'rollout-report',
 ]);
@@ -200,9 +204,18 @@ function reopen(context: ApplyContext, head: RequestHead, step: StepOf<'reopen'>
   );
 }
 
-/** The result tells the caller whether a publication came first. */
+function schedule(context: ApplyContext, head: RequestHead, { text, plan, wait }: StepOf<'auto-publish'>): RequestResult {
+  const next = { ...head, whenApproved: actorOf(context), plan, waiting: wait && head.waiting };
+  const result = recordStep(context, next, { kind: 'auto-publish', text, action: 'request.auto-publish-on' });
+  return wait === undefined ? result : storeWait(context, context.statements.requests.head(head) ?? next, wait);
+}
+
+/** The result tells the caller whether a publication came first. A request that is kept also belongs to the change of the later run. */
 function supersede(context: ApplyContext, head: RequestHead, { text, keeps }: StepOf<'supersede'>): RequestResult {
-  if (keeps || head.state !== 'open') return resultOf(head);
+  const { namespace, number, state } = head;
+  if (keeps && state === 'open' && context.progress.level >= QUEUE_LEVEL)
+    context.audit({ action: 'request.kept', namespace, message: `#${number}`, request: number });
+  if (keeps || state !== 'open') return resultOf(head);
   const closed: RequestHead = { ...head, state: 'closed', whenApproved: null, superseded: head.origin === 'apply' || undefined };
   return recordStep(context, closed, { kind: 'close', text, action: 'request.closed', note: 'superseded' });
 }
@@ -235,12 +248,9 @@ export function applyStep(context: ApplyContext, body: StepBody): RequestResult 
     case 'rollout-start':
       return applyRolloutStep(context, head, step);
     case 'auto-publish':
-      if (isRolling(head)) return refuseInProgress(head);
-      return recordStep(
-        context,
-        { ...head, whenApproved: actorOf(context), plan: step.plan },
-        { ...step, action: 'request.auto-publish-on' },
-      );
+      return isRolling(head) ? refuseInProgress(head) : schedule(context, head, step);
+    case 'rollout-wait':
+      return storeWait(context, head, step.wait);
     case 'cancel-auto-publish':
       if (head.whenApproved === null) return refuse('request-state', `change request ${head.number} is not set to publish when approved`);
       return recordStep(context, { ...head, whenApproved: null }, { ...step, action: 'request.auto-publish-off' });

@@ -12,6 +12,8 @@ import { prepareBy } from '../lookups.ts';
 
 const p = sql.placeholder;
 
+const ATTEMPT_STEPS = ['edit', 'auto-publish', 'cancel-auto-publish', 'rollout-start', 'rollout-rollback'] as const;
+
 type RequestName = Pick<RequestHead, 'namespace' | 'number'>;
 
 /** A change without its value. */
@@ -100,6 +102,14 @@ export function prepareRequestStore(db: BetterSQLite3Database) {
       );
     },
     steps: db.select().from(requestSteps).where(matchesRequest(requestSteps)).orderBy(requestSteps.step).prepare(),
+    /** The last step that has begun or ended an attempt to publish, or an iteration. */
+    lastAttempt: db
+      .select({ kind: requestSteps.kind, actorId: requestSteps.actorId, actor: requestSteps.actor, text: requestSteps.text })
+      .from(requestSteps)
+      .where(and(matchesRequest(requestSteps), inArray(requestSteps.kind, ATTEMPT_STEPS)))
+      .orderBy(desc(requestSteps.step))
+      .limit(1)
+      .prepare(),
     newest: db
       .select({ number: changeRequests.number, state: changeRequests.state })
       .from(changeRequests)

@@ -27,9 +27,9 @@ import {
   union,
   value,
 } from '../commands/fields.ts';
-import { BASIS, PLAN, ROLLOUT_STEPS, type RolloutHead } from '../rollouts/types.ts';
-import type { Plan, RolloutCause } from '../../../lib/contract/rollouts.ts';
-import { CHANGES_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { BASIS, PLAN, ROLLOUT_STEPS, type RolloutHead, UNTESTED, WAIT, WAIT_STEP } from '../rollouts/types.ts';
+import type { Plan, RolloutCause, Wait } from '../../../lib/contract/rollouts.ts';
+import { CHANGES_LEVEL, QUEUE_LEVEL } from '../../../lib/contract/command-levels.ts';
 
 export const PUT_CONDITIONS = {
   /** The key must be restricted. The proposer checks that, under the epoch of the command. */
@@ -103,6 +103,8 @@ const EDIT_FIELDS = {
   dependsOn,
 };
 
+const SCHEDULE_FIELDS = { kind: oneOf(['auto-publish']), text, plan: addedAtLevel(4, PLAN), wait: addedAtLevel(QUEUE_LEVEL, WAIT) };
+
 const STEPS = {
   create: object<InferShape<typeof CREATE_FIELDS>>(CREATE_FIELDS),
   edit: object<InferShape<typeof EDIT_FIELDS>>(EDIT_FIELDS),
@@ -111,11 +113,8 @@ const STEPS = {
   approve: note('approve'),
   'request-changes': note('request-changes'),
   withdraw: note('withdraw'),
-  'auto-publish': object<{ readonly kind: 'auto-publish'; readonly text: string; readonly plan?: Plan | undefined }>({
-    kind: oneOf(['auto-publish']),
-    text,
-    plan: addedAtLevel(4, PLAN),
-  }),
+  'auto-publish': object<InferShape<typeof SCHEDULE_FIELDS>>(SCHEDULE_FIELDS),
+  'rollout-wait': WAIT_STEP,
   'cancel-auto-publish': note('cancel-auto-publish'),
   acknowledge: note('acknowledge'),
   close: note('close'),
@@ -155,6 +154,7 @@ export const PUBLISH_FIELDS = {
   /** With `silent`: what the metrics did not cover. */
   metricWarning: addedAtLevel(CHANGES_LEVEL, text),
   unchanged: UNCHANGED,
+  untested: addedAtLevel(QUEUE_LEVEL, UNTESTED),
 };
 export type PublishBody = { readonly type: 'publish-change' } & InferShape<typeof PUBLISH_FIELDS>;
 
@@ -215,6 +215,8 @@ export interface RequestHead {
   readonly whenApproved: Participant | null;
   /** With `whenApproved`: the plan of the rollout that starts then. */
   readonly plan?: Plan | undefined;
+  /** With `whenApproved`: what keeps the approved rollout from starting, and since when it has been waiting. */
+  readonly waiting?: (Wait & { readonly sinceMs: number }) | undefined;
   readonly rollout?: RolloutHead | undefined;
   readonly reverts: number | null;
   readonly origin?: RequestOrigin | undefined;
@@ -245,6 +247,8 @@ export interface RequestRow extends RequestHead {
   readonly waitsFor?: number | undefined;
   /** Set if the changes of the open request were edited after the start of its latest rollout. */
   readonly isRolloutOutdated?: true | undefined;
+  /** Of an open request: the cancellation or rollback that has ended the last attempt to publish this iteration. */
+  readonly stop?: Pick<StepRow, 'kind' | 'actorId' | 'actor' | 'text'> | undefined;
 }
 
 export interface RequestChangeRow extends ProposedChange {

@@ -20,6 +20,7 @@ import { LEVEL_6_SAMPLES } from '../testing/level-6.ts';
 import { LEVEL_7_SAMPLES } from '../testing/level-7.ts';
 import { LEVEL_9_SAMPLES } from '../testing/level-9.ts';
 import { LEVEL_10_SAMPLES } from '../testing/level-10.ts';
+import { LEVEL_11_SAMPLES } from '../testing/level-11.ts';
 import { replayLevel9 } from '../testing/level-9-log.ts';
 import { TABLES } from '../tables/table.ts';
 
@@ -92,6 +93,7 @@ const ADDED = [
   { level: 7, samples: LEVEL_7_SAMPLES },
   { level: 9, samples: LEVEL_9_SAMPLES },
   { level: 10, samples: LEVEL_10_SAMPLES },
+  { level: 11, samples: LEVEL_11_SAMPLES },
 ];
 
 test.each(ADDED)('what level $level adds is refused in a command of the level before', ({ level, samples }) => {

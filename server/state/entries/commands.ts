@@ -31,7 +31,7 @@ import { BATCH_OPERATIONS_MAX } from '../../../lib/contract/batch-limits.ts';
 import { CHANGES_LEVEL } from '../../../lib/contract/command-levels.ts';
 
 /** Maximum number of operations that a write below `CHANGES_LEVEL` can encode. */
-const RELEASED_OPERATIONS_MAX = 200;
+const OPERATIONS_MAX_LEVEL_9 = 200;
 
 const otherGroup = requiringLevel(2, text);
 
@@ -67,7 +67,7 @@ const operation = union<'op', Operation>('op', {
 
 const operations = checked(list(operation), (all, coding) => {
   const { length } = all;
-  const max = coding.level < CHANGES_LEVEL ? RELEASED_OPERATIONS_MAX : BATCH_OPERATIONS_MAX;
+  const max = coding.level < CHANGES_LEVEL ? OPERATIONS_MAX_LEVEL_9 : BATCH_OPERATIONS_MAX;
   if (length === 0 || length > max) coding.reject(`a write has 1 to ${max} operations, not ${length}`);
   // `apply` checks every operation against the state before the batch, which is only right for distinct keys.
   if (length > 1 && new Set(all.map(({ key }) => key)).size < length) coding.reject('a write names a key at most once, not twice');

@@ -20,6 +20,8 @@ interface ShortValue {
   readonly state: 'known' | 'unavailable' | 'purged' | 'restricted';
   /** Null unless it is known, and there was an entry. */
   readonly value: string | null;
+  /** When a revision was written, and in which group if it has moved. Absent up to 0.7.0. */
+  readonly written?: { readonly origin: string | null; readonly index: number; readonly timeMs: number };
 }
 
 export interface CompareQueries {
@@ -48,7 +50,7 @@ export interface CompareQueries {
     readonly q: { readonly path: string };
     readonly a: readonly { readonly consumer: string; readonly hlc: string; readonly before: string[]; readonly after: string[] }[];
   };
-  /** The short values among some revisions and proposed values, in their order, and among the first current entries. */
+  /** The short values among some revisions and proposed values, in their order, and the secrets that they may contain. */
   shortValues: {
     readonly q: {
       readonly namespace: string;
@@ -56,8 +58,16 @@ export interface CompareQueries {
         | { readonly revision: number }
         | { readonly request: number; readonly iteration: number }
       ))[];
+      /** The `secret` and earlier `restricted` patterns of the namespace's policies. Without them, any key may be a secret. */
+      readonly marks?: readonly { readonly path: string; readonly pattern: string }[];
     };
-    readonly a: { readonly rows: readonly ShortValue[]; readonly current: readonly ShortValue[] };
+    readonly a: {
+      readonly rows: readonly ShortValue[];
+      /** The retained values of keys that may be secrets, and those that the named requests propose. Up to 0.7.0, only current ones. */
+      readonly current: readonly ShortValue[];
+      /** Set if `current` has reached a limit. */
+      readonly isPartial?: boolean | undefined;
+    };
   };
   /** What the rollout of a request that began at a time has offered, without values. */
   rolloutAttempt: {

@@ -22,7 +22,7 @@ import { ABOVE_ALL_TEXT } from './bounds.ts';
 import type { ReadPoint } from './read-point.ts';
 import { hasWildcard } from '../../../lib/contract/scope.ts';
 import { auditPosition, prepareEntryIds } from '../audit-ids.ts';
-import { requestOf } from '../../../lib/contract/released-text.ts';
+import { requestOf } from '../../../lib/contract/text-v06.ts';
 
 const p = sql.placeholder;
 

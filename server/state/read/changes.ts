@@ -21,7 +21,7 @@ import type { TermTable } from './terms.ts';
 import { isPurged } from '../stored-value.ts';
 import { auditPosition, prepareEntryIds } from '../audit-ids.ts';
 import { COMMAND_EVENTS_MAX } from '../../../lib/contract/batch-limits.ts';
-import { requestOf } from '../../../lib/contract/released-text.ts';
+import { requestOf } from '../../../lib/contract/text-v06.ts';
 
 /** Maximum number of events that one call reads. One entry cannot write so many, so every call makes progress. */
 export const CHANGES_SCAN_ROWS = 2 * COMMAND_EVENTS_MAX;

@@ -1,4 +1,7 @@
 /** Reads what the rows of a timeline show beyond their audit events: the keys of a rollout, and short values. */
+import { matchesEntry } from '../../../lib/contract/coverage.ts';
+import { matchesRestricted } from '../../../lib/contract/restricted.ts';
+import { mayHaveSecretName } from '../../../lib/contract/secrets.ts';
 import { EncryptionError } from '../../libraries/encryption/envelope.ts';
 import type { Keyring } from '../../libraries/encryption/keyring.ts';
 import { prepareRequestStore } from '../change-requests/store.ts';
@@ -9,8 +12,9 @@ import { isPurged } from '../stored-value.ts';
 import type { Query, QueryResult } from '../types.ts';
 
 const SHORT_BYTES_MAX = 64;
-/** Number of current entries among which the secrets that a value may contain are sought. */
-const CURRENT_MAX = 2000;
+/** Limits of the search for the secrets that a value may contain. */
+const KEYS_MAX = 20_000;
+const REVISIONS_MAX = 5000;
 
 type QueryHandlers = { readonly [N in 'rolloutAttempt' | 'shortValues']: (query: Query<N>) => QueryResult<N> };
 type ShortValue = QueryResult<'shortValues'>['rows'][number];
@@ -32,22 +36,46 @@ export function prepareTimelineValues(
   keyring: Keyring,
 ): QueryHandlers {
   const requests = prepareRequestStore(db);
-  const selectCurrent = sqlite.prepare<[string], { key: string; revision: number }>(
-    `SELECT key, revision FROM entries WHERE namespace = ? AND deleted = 0 ORDER BY key LIMIT ${CURRENT_MAX}`,
-  );
+  const selectKeys = sqlite.prepare<[string], string>(`SELECT key FROM entries WHERE namespace = ? LIMIT ${KEYS_MAX + 1}`).pluck();
+  const selectRevisions = sqlite
+    .prepare<[string, string, number], number>(
+      'SELECT revision FROM revisions WHERE namespace = ? AND key = ? ORDER BY revision DESC LIMIT ?',
+    )
+    .pluck();
 
   function ofRevision(namespace: string, key: string, revision: number): ShortValue {
     const row = header(namespace, key, revision);
     if (revision === 0 || row?.deleted === 1) return { key, state: 'known', value: null };
     if (row === null || isPurged(row)) return { key, state: row === null ? 'unavailable' : 'purged', value: null };
-    return shortValue(key, row.bytes ?? 0, () => valueOf(row));
+    const written = { origin: row.origin, index: row.positionIndex, timeMs: row.timeMs };
+    return { ...shortValue(key, row.bytes ?? 0, () => valueOf(row)), written };
   }
 
-  function ofRequest(namespace: string, key: string, number: number, iteration: number): ShortValue {
-    const change = requests.changes({ namespace, number }, iteration).find((one) => one.key === key);
-    if (change?.op !== 'put') return { key, state: change?.op === 'delete' ? 'known' : 'unavailable', value: null };
-    if (change.isPurged) return { key, state: 'purged', value: null };
-    return shortValue(key, change.bytes, () => keyring.decrypt({ namespace, key }, requests.value({ namespace, number }, change)));
+  /** The values of an iteration whose keys are wanted. */
+  function ofRequest(namespace: string, number: number, iteration: number, isWanted: (key: string) => boolean): readonly ShortValue[] {
+    return requests.changes({ namespace, number }, iteration).flatMap((change): ShortValue | [] => {
+      const { key } = change;
+      if (!isWanted(key)) return [];
+      if (change.op !== 'put') return { key, state: change.op === 'delete' ? 'known' : 'unavailable', value: null };
+      if (change.isPurged) return { key, state: 'purged', value: null };
+      return shortValue(key, change.bytes, () => keyring.decrypt({ namespace, key }, requests.value({ namespace, number }, change)));
+    });
+  }
+
+  function possibleSecrets({ namespace, names, marks }: Query<'shortValues'>): Omit<QueryResult<'shortValues'>, 'rows'> {
+    const mayBeSecret = (key: string): boolean =>
+      mayHaveSecretName(key) ||
+      (marks?.some(({ path, pattern }) => matchesEntry(pattern, path, namespace, key, matchesRestricted)) ?? true);
+    const keys = selectKeys.all(namespace);
+    const stored: ShortValue[] = [];
+    for (const key of keys.filter(mayBeSecret)) {
+      if (stored.length > REVISIONS_MAX) break;
+      const revisions = selectRevisions.all(namespace, key, REVISIONS_MAX + 1 - stored.length);
+      stored.push(...revisions.map((revision) => ofRevision(namespace, key, revision)));
+    }
+    const iterations = new Map(names.flatMap((name) => ('request' in name ? [[`${name.request} ${name.iteration}`, name] as const] : [])));
+    const proposed = [...iterations.values()].flatMap(({ request, iteration }) => ofRequest(namespace, request, iteration, mayBeSecret));
+    return { current: [...stored, ...proposed], isPartial: keys.length > KEYS_MAX || stored.length > REVISIONS_MAX };
   }
 
   return {
@@ -61,11 +89,13 @@ export function prepareTimelineValues(
         changes: requests.changes({ namespace, number }, start.iteration).map(({ op, key, revision }) => ({ op, key, revision })),
       };
     },
-    shortValues: ({ namespace, names }) => ({
-      rows: names.map((name) =>
-        'revision' in name ? ofRevision(namespace, name.key, name.revision) : ofRequest(namespace, name.key, name.request, name.iteration),
-      ),
-      current: selectCurrent.all(namespace).map(({ key, revision }) => ofRevision(namespace, key, revision)),
-    }),
+    shortValues(query) {
+      const { namespace, names } = query;
+      const rows = names.map(({ key, ...name }): ShortValue => {
+        if ('revision' in name) return ofRevision(namespace, key, name.revision);
+        return ofRequest(namespace, name.request, name.iteration, (one) => one === key)[0] ?? { key, state: 'unavailable', value: null };
+      });
+      return { rows, ...possibleSecrets(query) };
+    },
   };
 }

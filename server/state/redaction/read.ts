@@ -4,7 +4,7 @@ import type { ReadPoint } from '../read/read-point.ts';
 import type { QueryResult, CommandResult, Query } from '../types.ts';
 import { checksumOf, spansOf, TEXT_COLUMNS } from './texts.ts';
 import { TEXT_TABLES, type TextTable } from './types.ts';
-import { userTextOffset } from '../../../lib/contract/released-text.ts';
+import { userTextOffset } from '../../../lib/contract/text-v06.ts';
 
 /** Maximum number of rows that one page examines, and of rows and occurrences from which it ends. */
 const SCAN_ROWS = 10_000;

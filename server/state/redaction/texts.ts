@@ -3,7 +3,7 @@ import { crc32c } from '@node-rs/crc32';
 import type { Database } from 'better-sqlite3';
 import { REDACTION_MASK } from '../../../lib/contract/redaction.ts';
 import type { TextRow, TextSpan, TextTable } from './types.ts';
-import { factRanges } from '../../../lib/contract/released-text.ts';
+import { factRanges } from '../../../lib/contract/text-v06.ts';
 
 interface TextColumn {
   readonly name: string;

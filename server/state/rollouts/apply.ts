@@ -1,7 +1,7 @@
 /** Applies the steps of a rollout, and rolls one back when another command invalidates its candidate. */
 import { SERVICES_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { failureText } from '../../../lib/contract/instances.ts';
-import { type RejectionReason, SELECTED_MAX, isActive, waivesMetrics } from '../../../lib/contract/rollouts.ts';
+import { ACTIVE_MAX, type RejectionReason, SELECTED_MAX, isActive, waivesMetrics } from '../../../lib/contract/rollouts.ts';
 import type { ApplyContext } from '../apply/context.ts';
 import { checkPublishable, outdatedKeys } from '../change-requests/publish.ts';
 import { actorOf, refuse, resultOf, storeHead } from '../change-requests/record.ts';
@@ -20,9 +20,7 @@ import {
 import { rolloutInstances } from './schema.ts';
 import type { RolloutHead, RolloutStep } from './types.ts';
 
-/** Maximum number of active rollouts in a group. Like the stored texts below, it is part of command level 4. */
-const ACTIVE_MAX = 100;
-
+/** Stored texts, which are part of command level 4. */
 const REJECTIONS: Readonly<Record<RejectionReason, string>> = {
   invalid: 'could not apply the new value',
   exited: 'exited with the new value',
@@ -97,10 +95,10 @@ function selectInstances(
 }
 
 function control(context: ApplyContext, head: RollingRequest, step: StepOf<'rollout-control'>): RequestResult {
-  const { action, cause: code, text, blamed, failure, immediate } = step;
+  const { action, cause: code, text, blamed, failure, immediate, automatic } = step;
   // The reason for `not-allowed` may describe a value, which those who read the audit log need not see.
   const shouldAuditText = context.progress.level >= SERVICES_LEVEL && code !== 'not-allowed';
-  const { state, cause, sequence } = head.rollout;
+  const { state, cause, sequence, resumeCount = 0 } = head.rollout;
   const resumed = { ...NEW_STAGE, state: 'running', stageSequence: sequence + 1 } as const;
   const waived = waivesMetrics(head.rollout) || undefined;
   const continued = state === 'paused' ? ({ waived, state: 'running', cause: null } as const) : { waived };
@@ -108,16 +106,20 @@ function control(context: ApplyContext, head: RollingRequest, step: StepOf<'roll
     case 'rollback':
       return rollBack(context, { ...head, rollout: { ...head.rollout, immediate } }, code, text, { blamed, failure });
     case 'pause':
-      if (state === 'paused') return resultOf(head);
+      // A pause that needs a user replaces one that would end by itself.
+      if (state === 'paused' && (cause?.automatic === undefined || automatic !== undefined)) return resultOf(head);
       return recordRollout(
         context,
-        updateRollout(context, head, { state: 'paused', cause: { code, text, blamed } }),
+        updateRollout(context, head, { state: 'paused', cause: { code, text, blamed, automatic } }),
         'rollout-pause',
         text,
         shouldAuditText ? `${code}: ${text}` : code,
       );
     case 'resume':
-      return state === 'running' ? resultOf(head) : recordRollout(context, updateRollout(context, head, resumed), 'rollout-resume');
+      if (state === 'running') return resultOf(head);
+      if (automatic === undefined) return recordRollout(context, updateRollout(context, head, resumed), 'rollout-resume');
+      if (cause?.automatic === undefined) return refuse('request-state', 'only a user can end this pause');
+      return recordRollout(context, updateRollout(context, head, { ...resumed, resumeCount: resumeCount + 1 }), 'rollout-resume', text);
     case 'advance':
       if (state === 'paused' && cause?.code !== 'unaffected' && cause?.code !== 'no-data')
         return refuse('request-state', 'the rollout is paused: resume it first');

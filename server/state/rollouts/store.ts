@@ -15,7 +15,7 @@ export function prepareRolloutStore(db: BetterSQLite3Database) {
   return {
     latest: prepareBy(db.select().from(rollouts), rollouts.namespace, 'namespace'),
     active: db
-      .select({ namespace: rollouts.namespace, state: rollouts.state })
+      .select({ namespace: rollouts.namespace, number: rollouts.number, state: rollouts.state })
       .from(rollouts)
       .where(inArray(rollouts.state, ['running', 'paused']))
       .prepare(),

@@ -10,7 +10,10 @@ import {
   type RejectionReason,
   type RolloutCause,
   type RolloutState,
+  WAIT_CAUSES,
+  type Wait,
 } from '../../../lib/contract/rollouts.ts';
+import { QUEUE_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { FAILURE_SOURCES, type Failure } from '../../../lib/contract/instances.ts';
 import type { CandidateChange } from '../../../lib/contract/schemas/rollouts.ts';
 import {
@@ -26,6 +29,8 @@ import {
   object,
   oneOf,
   optionalAs,
+  requiringLevel,
+  setFlag,
   text,
 } from '../commands/fields.ts';
 import { fail } from '../codec-fields.ts';
@@ -88,6 +93,15 @@ export type SelectedInstance = InferShape<typeof INSTANCE_FIELDS>;
 /** Like `object`, with a type in which added fields are optional. */
 const fields = <S>(shape: S): Field<InferShape<S>> => object<InferShape<S>>(shape as never);
 
+export const WAIT = object<Wait>({ cause: oneOf(WAIT_CAUSES), namespace: text, number: nullable(count) });
+
+/** Stores what a request with `whenApproved` waits for; null once it lacks approvals again. It adds no step to the request. */
+export const WAIT_STEP = requiringLevel(QUEUE_LEVEL, object({ kind: oneOf(['rollout-wait']), wait: nullable(WAIT) }));
+
+/** Consumers that had no instances: their number, and the first names. */
+export const UNTESTED = object({ names: list(text), count });
+export type Untested = Infer<typeof UNTESTED>;
+
 export const ROLLOUT_STEPS = {
   'rollout-start': object({ kind: oneOf(['rollout-start']), plan: PLAN, history: text, approvals: list(text) }),
   /** Begins a stage, or adds instances to the current one. With `repeats`, the current stage begins again. */
@@ -101,7 +115,10 @@ export const ROLLOUT_STEPS = {
     instances: list(fields(INSTANCE_FIELDS)),
     repeats: addedAtLevel(7, flag),
   }),
-  /** `blamed` are the instances that were silent or too slow, and `failure` is the failing check of the first. */
+  /**
+   * `blamed` are the instances that were silent or too slow, and `failure` is the failing check of the first. `automatic` marks a pause that
+   * the driver may end, and the resume that does so.
+   */
   'rollout-control': fields({
     kind: oneOf(['rollout-control']),
     id: text,
@@ -112,6 +129,7 @@ export const ROLLOUT_STEPS = {
     blamed: list(text),
     failure: addedAtLevel(7, FAILURE),
     immediate: addedAtLevel(7, flag),
+    automatic: addedAtLevel(QUEUE_LEVEL, setFlag),
   }),
   /** `healthy` is set for an instance that has shut down, if its health is known. */
   'rollout-report': fields({
@@ -157,11 +175,16 @@ export interface RolloutHead {
   readonly silent?: readonly string[] | undefined;
   /** What the metrics of the last stage did not cover. */
   readonly metricWarning?: string | undefined;
+  readonly untested?: Untested | undefined;
+  /** How often the driver has resumed it. */
+  readonly resumeCount?: number | undefined;
   readonly cause: {
     readonly code: RolloutCause;
     readonly text: string;
     readonly blamed: readonly string[];
     readonly failure?: Failure | undefined;
+    /** Whether the driver may end this pause. */
+    readonly automatic?: true | undefined;
   } | null;
 }
 
@@ -194,5 +217,9 @@ export interface RolloutQueries {
     readonly q: { readonly namespace: string; readonly number: number | null; readonly known: RolloutBasis | null };
     readonly a: { readonly rollout: RolloutRow | null } | null;
   };
-  activeRollouts: { readonly q: object; readonly a: readonly { readonly namespace: string; readonly state: RolloutState }[] };
+  /** Nodes up to 0.7.0 leave out `number`. */
+  activeRollouts: {
+    readonly q: object;
+    readonly a: readonly { readonly namespace: string; readonly state: RolloutState; readonly number?: number | undefined }[];
+  };
 }

@@ -6,7 +6,7 @@ import { ENTRY_TYPES, type EntryType } from '../../../lib/contract/model.ts';
 import type { ConfState, Entry } from '../../raft/types.ts';
 import { encodeCommand } from '../codec.ts';
 import type { Genesis } from '../genesis.ts';
-import { SqliteStateMachine } from '../sqlite-state-machine.ts';
+import type { SqliteStateMachine } from '../sqlite-state-machine.ts';
 import type { MemberInfo } from '../member-info.ts';
 import type {
   Actor,
@@ -21,6 +21,7 @@ import type {
   QueryName,
   StateReader,
 } from '../types.ts';
+import { newState } from './new-state.ts';
 
 export const CONF_STATE: ConfState = { voters: ['n1@i1'], learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false };
 
@@ -115,7 +116,7 @@ export class Harness {
   readonly machine: SqliteStateMachine;
   readonly reader: StateReader;
 
-  constructor(machine: SqliteStateMachine = SqliteStateMachine.open(':memory:', { create: GENESIS })) {
+  constructor(machine: SqliteStateMachine = newState(GENESIS)) {
     this.machine = machine;
     this.log.level = Math.max(1, machine.level());
     this.reader = machine.reader();

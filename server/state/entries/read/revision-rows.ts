@@ -9,7 +9,7 @@ import type { EntryRow, RevisionRow } from '../../types.ts';
 import { verifiedValue } from '../../value-hash.ts';
 import type { Stored } from '../../../libraries/encryption/envelope.ts';
 import { isPurged, plaintextBytesIn, storedIn } from '../../stored-value.ts';
-import { isTypeFromFile } from '../../../../lib/contract/released-text.ts';
+import { isTypeFromFile } from '../../../../lib/contract/text-v06.ts';
 
 /** All columns of a revision except its value. */
 export const revisionFields = {
