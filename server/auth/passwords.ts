@@ -11,18 +11,23 @@ const QUEUED_MAX = 32;
 export class Passwords {
   #queueTail: Promise<unknown> = Promise.resolve();
   #queueLength = 0;
+  readonly #cost: string;
+
+  constructor(cost = COST) {
+    this.#cost = cost;
+  }
 
   get isBusy(): boolean {
     return this.#queueLength >= QUEUED_MAX;
   }
 
   async hash(password: string, salt: Uint8Array): Promise<string> {
-    return this.#derive(password, `${COST}$${Buffer.from(salt).toString('hex')}`);
+    return this.#derive(password, `${this.#cost}$${Buffer.from(salt).toString('hex')}`);
   }
 
   /** @param storedHash null for an unknown user, which takes as long as a wrong password */
   async verify(password: string, storedHash: string | null): Promise<boolean> {
-    const derived = await this.#derive(password, storedHash?.slice(0, storedHash.lastIndexOf('$')) ?? `${COST}$00`);
+    const derived = await this.#derive(password, storedHash?.slice(0, storedHash.lastIndexOf('$')) ?? `${this.#cost}$00`);
     return storedHash !== null && timingSafeEqual(Buffer.from(derived), Buffer.from(storedHash));
   }
 

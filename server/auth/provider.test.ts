@@ -111,6 +111,28 @@ test('sends client credentials that a provider need not decode, in the header or
   expect(new URLSearchParams(issuer.tokenRequest?.body).get('client_secret')).toBe('x-._~y');
 });
 
+const CHALLENGE = { 'www-authenticate': 'Basic realm="provider"' };
+
+test.each([
+  [401, CHALLENGE, { error: 'invalid_client' }, 'invalid_client'],
+  [401, CHALLENGE, null, 'status 401'],
+  [400, {}, { error: 'invalid_client', error_description: 'The secret has expired' }, 'The secret has expired'],
+  [401, {}, { error: 'unauthorized_client' }, 'unauthorized_client'],
+])("names the settings if the provider refuses the client's credentials with %i %j %j", async (status, headers, body, reason) => {
+  issuer.tokenRefusal = { status, headers, body };
+  const message = `^the provider refused the client's credentials \\(${reason}\\).*oidc-client-secret.*oidc-client-auth: client_secret_post`;
+  await expect(signIn('')).rejects.toMatchObject({ kind: 'refused', message: expect.stringMatching(message) as string });
+});
+
+test.each([
+  [400, {}],
+  [400, CHALLENGE],
+  [401, CHALLENGE],
+])('does not blame the credentials for a refused code with %i %j', async (status, headers) => {
+  issuer.tokenRefusal = { status, headers, body: { error: 'invalid_grant' } };
+  await expect(signIn('')).rejects.toMatchObject({ kind: 'refused', message: 'the provider says: invalid_grant' });
+});
+
 test('uses the ID token alone if UserInfo rejects the access token, but not if UserInfo is down', async () => {
   issuer.userInfoStatus = 401;
   expect(await signIn(await issuer.token(claims()))).toMatchObject({ subject: 'ann' });

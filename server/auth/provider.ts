@@ -8,6 +8,7 @@ import type { MonotonicMs } from '../clock/clock.ts';
 import type { OidcSettings } from './oidc-settings.ts';
 import { type Claims, claimOf } from './access-rules.ts';
 import { ProviderError } from './provider-error.ts';
+import { tokenRefusalOf } from './token-refusal.ts';
 import { fetchWithCa } from '../libraries/outbound/fetch.ts';
 
 /** Time after which a provider without a response counts as down. */
@@ -84,7 +85,9 @@ export class Provider {
     return this.#withProviderErrors(async () => {
       const configuration = await this.#configuration();
       const checks = { expectedState: state, expectedNonce: nonce, pkceCodeVerifier: verifier, idTokenExpected: true };
-      const tokens = await oidc.authorizationCodeGrant(configuration, callback, checks);
+      const tokens = await oidc.authorizationCodeGrant(configuration, callback, checks).catch(async (cause: unknown) => {
+        throw (await tokenRefusalOf(cause, this.#settings)) ?? cause;
+      });
       const idClaims = tokens.claims();
       if (idClaims === undefined) throw new ProviderError('refused', 'the provider has sent no ID token');
       const userInfo = await this.#userInfo(configuration, tokens.access_token, idClaims.sub);

@@ -24,6 +24,7 @@ export function isStale(cutOff: boolean, behindMs: number): boolean {
 
 /**
  * Whether a replica has been stale for longer than an election takes. `stalledMs` is how long it has known of a commit without applying it.
+ * All times are running time: a process that was paused has not looked for a leader meanwhile.
  *
  * @param openMs time since this process opened the replica
  */

@@ -92,7 +92,7 @@ export interface GroupView {
   readonly behindMs: number;
   /** Whether the state may be outdated, as `staleness.ts` defines it. */
   readonly stale: boolean;
-  /** Whether it has been stale for longer than an election takes. */
+  /** Whether it has been stale for longer than an election takes. Time in which the process was paused does not count. */
   readonly longStale: boolean;
 }
 

@@ -1,6 +1,6 @@
 /** The Fastify application that serves a table of routes. */
 import type { IncomingMessage } from 'node:http';
-import Fastify, { type FastifyInstance, LogController } from 'fastify';
+import Fastify, { type FastifyBaseLogger, type FastifyInstance, LogController } from 'fastify';
 import { withNamesInPath } from '../../lib/contract/api-paths.ts';
 import { ServiceError } from '../services/errors.ts';
 import { authenticateRequest } from './authenticate-request.ts';
@@ -22,12 +22,13 @@ export function createApp<A extends ApiRuntime>(
   api: A,
   routes: readonly ApiRoute<A>[],
   targetOf: (request: IncomingMessage) => string,
+  logger: FastifyBaseLogger,
 ): FastifyInstance {
   const app = Fastify({
-    loggerInstance: api.logger,
+    loggerInstance: logger,
     logController: new LogController({ disableRequestLogging: true }),
     // Requests are not logged, and errors are logged here with the request's id, so a logger per request would only cost time.
-    childLoggerFactory: (logger) => logger,
+    childLoggerFactory: (parent) => parent,
     trustProxy: api.settings.trustedProxies.length > 0 && [...api.settings.trustedProxies],
     genReqId: requestIdOf,
     bodyLimit: SMALL_BODY_BYTES_MAX,

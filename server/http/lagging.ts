@@ -2,7 +2,7 @@
 import { PROBLEMS, type ProblemCode } from '../../lib/contract/problems.ts';
 import type { Call, Fallback } from '../services/call.ts';
 import type { Services } from '../services/context.ts';
-import { ServiceError } from '../services/errors.ts';
+import { ServiceError, writeOutcomeUnknown } from '../services/errors.ts';
 import { CLUSTER_GROUP } from '../services/routing/placement.ts';
 import type { Caller } from './request-context.ts';
 import type { AnyRoute } from './route.ts';
@@ -64,6 +64,6 @@ function hidesEarlierStep({ code, cause }: ServiceError, { written }: Fallback):
 
 function withWriteOutcome({ code, message, extras }: ServiceError, { written }: Fallback): ServiceError {
   if (written === null) return new ServiceError(code, `${message}; nothing was changed`, extras);
-  const detail = `the change was made, at least in part, but the request could not be completed (${message}): retry it with the same Idempotency-Key`;
-  return new ServiceError('write-outcome-unknown', detail, { ...written, retryAfterMs: 250 });
+  const reason = `the change was made, at least in part, but the request could not be completed (${message})`;
+  return writeOutcomeUnknown(reason, 'retry it with the same Idempotency-Key', { ...written, partial: true });
 }

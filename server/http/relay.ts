@@ -5,7 +5,7 @@ import { MAX_WAIT_MS_DEFAULT } from '../../lib/contract/headers.ts';
 import { decodePrincipal, encodePrincipal } from '../auth/principal.ts';
 import type { RelayResponse, RelayRequest } from '../engine/types.ts';
 import type { Call } from '../services/call.ts';
-import { ServiceError } from '../services/errors.ts';
+import { ServiceError, writeOutcomeUnknown } from '../services/errors.ts';
 import { NODE_METHOD_HEADER } from '../services/late-credentials.ts';
 import { handleRemote } from '../services/routing/remote-handler.ts';
 import { GROUP_METHOD, withAuthenticatedIndex } from '../services/routing/remote.ts';
@@ -133,15 +133,8 @@ function isWrite(request: ApiRequest): boolean {
 }
 
 function outcomeUnknown(node: string, idempotencyKey: string): ServiceError {
-  return new ServiceError(
-    'write-outcome-unknown',
-    `${node} was asked, but no answer came back: repeat the request with the Idempotency-Key in this problem`,
-    {
-      node,
-      idempotencyKey,
-      retryAfterMs: 250,
-    },
-  );
+  const advice = 'repeat the request with the Idempotency-Key in this problem';
+  return writeOutcomeUnknown(`${node} was asked, but no answer came back`, advice, { node, idempotencyKey });
 }
 
 /** The request's address without the parameters that only this node has to obey. */

@@ -198,10 +198,12 @@ export function sendProblem(
   }
   const error = toServiceError(failure);
   if (error.code === 'internal-error') api.logger.error({ requestId: request.id, err: error.cause ?? error }, 'a request failed');
-  const problem = problemOf(error.code, error.message, request.id, error.extras);
+  const { decidedAt } = error;
+  // A step of a request may have a key of its own, or none.
+  const isRecorded = typeof decidedAt?.recordedUnder === 'string' && decidedAt.recordedUnder === header(request.raw, 'idempotency-key');
+  const problem = problemOf(error.code, error.message, request.id, isRecorded ? { ...error.extras, recorded: true } : error.extras);
   const headers: HeaderList = [];
   headers.push('cache-control', NO_STORE, 'vary', VARY, 'content-type', PROBLEM_TYPE);
-  const { decidedAt } = error;
   // The state that decided the request is known even if this node's replica has left service since. What the replica has now is not.
   const isStateKnown = decidedAt !== null || error.read !== null || api.services.engine.view(CLUSTER_GROUP).condition === 'ok';
   if (caller !== null && isStateKnown) {

@@ -1,5 +1,5 @@
 /** Objects that all routes of one API application share. A feature that has objects of its own extends `ApiRuntime`. */
-import type { FastifyBaseLogger } from 'fastify';
+import type { EventLog } from '../../lib/contract/log-line.ts';
 import type { OidcSettings } from '../auth/oidc-settings.ts';
 import type { Authenticator } from '../auth/authenticate.ts';
 import type { Principal } from '../auth/principal.ts';
@@ -48,7 +48,7 @@ export interface ApiRuntime {
   readonly metrics: ApiMetrics;
   readonly headers: VersionHeaders;
   readonly staleConnections: StaleConnections;
-  readonly logger: FastifyBaseLogger;
+  readonly logger: EventLog;
   /** Principals of relayed requests by the nonce of the injected request. Each is removed when its request arrives. */
   readonly relayed: Map<string, Principal>;
   /** Handlers of relayed requests that features send between nodes, by a method that HTTP does not have. */

@@ -1,4 +1,5 @@
 /** Runs one job for as long as a node's API runs: at the leader of `default` when its state has changed, and again while work is left. */
+import { SYSTEM_TIMERS, type Timers } from '../engine/timers.ts';
 import type { Engine } from '../engine/types.ts';
 
 export interface Job {
@@ -19,7 +20,8 @@ export class JobScheduler {
   readonly #engine: Pick<Engine, 'onApplied' | 'onCommonApplied'>;
   readonly #job: Job;
   readonly #onFailure: (error: unknown) => void;
-  #timer: NodeJS.Timeout | null = null;
+  readonly #timers: Timers;
+  #cancelTimer: (() => void) | null = null;
   #unsubscribeCommon: (() => void) | null = null;
   #unsubscribeWrites: (() => void) | null = null;
   #isRunning = false;
@@ -30,10 +32,16 @@ export class JobScheduler {
   /** Failure of the last round; empty if it had none. A failure that repeats, as on a full disk, is reported once. */
   #failure = '';
 
-  constructor(engine: Pick<Engine, 'onApplied' | 'onCommonApplied'>, job: Job, onFailure: (error: unknown) => void) {
+  constructor(
+    engine: Pick<Engine, 'onApplied' | 'onCommonApplied'>,
+    job: Job,
+    onFailure: (error: unknown) => void,
+    timers = SYSTEM_TIMERS,
+  ) {
     this.#engine = engine;
     this.#job = job;
     this.#onFailure = onFailure;
+    this.#timers = timers;
   }
 
   start(): void {
@@ -43,7 +51,7 @@ export class JobScheduler {
   stop(): void {
     this.#isStopped = true;
     this.#unsubscribe();
-    if (this.#timer !== null) clearTimeout(this.#timer);
+    this.#cancelTimer?.();
   }
 
   /**
@@ -69,9 +77,8 @@ export class JobScheduler {
 
   #schedule(ms: number): void {
     if (this.#isStopped) return;
-    if (this.#timer !== null) clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => void this.#run(), ms);
-    this.#timer.unref();
+    this.#cancelTimer?.();
+    this.#cancelTimer = this.#timers.after(ms, () => void this.#run());
   }
 
   async #run(): Promise<void> {

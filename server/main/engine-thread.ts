@@ -204,6 +204,7 @@ export function nodeOptions(data: ConsensusThreadData, files: NodeFiles): Omit<N
     url: settings.advertiseUrl,
     version,
     readyLagEntriesMax: settings.readyLagEntriesMax,
+    defersFinalization: !settings.autoFinalize,
     seedKeyHash,
     retention: { revisionsPerKey: historyKeep.revisionsMax, revisionsMs: historyKeep.ageMsMax, auditMs: auditKeepMs },
     runtime,

@@ -18,7 +18,7 @@ const host = '127.0.0.1';
 
 const CLIENTS: Readonly<Record<string, (port: number, caFile: string) => Promise<unknown>>> = {
   'an issuer': (port, caFile) => fetchWithCa(`https://${host}:${port}`, {}, caFile),
-  etcd: (port, caFile) => new GrpcEndpoint(`etcds://${host}:${port}?ca=${caFile}`).call('KV/Range', {}, null, 60_000),
+  etcd: (port, caFile) => new GrpcEndpoint(`etcds://${host}:${port}?ca=${caFile}`).call('KV/Range', {}, null, { timeoutMs: 60_000 }),
   'a webhook': (port, caFile) => {
     vi.stubEnv('NODE_EXTRA_CA_CERTS', caFile);
     const request = { url: `https://${host}:${port}`, timeoutMs: 60_000, signal: new AbortController().signal, allow: [host] };

@@ -1,11 +1,27 @@
 import pino from 'pino';
+import { RESERVED_LOG_NAMES } from '../../lib/contract/log-line.ts';
 import type { NodeSettings } from '../libraries/config/node-settings.ts';
 import { LOG_REDACTION } from '../http/logging.ts';
 
+/** Types cannot see the fields of libraries, or of an untyped object. Throwing would lose the line, so a reserved name gets a prefix. */
+function withoutReservedNames(fields: Record<string, unknown>): Record<string, unknown> {
+  const reserved: readonly string[] = RESERVED_LOG_NAMES;
+  return Object.fromEntries(Object.entries(fields).map(([name, value]) => [reserved.includes(name) ? `_${name}` : name, value]));
+}
+
 /** Creates the logger of a node, which writes JSON lines to standard error. */
-export function nodeLogger(settings: NodeSettings): pino.Logger {
+export function nodeLogger(
+  settings: Pick<NodeSettings, 'id' | 'logLevel'>,
+  destination: pino.DestinationStream = pino.destination({ dest: 2, sync: true }),
+): pino.Logger {
   return pino(
-    { level: settings.logLevel, base: { node: settings.id }, redact: LOG_REDACTION, timestamp: pino.stdTimeFunctions.isoTime },
-    pino.destination({ dest: 2, sync: true }),
+    {
+      level: settings.logLevel,
+      base: { node: settings.id },
+      redact: LOG_REDACTION,
+      timestamp: pino.stdTimeFunctions.isoTime,
+      formatters: { log: withoutReservedNames },
+    },
+    destination,
   );
 }

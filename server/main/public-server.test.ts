@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { Agent, get as getHttp, type IncomingMessage, request as requestHttp, type ServerResponse } from 'node:http';
+import { Agent, get as getHttp, type IncomingMessage, request as requestHttp, type Server, type ServerResponse } from 'node:http';
 import { get as getHttps } from 'node:https';
 import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -123,7 +123,12 @@ describe('the public port', () => {
     'disconnects hundreds of clients that never end their headers, and answers everybody else meanwhile',
     { timeout: 60_000 },
     async () => {
-      const port = await serve(null);
+      let server: Server | undefined;
+      const routing = (request: IncomingMessage, response: ServerResponse): void => {
+        ({ server } = request.socket as Socket & { server: Server });
+        response.end('ok');
+      };
+      const port = await serve(null, {}, null, { api: { routing } as PublicServerOptions['api'] });
       const slow = Array.from({ length: SLOW }, () => connect(port, HOST));
       ends.push(() => slow.forEach((socket) => socket.destroy()));
       const received = slow.map(async (socket: Socket) => {
@@ -140,6 +145,9 @@ describe('the public port', () => {
         const { statusCode } = await responseOf(getHttp({ host: HOST, port, path: '/health', agent: false }));
         expect(statusCode).toBe(200);
       }
+      // Node.js has no timers to inject, so the limit is shortened instead of awaited.
+      expect(server?.headersTimeout).toBe(10_000);
+      server!.headersTimeout = 1;
       expect(new Set(await Promise.all(received))).toEqual(new Set(['HTTP/1.1 408 Request Timeout']));
     },
   );

@@ -38,6 +38,24 @@ test.each(Object.entries(FILES))('a damaged or missing %s is found, unless its r
   expect(recheck()).toBe('');
 });
 
+test.each(['ca', 'cert', 'key'] as const)('a damaged, empty or missing %s of etcd is found', (name) => {
+  const cwd = folder();
+  const files = { ca, cert, key };
+  for (const [file, content] of Object.entries(files)) writeFileSync(join(cwd, file), content);
+  const query = Object.keys(files).map((file) => `${file}=${join(cwd, file)}`);
+  const argv = ['--log', `etcds://confman@127.0.0.1:2379?${query.join('&')}`];
+  const { recheck } = checkedSettings({ argv, env: { CONFMAN_CLUSTER_SECRET: SECRET }, cwd });
+  const foreign = name === 'ca' ? [] : [new TestAuthority().issue('n2')[name]];
+  for (const content of [files[name].slice(0, 100), '', ...foreign]) {
+    writeFileSync(join(cwd, name), content);
+    expect(recheck()).toContain('log: the TLS files of 127.0.0.1:2379');
+  }
+  rmSync(join(cwd, name));
+  expect(recheck()).toContain('ENOENT');
+  writeFileSync(join(cwd, name), files[name]);
+  expect(recheck()).toBe('');
+});
+
 test('files that only the next start would use are checked, and a pipe is not read again', () => {
   const cwd = folder();
   const config = join(cwd, 'config');

@@ -2,6 +2,7 @@
 import { X509Certificate } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
+import { tlsFilesError } from '../external-log/etcd/tls-files.ts';
 import { checkCertificates } from '../libraries/config/certificate-files.ts';
 import { loadNodeSettings, type NodeSources } from '../libraries/config/load-node-settings.ts';
 import type { NodeSettings } from '../libraries/config/node-settings.ts';
@@ -31,7 +32,8 @@ export function checkedSettings(sources: NodeSources): CheckedSettings {
       const env = { ...sources.env, CONFMAN_CLUSTER_SECRET_ACCEPTED_FILE: undefined };
       const { tls, peerTls, oidc } = loadNodeSettings({ ...sources, env, readSetting });
       if (!isDeepStrictEqual([tls, peerTls], [settings.tls, settings.peerTls])) checkCertificates({ tls, peerTls, oidc: null });
-      return oidcCaError(oidc?.caFile ?? null);
+      // With PostgreSQL, each node logs in regularly, which tries the files.
+      return [oidcCaError(oidc?.caFile ?? null), ...settings.log.map(tlsFilesError)].filter((error) => error !== '').join('\n');
     } catch (error) {
       const faults = error instanceof SettingsError ? error.faults : [String(error)];
       return faults.filter((fault) => !fault.startsWith(`encryption-key-file: ${settings.encryptionKeyFile}:`)).join('\n');

@@ -1,5 +1,6 @@
 import type { MessagePort } from 'node:worker_threads';
 import type { NodeSettings } from '../libraries/config/node-settings.ts';
+import type { LogFields } from '../../lib/contract/log-line.ts';
 import type { EngineClientInit } from '../node/threads/protocol.ts';
 import type { PortLoad } from './overload-watch.ts';
 
@@ -32,7 +33,7 @@ export type FromConsensus =
       readonly type: 'log';
       readonly level: 'debug' | 'info' | 'warn' | 'error';
       readonly event: string;
-      readonly fields: Readonly<Record<string, unknown>>;
+      readonly fields: LogFields;
     }
   /** The state of this node is no longer valid. The node must start again on the same data directory. */
   | { readonly type: 'begin-anew'; readonly reason: string }

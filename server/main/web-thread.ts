@@ -38,8 +38,9 @@ async function run(): Promise<void> {
   const app = next({ dev: false, dir: root, quiet: true });
   await app.prepare();
   const handle = app.getRequestHandler();
-  // The main thread is the only client, and has already checked sizes and times. Limits here must not be stricter than there.
-  const server = createServer(HTTP_SERVER_OPTIONS, (request, response) => void handle(request, response));
+  // The main thread is the only client, and limits sizes and times. A timeout here would count the time that this thread is busy.
+  const options = { ...HTTP_SERVER_OPTIONS, headersTimeout: 0, requestTimeout: 0 };
+  const server = createServer(options, (request, response) => void handle(request, response));
   // The main thread keeps its connections open. If the server closed one just as it is used again, a request would fail.
   server.keepAliveTimeout = 0;
   server.listen(socketPath, () => post({ type: 'listening' }));

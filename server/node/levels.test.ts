@@ -37,7 +37,7 @@ function state(change: Partial<PeerState>): PeerState {
 const members = ['n1', 'n2', 'n3'].map((name) => ({ id: `${name}@i`, name, incarnation: 'i', peer: `${name}:1`, url: `http://${name}` }));
 
 function common(peers: Readonly<Record<string, PeerState | null>>): number | null {
-  return commonMemberLevel('n1', members, { state: (name) => peers[name] ?? null });
+  return commonMemberLevel({ name: 'n1' }, members, { state: (name) => peers[name] ?? null })?.level ?? null;
 }
 
 describe('the level of a cluster', () => {
@@ -47,7 +47,7 @@ describe('the level of a cluster', () => {
     expect(common({ n2: newer, n3: state({ hello: hello('n3', 0) }) })).toBe(0);
     expect(common({ n2: newer, n3: state({ hello: hello('n3', NEXT), connected: false }) })).toBeNull();
     expect(common({ n2: newer, n3: null })).toBeNull();
-    expect(commonMemberLevel('n1', members.slice(0, 1), { state: () => null })).toBe(COMMAND_LEVEL_MAX);
+    expect(commonMemberLevel({ name: 'n1' }, members.slice(0, 1), { state: () => null })?.level).toBe(COMMAND_LEVEL_MAX);
   });
 
   test('is the lowest that its members advertise', () => {

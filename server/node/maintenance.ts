@@ -5,14 +5,17 @@
 import { FIRST_KEY_ID } from '../../lib/contract/names.ts';
 import type { ProposeOutcome } from '../engine/types.ts';
 import { encodeCommand } from '../state/codec.ts';
-import type { CommandBody } from '../state/types.ts';
+import type { CommandBody, StateMachine } from '../state/types.ts';
 import type { NodeGroups } from './node-groups.ts';
 import type { Logger, Runtime } from './runtime.ts';
 import type { EncryptionReporter } from './node-encryption.ts';
 import { ENCRYPTION_LEVEL } from '../../lib/contract/command-levels.ts';
+import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
+import { DEFERRABLE_LEVEL } from '../../lib/contract/upgrades.ts';
+import type { CommonLevel } from './levels.ts';
 
 export interface MaintenanceOptions {
-  readonly groups: Pick<NodeGroups, 'leads' | 'machine' | 'propose'>;
+  readonly groups: Pick<NodeGroups, 'leads' | 'machine' | 'propose' | 'view'>;
   readonly runtime: Runtime;
   readonly group: string;
   /** Hash of the first API key, for the main group; null for groups without keys. */
@@ -20,10 +23,11 @@ export interface MaintenanceOptions {
   readonly encryption?: EncryptionReporter | undefined;
   readonly retention: { readonly revisionsPerKey: number; readonly revisionsMs: number; readonly auditMs: number };
   /** Returns the highest command level that all members know; null while that is unknown. */
-  readonly commonLevel: () => number | null;
+  readonly commonLevel: () => CommonLevel | null;
   readonly logger: Logger;
 }
 
+/** Shortest time between two attempts to raise the level. */
 const RAISE_EVERY_MS = 1_000;
 const EXPIRE_EVERY_MS = 60_000;
 /** Interval between two expiries in a group whose log has not grown since. Its rows only become older. */
@@ -95,25 +99,38 @@ export class Maintenance {
     if (seedKeyHash === null || this.#isSeeding || !this.#isLeader() || !this.#awaitsSeed()) return;
     // Nobody can write before there is an API key, so a cluster whose seed activates an encryption key never stores plaintext.
     const encryptionKeyId = encryption?.()?.keyIds[0];
-    if (encryptionKeyId !== undefined && (commonLevel() ?? 0) < ENCRYPTION_LEVEL) return;
+    if (encryptionKeyId !== undefined && (commonLevel()?.level ?? 0) < ENCRYPTION_LEVEL) return;
     this.#isSeeding = true;
     this.#propose({ type: 'seed', keyId: FIRST_KEY_ID, name: 'admin', secretHash: seedKeyHash, encryptionKeyId }, () => {
       this.#isSeeding = false;
     });
   }
 
-  /** Raises the command level once every member runs a program that knows the next one. */
+  /** Level that the group may have now; null if it has to keep its own. */
+  #targetLevel(machine: StateMachine): number | null {
+    const { groups, group, commonLevel } = this.#options;
+    // The other groups follow, so that one entry finalizes an upgrade, and no group is ever ahead of the level that the status shows.
+    if (group !== DEFAULT_GROUP) return groups.machine(DEFAULT_GROUP)?.level() ?? null;
+    const common = commonLevel();
+    if (common === null) return null;
+    const looksNew = machine.level() < DEFERRABLE_LEVEL;
+    if (looksNew && !common.isDeferred) return common.level;
+    // A leader that still applies the entries of earlier terms may miss a member, or take an old cluster for a new one.
+    const hasCaughtUp = machine.applied().term === groups.view(group).term;
+    return hasCaughtUp && (looksNew || !common.isDeferred) ? common.level : null;
+  }
+
   #raiseLevel(): void {
-    const { groups, group, runtime, commonLevel, logger } = this.#options;
-    if (this.#isRaising || this.#isSeeding || runtime.monotonicMs() < this.#nextRaiseMs || !this.#isLeader()) return;
-    this.#nextRaiseMs = runtime.monotonicMs() + RAISE_EVERY_MS;
+    const { groups, group, runtime, logger } = this.#options;
     const machine = groups.machine(group);
-    const level = commonLevel();
-    if (machine === null || level === null || level <= machine.level()) return;
+    if (machine === null || this.#isRaising || this.#isSeeding || runtime.monotonicMs() < this.#nextRaiseMs) return;
+    const level = this.#targetLevel(machine);
+    if (level === null || level <= machine.level()) return;
+    this.#nextRaiseMs = runtime.monotonicMs() + RAISE_EVERY_MS;
     this.#isRaising = true;
     this.#propose({ type: 'raise-level', level }, (outcome) => {
       this.#isRaising = false;
-      if (outcome.kind === 'applied') logger('info', 'level-raised', { group, level });
+      if (outcome.kind === 'applied') logger('info', 'level-raised', { group, commandLevel: level });
     });
   }
 

@@ -1,3 +1,4 @@
+import type { LogFields, LogLevel } from '../../lib/contract/log-line.ts';
 import type { Clock } from '../clock/clock.ts';
 
 /**
@@ -16,7 +17,5 @@ export interface Runtime extends Clock {
   after(delayMs: number, run: () => void): () => void;
 }
 
-export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
-
 /** Writes a structured log line: an event in stable kebab-case words, and its fields. These never contain secrets or values. */
-export type Logger = (level: LogLevel, event: string, fields?: Readonly<Record<string, unknown>>) => void;
+export type Logger = (level: LogLevel, event: string, fields?: LogFields) => void;

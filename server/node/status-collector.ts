@@ -1,6 +1,7 @@
 /** Collects the reports of all nodes within a time limit, and remembers the last one of each. */
 import { readFileSync } from 'node:fs';
 import type { ClusterStatus, Reason } from '../../lib/contract/cluster.ts';
+import { COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
 import type { PeerTransport } from '../peers/types.ts';
 import { packEnvelope, unpackEnvelope } from './envelope.ts';
 import { KeyExpiryWatch } from './key-expiry-watch.ts';
@@ -27,6 +28,7 @@ export interface StatusCollectorOptions {
   readonly electionTimeoutMs: number;
   readonly url: string;
   readonly version: string;
+  readonly defersFinalization?: boolean | undefined;
   readonly startedMs: number;
   readonly disk: () => { readonly freeBytes: number; readonly dataBytes: number };
   readonly encryption?: EncryptionReporter | undefined;
@@ -159,6 +161,8 @@ export class StatusCollector {
         url,
         version,
         ...(this.#build === null ? {} : { build: this.#build }),
+        levelMax: COMMAND_LEVEL_MAX,
+        autoFinalize: this.#options.defersFinalization !== true,
         uptimeMs: Math.round(runtime.monotonicMs() - startedMs),
         dataBytes: disk.dataBytes,
         diskFreeBytes: disk.freeBytes,

@@ -17,7 +17,9 @@ import { encryptionOffText } from '../../lib/contract/encryption-warnings.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import type { PeerRefusal } from '../peers/types.ts';
 import type { MemberInfo } from '../state/member-info.ts';
+import { refusalReason, silentReason } from './absence-reasons.ts';
 import { cutOffReason, staleReasons } from './read-replica-reasons.ts';
+import { pendingUpgrade } from './upgrade-status.ts';
 
 /** The report of one node about itself. */
 export interface NodeReport {
@@ -86,12 +88,16 @@ export function assembleStatus(input: StatusInput): ClusterStatus {
     ...nodeReasons(nodes, input).filter(({ code }) => cutOff === null || !/^node-(?:suspect|unreachable)$/.test(code)),
     ...(store === undefined ? groups.flatMap((group) => groupReasons(group, input)) : []),
   ];
+  // The level never falls, so the highest one is right.
+  const level = Math.max(0, ...freshReports(input).map(({ level: one }) => one));
+  const pending = pendingUpgrade(level, nodes, groups, store !== undefined);
   // Reasons that only inform do not change the verdict.
   const notices = [
     ...reportedReasons.filter(isWarning),
     ...nodes.flatMap((node) => joiningReasons(node, groups, store !== undefined)),
     ...groups.flatMap(changeReasons),
     ...unusedKeyReasons(input, groups),
+    ...(pending === null ? [] : [pending.reason]),
     ...(store?.warnings ?? []),
     ...(input.warnings ?? []),
     ...freshReports(input).flatMap(({ warnings = [] }) => warnings),
@@ -116,12 +122,11 @@ export function assembleStatus(input: StatusInput): ClusterStatus {
   const writable = holders > 0 && (store === undefined ? groups.every(({ leader }) => leader !== null) : store.reachable);
   const verdict: Verdict =
     !writable || reasons.some((reason) => stopsWrites(reason, groups)) ? 'unavailable' : reasons.length > 0 ? 'degraded' : 'healthy';
-  // The level never falls, so the highest one is right.
-  const level = Math.max(0, ...freshReports(input).map(({ level: one }) => one));
   return {
     cluster: {
       ...input.cluster,
       level,
+      ...(pending === null ? {} : { upgrade: pending.upgrade }),
       verdict,
       reasons: [...reasons, ...notices],
       canLose: Number.isFinite(canLose) && verdict !== 'unavailable' ? canLose : 0,
@@ -177,7 +182,16 @@ function nodeRow(input: StatusInput, member: MemberInfo): NodeRow {
   const responded = report !== null && ageMs === 0;
   const state = stateOf(input, member, responded ? report : null, silentMs);
   const replaced = input.members.find(({ id }) => id === member.replaces);
-  const { version = null, build, encryption, uptimeMs = null, dataBytes = null, diskFreeBytes = null } = report?.node ?? {};
+  const {
+    version = null,
+    build,
+    levelMax,
+    autoFinalize,
+    encryption,
+    uptimeMs = null,
+    dataBytes = null,
+    diskFreeBytes = null,
+  } = report?.node ?? {};
   return {
     id: member.name,
     url: member.url,
@@ -191,6 +205,7 @@ function nodeRow(input: StatusInput, member: MemberInfo): NodeRow {
     peer: member.peer,
     incarnation: member.incarnation,
     ...(build === undefined ? {} : { build }),
+    ...(levelMax === undefined ? {} : { levelMax, autoFinalize }),
     ...(encryption === undefined ? {} : { encryption }),
     ...(replaced === undefined ? {} : { replaces: replaced.name }),
     ...(member.readReplica && { readReplica: true }),
@@ -314,46 +329,6 @@ function nodeReasons(nodes: readonly NodeRow[], { known, electionTimeoutMs }: St
   return nodes
     .filter((node) => node.state === 'unreachable' || (node.state === 'suspect' && !isLate(node)))
     .map(({ id, state }) => refusalReason(id, known.get(id)?.refused ?? null) ?? { ...silentReason(id), code: `node-${state}` });
-}
-
-function silentReason(id: string): Omit<Reason, 'code'> {
-  return {
-    node: id,
-    text: `Node ${id} does not respond.`,
-    help: `Check that its process is running and that its peer port can be reached from the other nodes. It catches up automatically when it is back.`,
-  };
-}
-
-/** The reason of a member whose connection was refused; null if that does not explain its absence. */
-function refusalReason(id: string, refused: PeerRefusal | null): Reason | null {
-  switch (refused) {
-    case 'wiped-node':
-      return {
-        code: 'wiped-node',
-        node: id,
-        text: `Node ${id} restarted without its data: its disk is lost or empty.`,
-        help: `If the old disk still exists, start the node with that. If not, run "confman members replace ${id}": the node then joins by itself.`,
-      };
-    case 'stranger':
-      return {
-        code: 'node-refused',
-        node: id,
-        text: `Node ${id} and the reporting node do not have the same cluster secret.`,
-        help: 'Start both with the cluster-secret of the other nodes.',
-      };
-    case 'wrong-cluster':
-    case 'wrong-lineage':
-    case 'wrong-incarnation':
-    case 'removed':
-      return {
-        code: 'node-refused',
-        node: id,
-        text: `Node ${id} connected with a data directory that does not belong to this member.`,
-        help: 'Start it with the data directory that it had when it was last a member. If that is lost, replace the member.',
-      };
-    default:
-      return null;
-  }
 }
 
 /** Voters that respond to this node, but have lost the leader: a partial network partition. */

@@ -45,6 +45,7 @@ function readHello(fields: Record<string, unknown>): Hello {
     levelMin: wholeNumber(fields['levelMin'], 'levelMin'),
     levelMax: wholeNumber(fields['levelMax'], 'levelMax'),
     buildVersion: text(fields['buildVersion'], 'buildVersion', ID_CHARS_MAX),
+    ...(fields['defersFinalization'] === true ? { defersFinalization: true } : {}),
     ...(fields['claim'] === undefined ? {} : { claim: text(fields['claim'], 'claim', ID_CHARS_MAX) }),
     ...(fields['memberSince'] === undefined ? {} : { memberSince: wholeNumber(fields['memberSince'], 'memberSince') }),
   };

@@ -1,4 +1,5 @@
-import type { Log, LogLevel, Timers } from './types.ts';
+import type { LogFields, LogLevel } from '../../lib/contract/log-line.ts';
+import type { Log, Timers } from './types.ts';
 
 const KEYS_MAX = 1_024;
 
@@ -19,7 +20,7 @@ export class LogLimiter {
   }
 
   /** @param key text that equal events share */
-  log(key: string, level: LogLevel, event: string, fields: Readonly<Record<string, unknown>>): void {
+  log(key: string, level: LogLevel, event: string, fields: LogFields): void {
     const now = this.#timers.now();
     const window = this.#windows.get(key);
     if (window !== undefined && now < window.untilMs) {

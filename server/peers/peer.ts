@@ -131,7 +131,12 @@ export class Peer {
       const beats = new HeartbeatsIn();
       connection.onFrame = (frame) => this.#onRaftFrame(connection.remote, beats, frame);
     }
-    context.log('info', 'peer-connected', { peer: this.name, channel, dialledBy: connection.dialledBy, level: connection.remote.level });
+    context.log('info', 'peer-connected', {
+      peer: this.name,
+      channel,
+      dialledBy: connection.dialledBy,
+      commandLevel: connection.remote.level,
+    });
     this.#options.onChange(this);
     connection.open();
   }

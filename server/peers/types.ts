@@ -5,6 +5,7 @@
  * can be lost, delayed, repeated by retries, or reordered by reconnecting. What arrives is exactly what was sent, as checksums prove, and
  * comes from the node that it names. The transport knows nothing of groups, replicas or state: groups are strings, bodies are bytes.
  */
+import type { LogFields, LogLevel } from '../../lib/contract/log-line.ts';
 import type { Message } from '../raft/types.ts';
 
 /** A peer to connect to. */
@@ -43,6 +44,8 @@ export interface Hello {
   /** Lowest and highest level of commands and frames that this version speaks. */
   readonly levelMin: number;
   readonly levelMax: number;
+  /** Set if no leader may finalize an upgrade by itself. */
+  readonly defersFinalization?: true | undefined;
   /** Version of the program, for people to read. */
   readonly buildVersion: string;
   /** Random text of a joining node, kept on its disk, so that no other node can join in its name. */
@@ -216,8 +219,7 @@ export interface Timers {
   clearTimeout(timer: unknown): void;
 }
 
-export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
-export type Log = (level: LogLevel, event: string, fields: Readonly<Record<string, unknown>>) => void;
+export type Log = (level: LogLevel, event: string, fields: LogFields) => void;
 
 /** TLS with client certificates between nodes. The fields contain PEM text, not paths. */
 export interface PeerTls {

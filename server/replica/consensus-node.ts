@@ -14,7 +14,7 @@ import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import { IdentityManager, type NodeIdentity } from './loop/identity.ts';
 import { Lab } from '../node/lab.ts';
 import { Lateness } from '../node/lateness.ts';
-import { ProgramTooOldError, advertisedLevels, tooOldReason } from '../node/levels.ts';
+import { type AdvertisedLevels, ProgramTooOldError, advertisedLevels, tooOldReason } from '../node/levels.ts';
 import { raftMetrics } from './cluster/metrics.ts';
 import { healthChecks, type NodeHealthInput, nodeReasons } from '../node/node-health.ts';
 import type { ConsensusNodeOptions } from './node-options.ts';
@@ -171,7 +171,7 @@ export class ConsensusNode implements NodeServices {
   }
 
   #hello(): Hello {
-    const levels = advertisedLevels(this.host?.replica(DEFAULT_GROUP)?.machine.level() ?? null);
+    const levels = advertisedLevels(this.host?.replica(DEFAULT_GROUP)?.machine.level() ?? null, this.#options.defersFinalization);
     return helloOf(this.#options, this.#currentIdentity(), levels, this.#bootstrap?.claim);
   }
 
@@ -340,12 +340,7 @@ export class ConsensusNode implements NodeServices {
  *
  * @param claim claim of a node that asks to join a cluster
  */
-function helloOf(
-  options: ConsensusNodeOptions,
-  identity: NodeIdentity,
-  levels: Pick<Hello, 'levelMin' | 'levelMax'>,
-  claim: string | undefined,
-): Hello {
+function helloOf(options: ConsensusNodeOptions, identity: NodeIdentity, levels: AdvertisedLevels, claim: string | undefined): Hello {
   const { clusterId, lineageId, incarnation, stage, memberSince = 1 } = identity;
   const formed = stage === 'formed';
   return {

@@ -9,7 +9,7 @@ import { noteReceived } from './loop/begin-group.ts';
 import type { Lab } from '../node/lab.ts';
 import { LeaderSpread } from './cluster/leader-spread.ts';
 import { replicaReport } from './cluster/replica-report.ts';
-import { commonMemberLevel } from '../node/levels.ts';
+import { type CommonLevel, commonMemberLevel } from '../node/levels.ts';
 import { Maintenance } from '../node/maintenance.ts';
 import { MemberAddresses } from './cluster/member-addresses.ts';
 import { DuplicateClusters } from './cluster/duplicate-clusters.ts';
@@ -141,13 +141,13 @@ export class Serving {
   }
 
   #onGroupsChanged(): void {
-    const { lab, seedKeyHash, name, transport } = this.#options;
+    const { lab, seedKeyHash, transport } = this.#options;
     const groups = this.host.groups();
     for (const group of this.#maintenance.keys()) if (!groups.includes(group)) this.#maintenance.delete(group);
     for (const group of groups) {
       this.host.replica(group)?.applying.setPaused('lab', lab.state.holdApply);
       if (this.#maintenance.has(group)) continue;
-      const commonLevel = (): number | null => commonMemberLevel(name, this.host.members(), transport);
+      const commonLevel = (): CommonLevel | null => commonMemberLevel(this.#options, this.host.members(), transport);
       const key = group === DEFAULT_GROUP ? seedKeyHash : null;
       this.#maintenance.set(group, new Maintenance({ ...this.#options, groups: this.host, group, commonLevel, seedKeyHash: key }));
     }

@@ -13,6 +13,11 @@ export class TestIssuer {
     request.on('data', (chunk: Buffer) => (body += chunk.toString()));
     request.on('end', () => {
       if (request.url === '/token') this.tokenRequest = { authorization: request.headers.authorization, body };
+      if (request.url === '/token' && this.tokenRefusal !== null) {
+        const { status: refusal, headers, body: reason } = this.tokenRefusal;
+        response.writeHead(refusal, { 'content-type': 'application/json', ...headers }).end(JSON.stringify(reason));
+        return;
+      }
       response
         .writeHead(status, { 'content-type': 'application/json' })
         .end(JSON.stringify(status === 200 ? this.#responseBody(request.url) : {}));
@@ -20,6 +25,8 @@ export class TestIssuer {
   });
   /** The last request to the token endpoint. */
   tokenRequest: { readonly authorization: string | undefined; readonly body: string } | null = null;
+  /** Response of the token endpoint in place of tokens. */
+  tokenRefusal: { readonly status: number; readonly headers: Readonly<Record<string, string>>; readonly body: unknown } | null = null;
   /** Error status of the UserInfo endpoint; null if there is no such endpoint. */
   userInfoStatus: number | null = null;
   /** Paths that were requested. */

@@ -1,4 +1,5 @@
 /** Lets many callers wait until their conditions hold. Every condition is checked again when the gate opens. */
+import type { Timers } from '../timers.ts';
 
 interface Waiter {
   readonly condition: () => boolean;
@@ -7,6 +8,11 @@ interface Waiter {
 
 export class Gate {
   readonly #waiters = new Set<Waiter>();
+  readonly #timers: Timers;
+
+  constructor(timers: Timers) {
+    this.#timers = timers;
+  }
 
   /** Checks all conditions again, because something has changed. */
   open(): void {
@@ -23,12 +29,12 @@ export class Gate {
     if (condition()) return true;
     if (signal?.aborted === true || timeoutMs <= 0) return false;
     return new Promise<boolean>((resolve) => {
-      const timer = setTimeout(() => waiter.wake(false), timeoutMs);
+      const cancelTimer = this.#timers.after(timeoutMs, () => waiter.wake(false));
       const onAbort = (): void => waiter.wake(false);
       const waiter: Waiter = {
         condition,
         wake: (isMet) => {
-          clearTimeout(timer);
+          cancelTimer();
           this.#waiters.delete(waiter);
           signal?.removeEventListener('abort', onAbort);
           resolve(isMet);

@@ -3,7 +3,8 @@
  * committed and whether its response arrives. There is no Raft: a log only grows, as a correct one does.
  */
 import { encodeCommand } from '../../state/codec.ts';
-import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
+import type { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
+import { newState } from '../../state/testing/new-state.ts';
 import type { Applied, ApplyInput, CommandBody, Query, QueryName, StateReadResult, StateReader } from '../../state/types.ts';
 import type { ProposeOutcome } from '../types.ts';
 
@@ -31,13 +32,11 @@ class WorldGroup {
   constructor(id: string, level: number) {
     this.id = id;
     this.replicas = Array.from({ length: REPLICAS }, () => {
-      const machine = SqliteStateMachine.open(':memory:', {
-        create: {
-          identity: { group: id, clusterId: '0a0b0c0d', lineages: [{ id: '00000001', forkIndex: null }] },
-          confState: { voters: ['n1@1'], learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false },
-          members: [{ id: 'n1@1', name: 'n1', incarnation: '1', peer: 'n1:1', url: 'http://n1.invalid' }],
-          level,
-        },
+      const machine = newState({
+        identity: { group: id, clusterId: '0a0b0c0d', lineages: [{ id: '00000001', forkIndex: null }] },
+        confState: { voters: ['n1@1'], learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false },
+        members: [{ id: 'n1@1', name: 'n1', incarnation: '1', peer: 'n1:1', url: 'http://n1.invalid' }],
+        level,
       });
       return { machine, reader: machine.reader() };
     });

@@ -5,6 +5,7 @@
 import { FIRST_KEY_ID } from '../../../lib/contract/names.ts';
 import { hashSecret } from '../../auth/secret.ts';
 import { type ClockValue, HybridClock } from '../../clock/hlc.ts';
+import { SYSTEM_TIMERS, type Timers } from '../timers.ts';
 import type { Entry } from '../../raft/types.ts';
 import { encodeCommand } from '../../state/codec.ts';
 import type { Genesis } from '../../state/genesis.ts';
@@ -22,6 +23,8 @@ export interface TestClusterOptions {
   readonly lab?: boolean | undefined;
   /** Whether the first key is left out, as in a cluster that has its first state but no entry of a leader yet. */
   readonly unseeded?: boolean | undefined;
+  /** For the timeouts of the engines. */
+  readonly timers?: Timers | undefined;
 }
 
 export const TEST_ADMIN_SECRET = 'confman_test-admin-0123456789abcdefghijklmnop';
@@ -35,6 +38,7 @@ export class TestCluster {
   /** Logs of the groups other than `default`. A group has one as soon as it is in the registry. */
   readonly logs = new Map<string, Entry[]>();
   readonly engines: readonly TestEngine[];
+  readonly timers: Timers;
   /** Name of the leader, or null. */
   leader: string | null;
   /** Whether a quorum confirms the leader's read index. */
@@ -67,6 +71,7 @@ export class TestCluster {
       members: names.map((name) => ({ id: `${name}@1`, name, incarnation: '1', peer: `${name}:1`, url: `http://${name}.invalid` })),
     };
     this.#genesis = genesis;
+    this.timers = options.timers ?? SYSTEM_TIMERS;
     this.#term = options.term ?? 1;
     this.leader = names[0] ?? null;
     this.engines = names.map((name) => new TestEngine(this, name, genesis, options.lab ?? false));

@@ -1,7 +1,9 @@
 /** One replica of a test cluster, as an `Engine`. */
+import { COMMAND_LEVEL_MAX } from '../../../lib/contract/command-levels.ts';
 import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
 import type { ReplicaJournal } from '../../../lib/contract/schemas/journal.ts';
-import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
+import type { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
+import { newState } from '../../state/testing/new-state.ts';
 import type { Genesis } from '../../state/genesis.ts';
 import type { Applied, Query, QueryName, StateReadResult, StateIdentity, StateReader } from '../../state/types.ts';
 import {
@@ -43,7 +45,7 @@ interface Replica {
 }
 
 function replicaFrom(genesis: Genesis, keyring: Keyring): Replica {
-  const state = SqliteStateMachine.open(':memory:', { create: genesis });
+  const state = newState(genesis);
   return { state, reader: state.reader(keyring), results: new Map(), listeners: new Set() };
 }
 
@@ -64,7 +66,7 @@ export class TestEngine implements Engine {
   /** Groups of which this node has no replica, even if the registry lists them. */
   readonly missingGroups = new Set<string>();
   /** Gate that opens whenever something changes that a caller may wait for. */
-  readonly #changed = new Gate();
+  readonly #changed: Gate;
   readonly #pausedGroups = new Set<string>();
   #clockOffsetMs = 0;
   #dropPeers: readonly string[] = [];
@@ -74,6 +76,7 @@ export class TestEngine implements Engine {
 
   constructor(cluster: TestCluster, nodeId: string, genesis: Genesis, lab: boolean) {
     this.#cluster = cluster;
+    this.#changed = new Gate(cluster.timers);
     this.nodeId = nodeId;
     this.url = `http://${nodeId}.invalid`;
     this.#replicas.set(GROUP, replicaFrom(genesis, this.keyring));
@@ -270,6 +273,7 @@ export class TestEngine implements Engine {
         encryption: engine.#encryptionReport(),
         state: 'live',
         version: '0.0.0-test',
+        levelMax: COMMAND_LEVEL_MAX,
         uptimeMs: null,
         dataBytes: null,
         diskFreeBytes: null,

@@ -154,6 +154,7 @@ export async function callAll(baseUrl: string, key: string, namespace: string, c
   const status = (await api.clusterStatus()).data;
   const leader = status.groups.find(({ id }) => id === 'default')?.leader ?? '';
   await api.transferLeader('default', { node: leader });
+  await api.finalizeUpgrade();
   await api.replicaJournal('default');
   await api.addMember({ id: 'generated', peer: '127.0.0.1:9', url: 'http://127.0.0.1:9' });
   await refused(api.setMemberRole('nobody', { role: 'voter' }));

@@ -37,6 +37,19 @@ export function idempotencySuite(api: SuiteApi): void {
       const again = await api.put(there, { value: 'one' }, { headers });
       expectProblem(again, 'version-conflict');
       expect([again.version, again.headers.get('idempotent-replayed')]).toEqual([refused.version, 'true']);
+      expect([refused.json['recorded'], again.json['recorded']]).toEqual([true, true]);
+    });
+
+    test('calls a refusal recorded only if the same request can never take effect', async () => {
+      const there = path();
+      await api.put(there, { value: '30', type: 'number' });
+      const [absent, invalid] = [1, 2].map(() => ({ headers: { 'idempotency-key': uniqueName('once') } }));
+      expect(expectProblem(await api.delete(`${there}2`, absent), 'entry-not-found')['recorded']).toBe(true);
+      expect(expectProblem(await api.delete(`${there}2`), 'entry-not-found')['recorded']).toBeUndefined();
+      expect(expectProblem(await api.put(there, { value: '30s' }, invalid), 'invalid-value')['recorded']).toBeUndefined();
+      for (const key of [there, `${there}2`]) await api.put(key, { value: '45s', type: 'text' });
+      expectProblem(await api.delete(`${there}2`, absent), 'entry-not-found');
+      expect((await api.put(there, { value: '30s' }, invalid)).status).toBe(200);
     });
   });
 }

@@ -1,4 +1,4 @@
-/** Runs the parts of the API suite that depend on the entry point or the log, on three processes, through the leader's HTTP server. */
+/** Runs the parts of the API suite that depend on the entry point or the log, on two processes, through the leader's HTTP server. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { rawRequest } from '../../../e2e/cluster/http.ts';
 import { RealCluster } from '../../../e2e/cluster/cluster.ts';
@@ -9,7 +9,7 @@ let cluster: RealCluster;
 let leader: NodeProcess;
 
 beforeAll(async () => {
-  cluster = await RealCluster.start();
+  cluster = await RealCluster.start({ nodes: 2 });
   leader = await cluster.leader();
 });
 afterAll(async () => {
@@ -17,7 +17,7 @@ afterAll(async () => {
 });
 
 const target = {
-  name: 'the API on three processes, through the listener of the node',
+  name: 'the API on two processes, through the listener of the node',
   baseUrl: () => leader.url,
   adminKey: () => cluster.adminKey,
   follower: () => {

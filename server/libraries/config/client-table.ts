@@ -33,6 +33,12 @@ export const clientTable = {
     fallback: [],
     doc: 'URL of a node; give several for failover. Default: the cluster of ./.confman, else http://127.0.0.1:6100.',
   }),
+  'endpoint-order': value({
+    placeholder: 'ORDER',
+    parse: oneOf(['listed', 'random']),
+    fallback: 'listed' as const,
+    doc: 'Which endpoint is preferred: listed for the first, or random to spread many processes over all.',
+  }),
   key: optional({
     placeholder: 'KEY',
     parse: nonEmpty,

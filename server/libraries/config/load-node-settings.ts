@@ -270,6 +270,7 @@ function toNodeSettings({ values, files }: ResolvedSettings<typeof nodeTable>, c
     readCacheBytes: values['read-cache-size'],
     waitersMax: values['max-waiters'],
     blockingQueriesMax: values['max-blocking-queries'],
+    autoFinalize: values['auto-finalize'],
     votersMax: values['max-voters'],
     staleMsMax: { voter: values['voter-max-stale'], readReplica: values['read-replica-max-stale'] },
     readyLagEntriesMax: values['ready-max-lag'],

@@ -91,6 +91,7 @@ export interface NodeSettings {
   readonly writeDeadlineMs: number;
   readonly historyKeep: HistoryRetention;
   readonly auditKeepMs: number;
+  readonly autoFinalize: boolean;
   readonly logLevel: 'fatal' | 'error' | 'warn' | 'info' | 'debug' | 'trace' | 'silent';
   readonly lab: boolean;
   /** Server that handles `/api` on the public port. */

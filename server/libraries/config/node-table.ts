@@ -1,6 +1,6 @@
 /** All settings of a node. To add one, add it here. */
 import { CONSISTENCY_MODES } from '../../../lib/contract/model.ts';
-import { isTrustworthyUrl } from '../../auth/trustworthy-url.ts';
+import { oidcTable } from './oidc-table.ts';
 import { prometheusTable } from './prometheus-table.ts';
 import { parseLogUrls } from './log-urls.ts';
 import {
@@ -227,42 +227,7 @@ export const nodeTable = {
   }),
   'webhook-proxy': booleanSwitch({ fallback: false, doc: 'Reach webhooks and health URLs through the proxy in HTTPS_PROXY.' }),
   ...prometheusTable,
-  'oidc-issuer': optional({
-    placeholder: 'URL',
-    parse: parseIssuer,
-    doc: 'Issuer URL of the OpenID Connect provider for single sign-on (SSO) to the console.',
-  }),
-  'oidc-client-id': optional({ placeholder: 'ID', parse: nonEmpty, doc: 'Client ID registered with the SSO provider.' }),
-  'oidc-client-secret': optional({
-    placeholder: 'SECRET',
-    parse: nonEmpty,
-    secret: true,
-    doc: 'Client secret registered with the SSO provider; none for a public client.',
-  }),
-  'oidc-client-auth': choice({
-    words: ['client_secret_basic', 'client_secret_post'],
-    fallback: 'client_secret_basic',
-    doc: 'How the client secret is sent to the identity provider.',
-  }),
-  'oidc-scopes': value({
-    placeholder: 'SCOPES',
-    parse: nonEmpty,
-    fallback: 'openid profile email',
-    doc: 'Scopes that the provider is asked for, separated by spaces.',
-  }),
-  'oidc-groups-claim': value({
-    placeholder: 'CLAIM',
-    parse: nonEmpty,
-    fallback: 'groups',
-    doc: 'Claim that holds the groups of a user; rules refer to it as groups.',
-  }),
-  'oidc-label': value({
-    placeholder: 'TEXT',
-    parse: nonEmpty,
-    fallback: 'Sign in with SSO',
-    doc: 'Text of the button on the sign-in page.',
-  }),
-  'oidc-ca': file('Certificate authority of the provider (PEM), if it is not one that the system trusts.'),
+  ...oidcTable,
   'local-users': optionalSwitch('Allow local users, who sign in with a password. On by default unless oidc-issuer is set.'),
   'sign-in-keys': choice({
     words: ['shown', 'folded'],
@@ -302,6 +267,10 @@ export const nodeTable = {
     parse: wholeNumber(0, 1_000_000),
     fallback: 10_000,
     doc: 'Blocking queries of the Consul protocol, and long polls of `resolved`, that may wait for a change at the same time.',
+  }),
+  'auto-finalize': booleanSwitch({
+    fallback: true,
+    doc: 'Finalize an upgrade as soon as all nodes have it. If any node has `false`, a rollback stays possible until `confman finalize-upgrade`.',
   }),
   'max-voters': value({
     placeholder: 'N',
@@ -386,11 +355,6 @@ export const nodeTable = {
     doc: 'Stop when standard input ends, so that the process at its other end can never leave this node behind.',
   }),
 } as const;
-
-function parseIssuer(text: string): string {
-  if (!isTrustworthyUrl(text)) throw new NotationError('expected an https:// URL; http:// on this machine only');
-  return text;
-}
 
 function parseClusterName(text: string): string {
   if (!/^[A-Za-z0-9][A-Za-z0-9 ._-]{0,62}$/.test(text))

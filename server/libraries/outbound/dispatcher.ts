@@ -16,6 +16,12 @@ interface Route {
   readonly signal?: AbortSignal;
 }
 
+/** undici itself sends credentials only if they have both a user and a password. */
+function credentialsOf({ username, password }: URL): { readonly token?: string } {
+  const credentials = decodeURIComponent(`${username}:${password}`);
+  return credentials === ':' ? {} : { token: `Basic ${Buffer.from(credentials).toString('base64')}` };
+}
+
 export async function withDispatcher<T>({ proxy, ca, host, signal }: Route, work: (dispatcher: Dispatcher) => Promise<T>): Promise<T> {
   signal?.throwIfAborted();
   const secureContext = ca === undefined ? systemContext() : secureContextFor(ca);
@@ -24,7 +30,7 @@ export async function withDispatcher<T>({ proxy, ca, host, signal }: Route, work
   const dispatcher =
     proxy === null
       ? new Agent({ connect: tls, maxResponseSize: RESPONSE_BYTES_MAX })
-      : new ProxyAgent({ uri: proxy.href, requestTls: tls, ...proxyTls, maxResponseSize: RESPONSE_BYTES_MAX });
+      : new ProxyAgent({ uri: proxy.href, ...credentialsOf(proxy), requestTls: tls, ...proxyTls, maxResponseSize: RESPONSE_BYTES_MAX });
   const close = (): void => void dispatcher.destroy();
   signal?.addEventListener('abort', close);
   try {

@@ -33,11 +33,30 @@ test('reaches an issuer with a private CA through HTTPS_PROXY, unless NO_PROXY e
     pipeline(socket, connect(port, '127.0.0.1'), socket, () => undefined);
   });
   vi.stubEnv('https_proxy', `http://127.0.0.1:${await listen(proxy)}`);
+  vi.stubEnv('NO_PROXY', '');
   for (const exempt of ['', '127.0.0.1']) {
     vi.stubEnv('no_proxy', exempt);
     const response = await fetchWithCa(`https://127.0.0.1:${port}/`, {}, join(folder, 'ca.pem'));
     expect([await response.text(), tunnels]).toEqual(['keys', 1]);
   }
+});
+
+test.each([
+  ['token@', 'token:'],
+  [':p%40ss@', ':p@ss'],
+  ['u%C3%A9:p@', 'ué:p'],
+  ['', undefined],
+])('sends the credentials %j to the proxy as curl does', async (userInfo, expected) => {
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const sent: unknown[] = [];
+  const proxy = createServer().on('connect', ({ headers }, socket) => {
+    sent.push(headers['proxy-authorization']);
+    socket.end('HTTP/1.1 403 Forbidden\r\n\r\n');
+  });
+  const host = `127.0.0.1:${await listen(proxy)}`;
+  vi.stubEnv('https_proxy', `http://${userInfo}${host}`).stubEnv('no_proxy', 'other.test');
+  await expect(fetchWithCa(`https://${host}`, {}, null)).rejects.toThrow('the proxy responded with 403');
+  expect(sent).toEqual([expected === undefined ? undefined : `Basic ${Buffer.from(expected).toString('base64')}`]);
 });
 
 test('an error names the host and the cause, but no header or path', async () => {
@@ -65,7 +84,7 @@ test('greets a SOCKS5 proxy without TLS', async () => {
     }),
   );
   const host = `127.0.0.1:${await listen(proxy)}`;
-  vi.stubEnv('https_proxy', `socks5://${host}`).stubEnv('no_proxy', '');
+  vi.stubEnv('https_proxy', `socks5://${host}`).stubEnv('no_proxy', 'other.test');
   await expect(fetchWithCa(`https://${host}`, {}, null)).rejects.toThrow(`through the proxy ${host}`);
   expect(greetings).toEqual([5]);
 });

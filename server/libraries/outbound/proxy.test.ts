@@ -7,7 +7,8 @@ test.each([
   ['proxy.test:3128', 'http://proxy.test:3128/'],
   [' https://u:p%40@proxy.test/x\n', 'https://u:p%40@proxy.test/'],
   ['socks5://proxy.test:1080', 'socks5://proxy.test:1080/'],
-  ['', undefined],
+  ['', 'http://other.test/'],
+  [' ', 'http://other.test/'],
 ])('https_proxy=%j is %s', (text, expected) => {
   expect(proxyFor(TARGET, { https_proxy: text, HTTPS_PROXY: 'other.test' })?.href).toBe(expected);
 });
@@ -33,6 +34,14 @@ test.each([
 ])('NO_PROXY exempts %s by %j only', (host, exempting, others) => {
   const isDirect = (NO_PROXY: string): boolean => proxyFor(new URL(`https://${host}`), { HTTPS_PROXY: 'proxy.test', NO_PROXY }) === null;
   expect([...exempting, ...others].filter(isDirect)).toEqual(exempting);
+});
+
+test('an empty variable counts as unset, as in curl', () => {
+  expect(proxyFor(TARGET, { https_proxy: '', HTTPS_PROXY: '' })).toBeNull();
+  expect(proxyAdvice(true, { https_proxy: '', HTTPS_PROXY: 'proxy.test' })).toBeNull();
+  expect(proxyAdvice(false, { https_proxy: '', HTTPS_PROXY: 'ftp://proxy.test' })).toMatch(/^HTTPS_PROXY is not valid/);
+  const env = { HTTPS_PROXY: 'proxy.test', NO_PROXY: 'example.test' };
+  expect(['', 'other.test'].map((no_proxy) => proxyFor(TARGET, { ...env, no_proxy })?.host)).toEqual([undefined, 'proxy.test']);
 });
 
 test('a missing variable is reported only with webhook-proxy', () => {

@@ -1,4 +1,4 @@
-/** Chooses the forward proxy of a request. The lower-case variables take precedence. */
+/** Chooses the forward proxy of a request. As in curl, the lower-case variables take precedence, and an empty one counts as unset. */
 import { BlockList, isIP } from 'node:net';
 import { ConfigurationError } from './failure.ts';
 
@@ -19,9 +19,13 @@ function parseProxy(text: string): URL | null {
   }
 }
 
+function variableOf(env: Environment, lowerCaseName: string): { readonly name: string; readonly text: string } {
+  const name = (env[lowerCaseName]?.trim() ?? '') === '' ? lowerCaseName.toUpperCase() : lowerCaseName;
+  return { name, text: env[name]?.trim() ?? '' };
+}
+
 function configuredProxy(env: Environment): URL | ConfigurationError | null {
-  const name = env['https_proxy'] === undefined ? 'HTTPS_PROXY' : 'https_proxy';
-  const text = env[name]?.trim() ?? '';
+  const { name, text } = variableOf(env, 'https_proxy');
   if (text === '') return null;
   const advice = 'expected a URL such as http://proxy.example.com:3128, with any credentials percent-encoded';
   return parseProxy(text) ?? new ConfigurationError(`${name} is not valid: ${advice}`);
@@ -53,7 +57,7 @@ function isExempt(url: URL, entry: string): boolean {
  * @throws ConfigurationError if the URL needs the proxy, and its variable is not valid
  */
 export function proxyFor(url: URL, env: Environment = process.env): URL | null {
-  const exempt = (env['no_proxy'] ?? env['NO_PROXY'] ?? '').toLowerCase();
+  const exempt = variableOf(env, 'no_proxy').text.toLowerCase();
   const entries: readonly string[] = exempt.match(/[^\s,]+/g) ?? [];
   if (url.protocol !== 'https:' || exempt === '*' || entries.some((entry) => isExempt(url, entry))) return null;
   const proxy = configuredProxy(env);

@@ -2,18 +2,33 @@ import { chownSync, linkSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statS
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { lockOffline } from './offline-lock.ts';
+import { type Ownership, lockOffline } from './offline-lock.ts';
 
-/** The user that owns the directory. Only root can give files to another one; anybody else has files of one owner in any case. */
-const OWNER = process.geteuid?.() === 0 ? 12345 : process.geteuid!();
+/** The user that owns the directory. */
+const OWNER = 12345;
 
-test('what a command leaves in a data directory belongs to the owner of the directory, whoever runs it', () => {
+/** Owners by inode, for a command that root runs. */
+function simulatedOwnership(): Ownership {
+  const owners = new Map<number, { uid: number; gid: number }>();
+  return {
+    isRoot: true,
+    ownerOf: (path) => owners.get(statSync(path).ino) ?? { uid: 0, gid: 0 },
+    give: (path, uid, gid) => void owners.set(statSync(path).ino, { uid, gid }),
+  };
+}
+
+const KINDS = process.geteuid?.() === 0 ? ['simulated', 'real'] : ['simulated'];
+
+test.each(KINDS)('what root leaves in a data directory belongs to the owner of the directory, with %s owners', (kind) => {
+  const simulated = kind === 'simulated' ? simulatedOwnership() : undefined;
+  const uidOf = (path: string): number => (simulated?.ownerOf(path) ?? statSync(path)).uid;
   const root = mkdtempSync(join(tmpdir(), 'confman-owner-'));
   try {
     const data = join(root, 'data');
     mkdirSync(data);
-    chownSync(data, OWNER, process.getegid!());
-    const lock = lockOffline(data);
+    if (simulated === undefined) chownSync(data, OWNER, 0);
+    else simulated.give(data, OWNER, 0);
+    const lock = lockOffline(data, simulated);
     mkdirSync(join(data, 'before-recover-1/log'), { recursive: true });
     writeFileSync(join(data, 'before-recover-1/log/segment'), '');
     writeFileSync(join(data, 'identity.json'), '');
@@ -29,8 +44,8 @@ test('what a command leaves in a data directory belongs to the owner of the dire
       'lock.db',
       'lock.pid',
     ]);
-    for (const name of names) expect([name, statSync(join(data, name)).uid]).toEqual([name, OWNER]);
-    expect(statSync(join(root, 'of-the-system')).uid).toBe(process.geteuid!());
+    for (const name of names) expect([name, uidOf(join(data, name))]).toEqual([name, OWNER]);
+    expect(uidOf(join(root, 'of-the-system'))).toBe(0);
   } finally {
     rmSync(root, { recursive: true });
   }

@@ -49,23 +49,66 @@ async function serving(sharedStatus: SharedStatus, opening: (path: string) => vo
   return client;
 }
 
-test('an outage makes a replica stale, but does not count as a stall once contact has resumed', async () => {
-  let seconds = 1;
-  const clock = vi.spyOn(process, 'hrtime').mockImplementation(() => [seconds, 0]);
-  onTestFinished(() => clock.mockRestore());
-  const view = { term: 1, commitIndex: 1, appliedIndex: 1, commonIndex: 0, role: 'follower', level: 1, leader: null, contactMs: 0 };
+/** A client on a fake clock, whose replica has just heard from its leader. `pause` moves the clock without running a timer. */
+async function connected(role = 'follower') {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+  onTestFinished(() => void vi.useRealTimers());
+  let nowMs = 1000;
+  vi.spyOn(process, 'hrtime').mockImplementation(() => [0, nowMs * 1e6]);
+  const view = { term: 1, commitIndex: 1, appliedIndex: 1, commonIndex: 0, role, level: 1, leader: null, contactMs: 0 };
   const host = new EngineHost({ runtime: { monotonicMs: processNowMs }, staleAfterMs: 1, services: { view: () => view } } as never);
   const { port1 } = new MessageChannel();
   onTestFinished(() => port1.close());
   const client = await serving(new SharedStatus(host.connect(port1).sharedStatus));
-  host.publish('default');
-  view.commitIndex = 2;
-  seconds += 60;
-  host.publish('default');
-  expect(client.view('default')).toMatchObject({ stale: true, longStale: false });
-  seconds += 8;
-  host.publish('default');
-  expect(client.view('default')).toMatchObject({ stale: true, longStale: true });
+  const hear = (commitIndex: number): void => {
+    view.commitIndex = commitIndex;
+    host.publish('default');
+  };
+  const pause = (ms: number): void => void (nowMs += ms);
+  const run = (ms: number): void => {
+    for (let ranMs = 0; ranMs < ms; ranMs += 50) {
+      pause(50);
+      vi.advanceTimersByTime(50);
+    }
+  };
+  hear(1);
+  return { view: () => client.view('default'), hear, pause, run };
+}
+
+test('an outage makes a replica stale, but does not count as a stall once contact has resumed', async () => {
+  const { view, hear, run } = await connected();
+  run(60_000);
+  hear(2);
+  expect(view()).toMatchObject({ stale: true, longStale: false });
+  run(8000);
+  hear(2);
+  expect(view()).toMatchObject({ stale: true, longStale: true });
+});
+
+test.for(['follower', 'leader', 'read-replica'])(
+  'a pause makes a %s stale, but does not count as a search for the leader',
+  async (role) => {
+    const { view, pause, run } = await connected(role);
+    pause(60_000);
+    expect(view()).toMatchObject({ stale: true, contactMs: 60_000, longStale: false });
+    run(2000);
+    expect(view()).toMatchObject({ stale: true, longStale: false });
+    run(2000);
+    expect(view()).toMatchObject({ stale: true, longStale: true });
+    pause(60_000);
+    expect(view()).toMatchObject({ stale: true, longStale: true });
+  },
+);
+
+test('a pause does not count as a stall', async () => {
+  const { view, hear, pause, run } = await connected();
+  hear(2);
+  pause(60_000);
+  hear(2);
+  expect(view()).toMatchObject({ stale: true, cutOff: false, longStale: false });
+  run(8000);
+  hear(2);
+  expect(view()).toMatchObject({ stale: true, cutOff: false, longStale: true });
 });
 
 test('a replaced state file is not read once the shared status names its successor', async () => {

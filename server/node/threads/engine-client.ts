@@ -2,6 +2,7 @@
  * The engine as the API sees it. Each thread has one such object: it reads the state through its own read-only connection, looks at the
  * shared status, and asks the consensus thread for everything else.
  */
+import { RunningTime, TICK_MS } from '../../engine/running-time.ts';
 import { isCutOff, isLongStale, isStale } from '../../engine/staleness.ts';
 import type { MessagePort } from 'node:worker_threads';
 import { NumberMap } from '../../../lib/kernel/number-map.ts';
@@ -27,7 +28,7 @@ import { StateCorruptionError } from '../../state/errors.ts';
 import type { Query, QueryName, StateReadResult, StateIdentity, StateReader } from '../../state/types.ts';
 import { emptyView } from '../node-services.ts';
 import { startBackup } from './backup-stream.ts';
-import { SharedStatus, processNowMs } from './shared-status.ts';
+import { SharedStatus, type SharedStatusRow, processNowMs } from './shared-status.ts';
 import type { ClientMessage, EngineClientInit, HostMessage, NodeAddress, Operation, Operations } from './protocol.ts';
 import { type OpenGroup, OpenGroups } from './open-groups.ts';
 import { withDeadline } from './deadline.ts';
@@ -61,6 +62,9 @@ export class EngineClient implements Engine {
   readonly #scans: ScanClient;
   readonly #groups: OpenGroups;
   readonly #pending = new NumberMap<PendingRequest>();
+  /** Of this thread, so that a node whose consensus thread hangs does not count as paused. */
+  readonly #runningTime = new RunningTime(processNowMs());
+  readonly #tickTimer = setInterval(() => this.#runningTime.tick(processNowMs()), TICK_MS).unref();
   #nodes: readonly NodeAddress[] = [];
   #nextId = 1;
   #isStopped = false;
@@ -152,7 +156,7 @@ export class EngineClient implements Engine {
     const contactMs = row.contactAtMs === null ? null : Math.max(0, Math.round(nowMs - row.contactAtMs));
     const cutOff = isCutOff(row.role, contactMs, this.#init.staleAfterMs);
     const behindMs = row.behindSinceMs === null ? 0 : Math.max(0, nowMs - row.behindSinceMs);
-    const stalledMs = nowMs - (row.stalledSinceMs ?? nowMs);
+    const stale = isStale(cutOff, behindMs);
     return {
       group,
       condition: conditionOf(openGroup, row.condition),
@@ -166,9 +170,15 @@ export class EngineClient implements Engine {
       contactMs,
       cutOff,
       behindMs,
-      stale: isStale(cutOff, behindMs),
-      longStale: isLongStale({ role: row.role, contactMs, stalledMs }, nowMs - openGroup.openedAtMs, this.#init.staleAfterMs),
+      stale,
+      longStale: stale && this.#isLongStale(row, openGroup, nowMs),
     };
+  }
+
+  #isLongStale({ role, contactAtMs, stalledSinceMs }: SharedStatusRow, { openedAtMs }: OpenGroup, nowMs: number): boolean {
+    const since = (startMs: number): number => this.#runningTime.since(startMs, nowMs);
+    const contactMs = contactAtMs === null ? null : since(contactAtMs);
+    return isLongStale({ role, contactMs, stalledMs: since(stalledSinceMs ?? nowMs) }, since(openedAtMs), this.#init.staleAfterMs);
   }
 
   identity(group: string): StateIdentity | null {
@@ -354,6 +364,7 @@ export class EngineClient implements Engine {
   close(): void {
     if (this.#isStopped) return;
     this.#isStopped = true;
+    clearInterval(this.#tickTimer);
     this.#groups.close();
     for (const [, pending] of this.#pending.entries()) pending.reject(new ReplicaUnavailableError('stopping'));
     this.#pending.clear();

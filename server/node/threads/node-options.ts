@@ -16,6 +16,8 @@ export interface NodeOptions {
   readonly url: string;
   readonly version: string;
   readonly readyLagEntriesMax: number;
+  /** Whether this node keeps the cluster at its command level until an administrator finalizes the upgrade. */
+  readonly defersFinalization?: boolean | undefined;
   /** SHA-256 of the first API key of a new cluster, in hexadecimal. The caller generates the key. */
   readonly seedKeyHash: string;
   readonly retention: { readonly revisionsPerKey: number; readonly revisionsMs: number; readonly auditMs: number };

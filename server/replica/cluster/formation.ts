@@ -10,6 +10,7 @@
  * A node without a draft that learns of a formed cluster never forms one. If that cluster knows its name, it is a `wiped-node` and has to
  * be replaced. A lost disk can therefore never start a second, empty cluster beside the data.
  */
+import type { LogFields } from '../../../lib/contract/log-line.ts';
 import { createHash } from 'node:crypto';
 import type { PeerTransport } from '../../peers/types.ts';
 import type { MemberInfo } from '../../state/member-info.ts';
@@ -173,7 +174,7 @@ export class Formation {
   }
 
   /** Logs an event unless it equals the last one. */
-  #logIfChanged(event: string, fields: Readonly<Record<string, unknown>>): void {
+  #logIfChanged(event: string, fields: LogFields): void {
     const text = JSON.stringify([event, fields]);
     if (text === this.#lastLogged) return;
     this.#lastLogged = text;

@@ -25,6 +25,7 @@ import type { Applied, ApplyInput, StateMachine } from '../../state/types.ts';
 import { ApplyLoop } from './apply-loop.ts';
 import { ApplyPace } from './apply-pace.ts';
 import { type ConfContext, encodeConfContext } from './conf-context.ts';
+import { FirstElection } from './first-election.ts';
 import { Freshness } from './freshness.ts';
 import { LeaderContact } from './leader-contact.ts';
 import { stampsAfter } from './log-stamps.ts';
@@ -115,6 +116,7 @@ export class GroupReplica {
   readonly reads = new ReadIndexQueue();
   readonly #acks = new RepeatedAcks();
   readonly #freshness: Freshness;
+  readonly #firstElection: FirstElection;
   #state: OpenedState;
   #core: RawNode;
   #condition: ReplicaCondition = 'ok';
@@ -162,6 +164,8 @@ export class GroupReplica {
     this.#caughtUpMs = this.#runtime.monotonicMs();
     this.#lastRole = this.#core.role;
     this.#stamper.raise(this.machine.lastStamp());
+    const opened = { group: this.group, self: this.#self, lastIndex: this.#log.lastIndex() };
+    this.#firstElection = new FirstElection(this.#core, opened, options.timing.electionTicks);
     // The only voter has no leader to wait for.
     const { voters, votersOutgoing } = this.#core.confState;
     if (voters.length === 1 && voters[0] === this.#self && votersOutgoing.length === 0) this.#core.campaign();
@@ -273,6 +277,7 @@ export class GroupReplica {
     const due = Math.min(ticks, 2 * this.#timing.electionTicks);
     this.#core.tick(isHeartbeatDue);
     for (let missed = 1; missed < due && this.#core.role === 'leader'; missed += 1) this.#core.tick();
+    this.#firstElection.tick();
     const { isReadReplica } = this;
     if (this.#core.role === 'leader') this.#noteQuorum();
     if (isReadReplica) this.#request(this.#freshness.nextRequest(this.#runtime.monotonicMs(), this.machine.applied().index));
@@ -289,6 +294,7 @@ export class GroupReplica {
   /** Lets the other voters stand for election first. */
   deferElections(defers: boolean): void {
     this.#core.deferElections(defers);
+    if (defers) this.#firstElection.giveUp();
   }
 
   propose(proposal: Proposal): void {
