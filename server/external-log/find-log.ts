@@ -5,10 +5,16 @@ import type { Logger } from '../node/runtime.ts';
 import { StateCorruptionError } from '../state/errors.ts';
 import type { StateMachine } from '../state/types.ts';
 import type { StoreHealth } from './store-health.ts';
-import { type LogIdentity, type ExternalLog, StoreUnreachableError } from './types.ts';
+import { type LogIdentity, type ExternalLog, LogAbsentError, StoreUnreachableError } from './types.ts';
 
 /** Time between two attempts to find the log. */
 const POLL_MS = 500;
+
+/** Advice for a node that has a state. A new, empty log would not be the one that its state belongs to. */
+const NO_LOG_HELP =
+  'Copy the database there, or point --log back, and check --cluster-name. Only if the database is lost, create a new log from a data directory with "confman log create --from".';
+const OTHER_LOG_HELP =
+  'Keep the data directory: point --log back or at a copy of the database, and check --cluster-name. Only if this log was made with "confman log create --from" to replace the old one, start the node with an empty data directory.';
 
 export interface FinderOptions {
   readonly store: ExternalLog;
@@ -24,16 +30,17 @@ export class LogFinder {
   readonly #options: FinderOptions;
   /** The store. Its calls fail with `StoreUnreachableError` until the log is found. */
   readonly store: ExternalLog;
-  #detail = 'the store has not responded yet';
+  /** Why the log has not been found; null once it has. */
+  #obstacle: StoreUnreachableError | null = new StoreUnreachableError('the store has not responded yet');
 
   constructor(options: FinderOptions) {
     this.#options = options;
-    this.store = gatedStore(options, () => this.#detail);
+    this.store = gatedStore(options, () => this.#obstacle);
   }
 
   /** What the node is waiting for, in words; empty if nothing. */
   get detail(): string {
-    return this.#detail;
+    return this.#obstacle?.message ?? '';
   }
 
   /**
@@ -44,14 +51,15 @@ export class LogFinder {
   async find(state: OpenedState | null): Promise<LogIdentity | null> {
     const { pause, signal, changed, logger } = this.#options;
     while (!signal.aborted) {
-      const before = this.#detail;
+      const before = this.detail;
       const identity = await this.#poll(state);
       if (identity !== null) {
-        this.#detail = '';
+        this.#obstacle = null;
         return identity;
       }
-      if (this.#detail !== before) {
-        logger('warn', 'log-awaited', { detail: this.#detail });
+      if (this.detail !== before) {
+        const advice = this.#obstacle instanceof LogAbsentError ? { help: this.#obstacle.help } : {};
+        logger('warn', 'log-awaited', { detail: this.detail, ...advice });
         changed();
       }
       await pause(POLL_MS);
@@ -63,16 +71,22 @@ export class LogFinder {
     try {
       const identity = await this.#options.store.identity();
       if (identity !== null && (state === null || isLogOf(identity, state.machine))) return identity;
-      this.#detail =
-        identity === null
-          ? 'the store responds, but has no log of this cluster: create it with "confman log create"'
-          : `the store has the log of another cluster than the data directory, which is of ${state?.machine.identity.clusterId}`;
+      this.#obstacle = absenceOf(identity, state);
     } catch (error) {
       if (!(error instanceof StoreUnreachableError)) throw error;
-      this.#detail = `the store cannot be reached: ${error.message}`;
+      this.#obstacle = new StoreUnreachableError(`the store cannot be reached: ${error.message}`);
     }
     return null;
   }
+}
+
+/** Why a store that responds, with the log `found` or none, is of no use to a node. */
+function absenceOf(found: LogIdentity | null, state: OpenedState | null): StoreUnreachableError {
+  const noLog = 'the store responds, but has no log of this cluster';
+  if (state === null) return new StoreUnreachableError(`${noLog}: create it with "confman log create"`);
+  if (found === null) return new LogAbsentError(noLog, NO_LOG_HELP);
+  const detail = `the store has the log of another cluster than the data directory, which is of ${state.machine.identity.clusterId}`;
+  return new LogAbsentError(detail, OTHER_LOG_HELP);
 }
 
 /** Opens the state on this disk; null if there is none. A damaged state is set aside, because the log has everything that it held. */
@@ -88,10 +102,10 @@ export function openState(storage: StateStorage, logger: Logger): OpenedState | 
 }
 
 /** Wraps the store, so that calls fail with `StoreUnreachableError` until the log is found. */
-function gatedStore({ store, health }: FinderOptions, waitReason: () => string): ExternalLog {
+function gatedStore({ store, health }: FinderOptions, obstacle: () => StoreUnreachableError | null): ExternalLog {
   const ifFound = <T>(request: () => Promise<T>): Promise<T> => {
-    const detail = waitReason();
-    return detail === '' ? request() : Promise.reject(new StoreUnreachableError(detail));
+    const error = obstacle();
+    return error === null ? request() : Promise.reject(error);
   };
   return {
     recordBytesMax: store.recordBytesMax,

@@ -148,7 +148,7 @@ export class LogNode implements NodeServices {
       seedKeyHash,
       retention: options.retention,
       encryption: options.encryption,
-      commonLevel: () => commonMemberLevel(name, this.#neighbours.members, this.#transport),
+      commonLevel: () => (this.#neighbours.areAllKnown ? commonMemberLevel(options, this.#neighbours.members, this.#transport) : null),
       logger,
     });
   }

@@ -11,6 +11,7 @@ import type { StateIdentity } from '../state/types.ts';
 import type { LogGroup } from './log-group.ts';
 import { LogJournal } from './log-journal.ts';
 import {
+  addressReasons,
   asideReasons,
   awaitingLogStatus,
   duplicateReasons,
@@ -26,7 +27,7 @@ import { MissingEntries } from './missing-entries.ts';
 import type { Neighbours } from './neighbours.ts';
 import type { LogNodeOptions } from './node-options.ts';
 import type { StoreHealth } from './store-health.ts';
-import { type ExternalLog, StoreUnreachableError } from './types.ts';
+import { type ExternalLog, type MissingEntry, StoreUnreachableError } from './types.ts';
 
 const STORE_POLL_MS = 10_000;
 
@@ -50,6 +51,8 @@ export class LogReports {
   readonly missing: MissingEntries;
   /** Last facts that the store reported; null if there are none yet. */
   #storeFacts: LogStore | null = null;
+  /** Terms of the lost entries that were logged. Each loss ends a term. */
+  readonly #loggedLosses = new Set<number>();
   #nextPollMs = Number.NEGATIVE_INFINITY;
   /** Collects the status; null while this node has no state. */
   #collector: StatusCollector | null = null;
@@ -98,6 +101,7 @@ export class LogReports {
       group.members().map(({ name }) => name),
     );
     if (this.#dependencies.waitReason() === '') this.missing.tick();
+    this.#logLosses();
     // A node that still looks for its log reports that itself.
     if (this.#storeFacts !== null) this.#dependencies.health.tick(this.#isInContact());
     if (runtime.monotonicMs() < this.#nextPollMs) return;
@@ -105,10 +109,27 @@ export class LogReports {
     void this.#pollStore();
   }
 
+  /** Entries that the log lacks for good. While the store is in doubt, they may yet be written again. */
+  #lostEntries(): readonly MissingEntry[] {
+    const lost = this.missing.all.filter((entry) => this.#dependencies.group.replica?.lacks(entry) === true);
+    return lost.length > 0 && this.#logFault() === null ? lost : [];
+  }
+
+  #logLosses(): void {
+    const { name, storage, logger } = this.#dependencies.options;
+    const lost = this.#lostEntries().filter(({ term }) => !this.#loggedLosses.has(term));
+    if (lost.length === 0) return;
+    for (const { term } of lost) this.#loggedLosses.add(term);
+    // A node that has set its state aside logged the loss then.
+    const aside = storage.asideNote(DEFAULT_GROUP);
+    const unlogged = lost.filter(({ term }) => aside?.code !== 'writes-lost' || term !== aside.applied?.term);
+    for (const { code, group, text } of lostReasons(name, unlogged)) logger('error', code, { group, detail: text });
+  }
+
   async #pollStore(): Promise<void> {
     try {
       const facts = await this.#dependencies.store.facts();
-      if (facts.name !== this.#storeFacts?.name)
+      if (facts.name !== this.#storeFacts?.name || String(facts.hidden) !== String(this.#storeFacts.hidden))
         for (const { code, text, help } of storeWarnings(facts))
           this.#dependencies.options.logger('warn', code, { detail: `${text} ${help}` });
       this.#storeFacts = facts;
@@ -170,14 +191,13 @@ export class LogReports {
     const { options, group, comparisons, health, neighbours } = this.#dependencies;
     if (group.replica === null) return [];
     const aside = asideReasons(options.name, options.storage.asideNote(DEFAULT_GROUP));
-    const { replica } = group;
-    const lost = this.#logFault() === null ? this.missing.all.filter((entry) => replica.lacks(entry)) : [];
     return [
       ...logReasons(options.name, group.replica, health.failure(this.#isInContact())),
       ...(this.#isInContact() ? loginReasons(options.name, health.loginFailures) : []),
+      ...(this.#isInContact() ? addressReasons(options.name, health.staleAddress) : []),
       ...duplicateReasons(neighbours.duplicate),
       ...aside,
-      ...(aside.some(({ code }) => code === 'writes-lost') ? [] : lostReasons(options.name, lost)),
+      ...(aside.some(({ code }) => code === 'writes-lost') ? [] : lostReasons(options.name, this.#lostEntries())),
       ...(comparisons?.reasons() ?? []),
     ];
   }

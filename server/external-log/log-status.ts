@@ -73,7 +73,7 @@ export function lostReasons(node: string, lost: readonly MissingEntry[]): readon
       node,
       group: DEFAULT_GROUP,
       text: `The log that ${node} follows has lost entries that ${last.node} had read, up to ${formatPosition(last)}.`,
-      help: 'The former primary may still have them. Repeat the changes that you need, then delete the notes in the store: see writes-lost in docs/operating/external-log-troubleshooting.md.',
+      help: 'Confman cannot list them. Repeat the changes that you need from your own records, then delete the notes in the store: see writes-lost in docs/operating/external-log-troubleshooting.md.',
     },
   ];
 }
@@ -94,6 +94,17 @@ export function logReasons(node: string, { serving, regression, peers }: LogRepl
       },
     ];
   }
+  const { movedPeer } = peers;
+  if (peers.conflict !== null && movedPeer !== null)
+    return [
+      {
+        code: 'store-went-back',
+        node,
+        group,
+        text: `The database has moved: ${movedPeer} uses a new server that has all entries of ${node}. ${node} is still at the old one, and refuses writes and linearizable reads.`,
+        help: `Point the DNS name or proxy in --log at the new server, or restart ${node} with its address.`,
+      },
+    ];
   if (peers.conflict !== null)
     return [
       {
@@ -101,12 +112,12 @@ export function logReasons(node: string, { serving, regression, peers }: LogRepl
         node,
         group,
         text: `${node} refuses writes and linearizable reads because of its store: ${peers.conflict}.`,
-        help: 'Do not restart the nodes: they restore missing entries only from memory. Point the DNS name or proxy in --log at the new primary, and stop the old one. If --log itself must change, keep the data directories and create a new log with "confman log create --from".',
+        help: 'Do not restart the nodes: they restore missing entries only from memory. Point the DNS name or proxy in --log at the new primary for all nodes, and stop the old one. If --log itself must change, keep the data directories, and see store-went-back in docs/operating/external-log-troubleshooting.md.',
       },
     ];
   if (failure === null) return [];
   const { what, help } = STORE_FAILURES[failure.code];
-  return [{ code: failure.code, node, group, text: `${what} ${node}: ${failure.detail}.`, help }];
+  return [{ code: failure.code, node, group, text: `${what} ${node}: ${failure.detail}.`, help: failure.help ?? help }];
 }
 
 const STORE_FAILURES: Readonly<Record<StoreFailure['code'], { readonly what: string; readonly help: string }>> = {
@@ -138,6 +149,19 @@ export function loginReasons(node: string, failures: readonly LoginFailure[]): r
   ];
 }
 
+export function addressReasons(node: string, staleAddress: string | null): readonly Reason[] {
+  if (staleAddress === null) return [];
+  return [
+    {
+      code: 'store-address-stale',
+      node,
+      group: DEFAULT_GROUP,
+      text: `${staleAddress} leads to a replaced primary. ${node} still writes to the new one, but would not find it again after a restart.`,
+      help: 'Point the address at the new primary, and stop the old one. Keep the node running until then.',
+    },
+  ];
+}
+
 export function duplicateReasons(other: NodeDescriptor | null): readonly Reason[] {
   if (other === null) return [];
   return [
@@ -154,8 +178,34 @@ export function duplicateReasons(other: NodeDescriptor | null): readonly Reason[
 const ETCD_PATCHES: Readonly<Record<string, number>> = { '3.4': 42, '3.5': 28, '3.6': 9 };
 
 /** Warnings about the store that do not change the verdict. */
-export function storeWarnings(store: Pick<LogStore, 'name'> | null): readonly Reason[] {
-  const [name, line = '', patch] = /^etcd (\d+\.\d+)\.(\d+)/.exec(store?.name ?? '') ?? [];
+export function storeWarnings(store: Pick<LogStore, 'name' | 'hidden'> | null): readonly Reason[] {
+  return store === null ? [] : [...versionWarnings(store.name), ...identityWarnings(store)];
+}
+
+const HIDDEN_FACTS = {
+  system: { name: 'system identifier', risk: 'tell a moved database from a replaced primary', functions: 'pg_control_system()' },
+  timeline: {
+    name: 'timeline',
+    risk: 'tell which of two primaries is the newer one',
+    functions: 'pg_current_wal_lsn(), pg_walfile_name(pg_lsn)',
+  },
+} as const;
+
+function identityWarnings({ name, hidden = [] }: Pick<LogStore, 'name' | 'hidden'>): readonly Reason[] {
+  if (hidden.length === 0) return [];
+  const all = (part: 'name' | 'risk' | 'functions', separator: string): string =>
+    hidden.map((fact) => HIDDEN_FACTS[fact][part]).join(separator);
+  return [
+    {
+      code: 'store-identity-hidden',
+      text: `${name} hides its ${all('name', ' and ')}, so nodes cannot ${all('risk', ', or ')}.`,
+      help: `Stop the old server before a failover or a move. Where the provider permits it, run for the role in --log: GRANT EXECUTE ON FUNCTION ${all('functions', ', ')} TO confman`,
+    },
+  ];
+}
+
+function versionWarnings(storeName: string): readonly Reason[] {
+  const [name, line = '', patch] = /^etcd (\d+\.\d+)\.(\d+)/.exec(storeName) ?? [];
   const fixedPatch = ETCD_PATCHES[line];
   if (fixedPatch === undefined || Number(patch) >= fixedPatch) return [];
   return [
@@ -203,7 +253,7 @@ function logSamples(
     gauge('confman_shared_log_contact_ms', 'Since the store last answered; -1: it never has.', Math.round(view.contactMs ?? -1)),
     gauge(
       'confman_shared_log_went_back',
-      'Whether the store lacks entries that a node has read, or is a replaced primary.',
+      'Whether the store lacks entries that a node has read, or a peer uses a newer or unrelated server.',
       replica.regression === null && replica.peers.conflict === null ? 0 : 1,
     ),
     gauge(

@@ -1,6 +1,6 @@
 /**
  * Compares this node's store with what the other nodes have seen in theirs (rule L11). They differ if a standby was promoted without the
- * newest entries, or while the old primary keeps running.
+ * newest entries, while the old primary keeps running, or while an address moves to a copy of the database.
  *
  * An end of the log is compared only with reports that arrived before it was requested. A peer that is merely ahead is then no conflict.
  */
@@ -8,18 +8,24 @@ import type { LogPosition } from '../../lib/contract/model.ts';
 import type { Logger, Runtime } from '../node/runtime.ts';
 import type { FetchedLog } from './fetched-log.ts';
 import { formatPosition, lacksEntry } from './log-regression.ts';
+import { isOtherSystem, isPromotedAfter, type ServerIdentity } from './server-identity.ts';
 import type { LogHead, MissingEntry } from './types.ts';
 
 const ROUND_MS = 1_000;
 /** Time for which the last report of a silent node counts. */
 const REPORT_MS = 5_000;
 
-/** Position up to which a node has read the log. Nodes up to 0.6.0 send no other fields. */
-export interface PeerReport extends LogPosition {
+/**
+ * Position up to which a node has read the log, and its server, if that responds. Nodes up to 0.6.0 send only the position, and 0.7.0 no
+ * `system`, `isRefused` or `holds`.
+ */
+export interface PeerReport extends LogPosition, ServerIdentity {
   /** Last entry that its store has confirmed. Later ones were never acknowledged by this node. */
   readonly confirmed?: LogPosition | undefined;
-  /** Timeline of its store; absent if that is unknown, or the store does not respond. */
-  readonly timeline?: number | undefined;
+  /** Whether its server refuses writes. */
+  readonly isRefused?: boolean | undefined;
+  /** Entries that it has found on its server: the last one there, and the last confirmed one of each peer. */
+  readonly holds?: readonly LogPosition[] | undefined;
 }
 
 /** Responses by node; null from a node that has no state in service. */
@@ -38,6 +44,7 @@ export interface PeerEvidence {
 }
 
 export interface PeerCheckOptions {
+  readonly self: string;
   readonly runtime: Runtime;
   readonly logger: Logger;
   readonly log: Pick<FetchedLog, 'position' | 'termAt'>;
@@ -56,7 +63,12 @@ export class PeerCheck {
   #head: LogHead | null = null;
   /** Epoch in which no reachable node has read more than the store holds. */
   #provenEpoch: number | null = null;
-  #hasCompared = false;
+  /** Server of the last response. */
+  #server: ServerIdentity = {};
+  /** Server that was last compared with the peers, which have heard of it in that round; null before the first round. */
+  #compared: ServerIdentity | null = null;
+  /** Entries that the last comparison has found in the store; null before the first one. */
+  #found: { readonly head: LogHead; readonly entries: readonly LogPosition[] } | null = null;
   #conflict: string | null = null;
   #isInRound = false;
   #nextRoundMs = Number.NEGATIVE_INFINITY;
@@ -74,14 +86,27 @@ export class PeerCheck {
     return this.#head === null ? null : this.#conflict;
   }
 
-  /** Whether a peer uses a server that was promoted after this node's. */
-  get isReplaced(): boolean {
-    return this.#newerPeer(this.#evidence) !== undefined;
+  /** Whether this node's server may be obsolete: a peer uses one that was promoted after it, or one of another system. */
+  get isDisputed(): boolean {
+    return this.#dispute(this.#evidence) !== null;
   }
 
-  /** Whether the store was compared with the peers, and none contradicts it. */
+  /** A peer at the server to which the database has moved: that one accepts writes and has all entries of this one, which refuses them. */
+  get movedPeer(): string | null {
+    const head = this.#head;
+    if (head?.refusal === undefined) return null;
+    const hasAll = ({ holds = [] }: PeerReport): boolean =>
+      [head, confirmedEntry({ ...this.ownReport(), node: this.#options.self })].every((own) =>
+        holds.some(({ term, index }) => term === own.term && index >= own.index),
+      );
+    const { reports } = this.#evidence;
+    if (reports.some((report) => isPromotedAfter(report, head))) return null;
+    return reports.find((report) => isOtherSystem(report, head) && report.isRefused === false && hasAll(report))?.node ?? null;
+  }
+
+  /** Whether the store was compared with the peers, and none contradicts it. After a move, they must first stop reading at the old system. */
   get agrees(): boolean {
-    return this.#hasCompared && this.#conflict === null && !this.isReplaced;
+    return this.#compared !== null && !isOtherSystem(this.#compared, this.#server) && this.#conflict === null && !this.isDisputed;
   }
 
   /** Whether an end of the log may serve linearizable reads. A server that has taken over needs a new round first. */
@@ -92,7 +117,15 @@ export class PeerCheck {
   ownReport(): PeerReport {
     const { log, confirmedIndex } = this.#options;
     const index = confirmedIndex();
-    return { ...log.position, confirmed: { term: log.termAt(index) ?? log.position.term, index }, timeline: this.#head?.timeline };
+    const { system, timeline, refusal } = this.#head ?? {};
+    const server = { system, timeline, isRefused: refusal !== undefined, holds: this.#heldEntries() };
+    return { ...log.position, confirmed: { term: log.termAt(index) ?? log.position.term, index }, ...server };
+  }
+
+  #heldEntries(): readonly LogPosition[] {
+    const [head, found] = [this.#head, this.#found];
+    if (head === null || found === null || this.#conflict !== null) return [];
+    return head.epoch === found.head.epoch && head.index >= found.head.index ? found.entries : [];
   }
 
   receive(node: string, report: PeerReport | null): void {
@@ -134,29 +167,48 @@ export class PeerCheck {
   observe(head: LogHead | null, evidence: PeerEvidence): void {
     const isNewEpoch = head?.epoch !== this.#head?.epoch;
     this.#head = head;
+    this.#server = head ?? this.#server;
     if (isNewEpoch) void this.#runRound();
-    const newer = this.#newerPeer(evidence);
-    if (newer !== undefined)
-      this.#setConflict(`it is a replaced primary on timeline ${head?.timeline}, and ${newer.node} uses timeline ${newer.timeline}`);
+    const dispute = this.#dispute(evidence);
+    if (head === null || dispute === null) return;
+    this.#setConflict(dispute);
+    // This server may be the one that survives, so it gets the notes. Its log is not read, and only its end can be compared.
+    const own = { ...this.ownReport(), node: this.#options.self };
+    for (const entry of [own, ...evidence.reports].map(confirmedEntry))
+      if (entry.index > head.index || entry.term > head.term || this.#isContradicted(head, entry)) this.#options.missing(entry);
+  }
+
+  /** Whether the store has another entry at an index, as far as this node has read the store's history. */
+  #isContradicted(head: LogHead, entry: LogPosition): boolean {
+    const { log } = this.#options;
+    return log.termAt(head.index) === head.term && lacksEntry(log, head.index, entry);
   }
 
   /** Compares an end of the log, up to which this node has read, with the reports of the peers. */
   compare(head: LogHead, { reports, epoch }: PeerEvidence): void {
-    if (this.isReplaced) return;
-    const missing = reports
-      .map(({ node, term, index, confirmed = { term, index } }) => ({ node, ...confirmed }))
-      .filter((entry) => lacksEntry(this.#options.log, head.index, entry));
+    if (this.isDisputed) return;
+    const missing = reports.map(confirmedEntry).filter((entry) => lacksEntry(this.#options.log, head.index, entry));
     for (const entry of missing) this.#options.missing(entry);
+    const entries = [head, ...reports.map(confirmedEntry)].map(({ term, index }) => ({ term, index }));
+    this.#found = { head, entries: entries.filter(({ term, index }) => index <= head.index && this.#options.log.termAt(index) === term) };
     const [first] = missing;
     this.#setConflict(first === undefined ? null : `it lacks the entry ${formatPosition(first)}, which ${first.node} has read`);
     if (epoch !== head.epoch) return;
-    this.#hasCompared = true;
+    this.#compared = head;
     if (reports.every(({ index }) => index <= head.index)) this.#provenEpoch = epoch;
   }
 
-  #newerPeer({ reports }: PeerEvidence): ReceivedReport | undefined {
-    const own = this.#head?.timeline;
-    return own === undefined ? undefined : reports.find(({ timeline = 0 }) => timeline > own);
+  /** Why a peer's server puts this node's in doubt; null if none does. */
+  #dispute({ reports }: PeerEvidence): string | null {
+    const own: ServerIdentity = this.#head ?? {};
+    const newer = reports.find((report) => isPromotedAfter(report, own));
+    if (newer !== undefined)
+      return `it is a replaced primary on timeline ${own.timeline}, and ${newer.node} uses timeline ${newer.timeline}`;
+    // A server that refuses writes yields to one that accepts them, so that nodes can change over one by one.
+    const other = reports.find((report) => isOtherSystem(report, own) && (report.isRefused !== true || this.#head?.refusal !== undefined));
+    return other === undefined
+      ? null
+      : `its system identifier is ${own.system}, and ${other.node} uses another server, with ${other.system}`;
   }
 
   #setConflict(detail: string | null): void {
@@ -164,4 +216,8 @@ export class PeerCheck {
     if (this.#conflict !== null && detail === null) this.#options.logger('info', 'store-is-back');
     this.#conflict = detail;
   }
+}
+
+function confirmedEntry({ node, term, index, confirmed = { term, index } }: PeerReport & { readonly node: string }): MissingEntry {
+  return { node, ...confirmed };
 }

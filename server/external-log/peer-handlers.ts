@@ -49,7 +49,7 @@ export function peerHandlers(context: PeerContext): PeerHandlers {
   };
 }
 
-function helloOf({ options: { name, peerAddress, url, version }, incarnation, replica }: PeerContext): Hello {
+function helloOf({ options: { name, peerAddress, url, version, defersFinalization }, incarnation, replica }: PeerContext): Hello {
   const machine = replica()?.machine ?? null;
   const { clusterId = null, lineages = [] } = machine?.identity ?? {};
   return {
@@ -61,12 +61,12 @@ function helloOf({ options: { name, peerAddress, url, version }, incarnation, re
     listHash: null,
     peerAddress,
     url,
-    ...advertisedLevels(machine?.level() ?? null),
+    ...advertisedLevels(machine?.level() ?? null, defersFinalization),
     buildVersion: version,
   };
 }
 
-/** Takes the sender's report first, so that a node at a replaced primary confirms nothing beyond the position in its response. */
+/** Takes the sender's report first, so that a node at a disputed server confirms nothing beyond the position in its response. */
 function exchangeReports(replica: LogReplica | null, from: RemotePeer, body: Uint8Array): PeerReport | null {
   if (replica?.serving !== true) return null;
   const { report } = unpackEnvelope(body).header as { readonly report?: PeerReport };

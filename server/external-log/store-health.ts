@@ -1,12 +1,14 @@
 /** Observes the calls to the store, to tell why writes fail. Logs when the store is lost and when it is back. */
 import type { MonotonicMs } from '../clock/clock.ts';
 import type { Logger } from '../node/runtime.ts';
-import { type AppendResult, type LogHead, type LoginFailure, StandbyMissingError, StoreUnreachableError } from './types.ts';
+import { type AppendResult, type LogHead, type LoginFailure, LogAbsentError, StandbyMissingError, StoreUnreachableError } from './types.ts';
 
 export interface StoreFailure {
   readonly code: 'store-unreachable' | 'store-standby-missing' | 'store-refuses-writes';
   /** The store's own error. */
   readonly detail: string;
+  /** Advice that replaces the usual one for the code. */
+  readonly help?: string;
 }
 
 /** Time for which appends may stay unconfirmed before that is a failure. */
@@ -32,6 +34,7 @@ export class StoreHealth {
   #headFailure: StoreFailure | null = null;
   #refusal: string | null = null;
   #loginFailures: readonly LoginFailure[] = [];
+  #staleAddress: string | null = null;
   #appends: FailingAppends | null = null;
   #lastLogged: (StoreFailure & { readonly atMs: number }) | null = null;
 
@@ -45,6 +48,7 @@ export class StoreHealth {
       const head = await call;
       this.#headFailure = null;
       this.#refusal = head.refusal ?? null;
+      this.#observeAddress(head.staleAddress ?? null);
       this.#observeLogins(head.loginFailures ?? []);
       if (this.#appends !== null && head.index >= this.#appends.index) this.#appends = null;
       return head;
@@ -53,6 +57,7 @@ export class StoreHealth {
         this.#headFailure = {
           code: error instanceof StandbyMissingError ? 'store-standby-missing' : 'store-unreachable',
           detail: error.message,
+          ...(error instanceof LogAbsentError ? { help: error.help } : {}),
         };
       throw error;
     }
@@ -60,6 +65,15 @@ export class StoreHealth {
 
   get loginFailures(): readonly LoginFailure[] {
     return this.#loginFailures;
+  }
+
+  get staleAddress(): string | null {
+    return this.#staleAddress;
+  }
+
+  #observeAddress(address: string | null): void {
+    if (address !== null && address !== this.#staleAddress) this.#logger('error', 'store-address-stale', { address });
+    this.#staleAddress = address;
   }
 
   #observeLogins(failures: readonly LoginFailure[]): void {

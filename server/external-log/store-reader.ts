@@ -163,13 +163,13 @@ export class StoreReader {
     this.poll();
   }
 
-  /** Returns the end of the log; null if the store gives no response, or is a replaced primary. */
+  /** Returns the end of the log; null if the store gives no response, or a peer disputes its server. */
   async #headOrNull(): Promise<LogHead | null> {
     const { store, peers } = this.#options;
     const { evidence } = peers;
     const head = await responseOrNull(() => store.head());
     peers.observe(head, evidence);
-    return peers.isReplaced ? null : head;
+    return peers.isDisputed ? null : head;
   }
 
   /** Returns the end of the log if this replica has read and applied everything up to it; otherwise null. */
@@ -227,7 +227,7 @@ export class StoreReader {
   /** Entries up to `index` are as durable as the store makes anything. */
   confirm(index: number): void {
     const { peers, runtime } = this.#options;
-    if (peers.isReplaced) return;
+    if (peers.isDisputed) return;
     if (peers.conflict === null) this.#contactAtMs = runtime.monotonicMs();
     this.#confirmedIndex = Math.max(this.#confirmedIndex, index);
   }

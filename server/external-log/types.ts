@@ -2,14 +2,18 @@
  * Interface to a store that keeps the log of a cluster and that somebody else operates. The store provides order and durability only. The
  * nodes interpret the entries, and each applies them to its own state.
  *
- * Every call has its own time limit. A call without a response rejects with `StoreUnreachableError`, except `append`, which never rejects.
+ * A call times out when no data arrives for it. It then rejects with `StoreUnreachableError`, except `append`, which never rejects.
  */
 import type { LogStore } from '../../lib/contract/cluster.ts';
 import type { LogPosition } from '../../lib/contract/model.ts';
 import type { Lineage } from '../state/types.ts';
+import type { ServerIdentity } from './server-identity.ts';
 
 /** Position at which every log begins, before anything was written. */
 export const LOG_BEGINNING = { term: 1, index: 1 } as const;
+
+/** Size of the records that one read returns at most. A larger record is returned alone. */
+export const READ_BYTES = 2 * 1024 * 1024;
 
 /** Identity of the cluster that a log belongs to. It never changes. */
 export interface LogIdentity {
@@ -30,17 +34,17 @@ export interface LogRecord {
   readonly body: Uint8Array;
 }
 
-/** Position of the last entry in the store, and the node that wrote it. */
-export interface LogHead extends LogPosition {
+/** Position of the last entry in the store, the node that wrote it, and the server that has responded. */
+export interface LogHead extends LogPosition, ServerIdentity {
   readonly writer: string;
   /** Changes whenever another server may be answering: one that has taken over may lack the newest entries. */
   readonly epoch: number;
-  /** Rises with each promotion of a standby; absent if the store has no such number, or does not reveal it. */
-  readonly timeline?: number | undefined;
   /** Why the store would refuse an append now, if that is known without trying. */
   readonly refusal?: string | undefined;
   /** Servers whose promotion would go unnoticed, because logins keep failing there. */
   readonly loginFailures?: readonly LoginFailure[];
+  /** The address of this server, if new connections to it reach a replaced primary. */
+  readonly staleAddress?: string | undefined;
 }
 
 export interface LoginFailure {
@@ -102,7 +106,10 @@ export interface ExternalLog {
   head(): Promise<LogHead>;
   /** Appends a record if the last entry is exactly `after`. */
   append(after: LogPosition, record: LogRecord): Promise<AppendResult>;
-  /** Reads records. The first one contains the entry `from`, unless that was trimmed. The list is empty if there is no such entry yet. */
+  /**
+   * Reads records, up to `READ_BYTES`. The first one contains the entry `from`, unless that was trimmed. The list is empty if there is no such
+   * entry yet.
+   */
   read(from: number, recordsMax: number): Promise<readonly LogRecord[]>;
   /** Total size of the records after an entry. */
   bytesAfter(index: number): Promise<number>;
@@ -137,6 +144,17 @@ export interface ExternalLog {
 /** The store gave no response, or none that can be used now. */
 export class StoreUnreachableError extends Error {
   override readonly name = 'StoreUnreachableError';
+}
+
+/** The store responds, but lacks the log that belongs to this node's state. */
+export class LogAbsentError extends StoreUnreachableError {
+  /** What an administrator can do. */
+  readonly help: string;
+
+  constructor(message: string, help: string) {
+    super(message);
+    this.help = help;
+  }
 }
 
 /** The primary responds, but its commits wait for a synchronous standby. */

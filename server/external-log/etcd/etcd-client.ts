@@ -21,6 +21,8 @@ export interface RangeRequest {
   readonly end?: string | undefined;
   readonly limit?: number | undefined;
   readonly keysOnly?: boolean | undefined;
+  /** Size of the response above which the call fails with `ResponseTooLargeError`. etcd itself limits only the number of keys. */
+  readonly bytesMax?: number | undefined;
 }
 
 /** Condition of a transaction: a key exists or not, or it has this value. */
@@ -66,8 +68,8 @@ export class EtcdClient {
     this.#password = password;
   }
 
-  async range({ key, end, limit, keysOnly }: RangeRequest): Promise<readonly KeyValue[]> {
-    const response = await this.#call('KV/Range', { 1: key, 2: end, 3: limit, 8: keysOnly });
+  async range({ key, end, limit, keysOnly, bytesMax }: RangeRequest): Promise<readonly KeyValue[]> {
+    const response = await this.#call('KV/Range', { 1: key, 2: end, 3: limit, 8: keysOnly }, bytesMax);
     return response.messages(2).map((each) => ({ key: each.text(1), value: each.bytes(5) }));
   }
 
@@ -95,7 +97,7 @@ export class EtcdClient {
   }
 
   /** Calls the member that responded last. A read then tries the others; a transaction may have taken effect, so its caller decides. */
-  async #call(method: string, request: Fields): Promise<Message> {
+  async #call(method: string, request: Fields, bytesMax?: number): Promise<Message> {
     const errors = new Set<string>();
     for (let attemptsLeft = method === 'KV/Txn' ? 1 : this.#endpoints.length; attemptsLeft > 0; attemptsLeft -= 1) {
       if (this.#isClosed) throw new UnansweredCallError('the node stops');
@@ -106,7 +108,7 @@ export class EtcdClient {
         for (const index of this.#endpoints.keys()) if (index !== at || method === 'KV/Txn') void this.#probe(index, call);
       }, PROBE_MS);
       try {
-        const response = await this.#callWithToken(this.#endpoints[at] as GrpcEndpoint, method, request);
+        const response = await this.#callWithToken(this.#endpoints[at] as GrpcEndpoint, method, request, bytesMax);
         this.#term = termOf(response);
         return response;
       } catch (error) {
@@ -137,18 +139,18 @@ export class EtcdClient {
     slowEndpoint.close();
   }
 
-  async #callWithToken(endpoint: GrpcEndpoint, method: string, request: Fields, mayRetry = true): Promise<Message> {
+  async #callWithToken(endpoint: GrpcEndpoint, method: string, request: Fields, bytesMax?: number, mayRetry = true): Promise<Message> {
     this.#token ??= this.#authenticate(endpoint);
     const tokenPromise = this.#token;
     const token = await tokenPromise;
     if (this.#isClosed) throw new UnansweredCallError('the node stops');
     try {
-      return await endpoint.call(method, request, token, CALL_TIMEOUT_MS);
+      return await endpoint.call(method, request, token, { timeoutMs: CALL_TIMEOUT_MS, bytesMax });
     } catch (error) {
       if (!isStaleToken(error)) throw error;
       if (this.#token === tokenPromise) this.#token = null;
       if (!mayRetry) throw error;
-      return this.#callWithToken(endpoint, method, request, false);
+      return this.#callWithToken(endpoint, method, request, bytesMax, false);
     }
   }
 
@@ -156,7 +158,9 @@ export class EtcdClient {
   async #authenticate(endpoint: GrpcEndpoint): Promise<string | null> {
     if (this.#user === '') return null;
     try {
-      return (await endpoint.call('Auth/Authenticate', { 1: this.#user, 2: this.#password() ?? '' }, null, CALL_TIMEOUT_MS)).text(2);
+      return (
+        await endpoint.call('Auth/Authenticate', { 1: this.#user, 2: this.#password() ?? '' }, null, { timeoutMs: CALL_TIMEOUT_MS })
+      ).text(2);
     } catch (error) {
       if (error instanceof RefusedCallError && error.message.includes('authentication is not enabled')) return null;
       const forget = (): void => {

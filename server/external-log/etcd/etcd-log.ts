@@ -23,10 +23,11 @@ import {
   type ExternalLog,
   type SnapshotDescriptor,
   type SnapshotWithAge,
+  READ_BYTES,
   StoreUnreachableError,
 } from '../types.ts';
 import { type Change, EtcdClient, type EtcdOptions } from './etcd-client.ts';
-import { RefusedCallError, STATUS, UnansweredCallError } from './grpc.ts';
+import { RefusedCallError, ResponseTooLargeError, STATUS, UnansweredCallError } from './grpc.ts';
 
 export interface EtcdLogOptions extends EtcdOptions {
   /** Name of the cluster. One etcd may keep the logs of several. */
@@ -41,6 +42,8 @@ interface RecordHead extends Omit<LogRecord, 'body'> {
 }
 
 const INDEX_DIGITS = 14;
+/** Generous estimate of what key and head add to a record in a response. */
+const HEAD_BYTES = 512;
 const LINE_END = 0x0a;
 
 function keyOf(index: number): string {
@@ -61,6 +64,8 @@ export class EtcdLog implements ExternalLog {
   #lastAppended: RecordHead | null = null;
   /** Why etcd refused the last renewal of this node's descriptor. An idle node learns of a full quota or a lost permission this way. */
   #refusal: string | undefined;
+  /** Number of records that probably fit in one read, judging by the last ones. */
+  #fittingRecords = Infinity;
 
   constructor({ name, wallMs, ...options }: EtcdLogOptions) {
     this.#prefix = `confman/${name}/`;
@@ -141,8 +146,9 @@ export class EtcdLog implements ExternalLog {
   }
 
   async #readRecords(from: number, limit: number): Promise<readonly { readonly head: RecordHead; readonly body: Buffer }[]> {
+    const bytesMax = limit > 1 ? READ_BYTES : undefined;
     const found = await this.#request((client) =>
-      client.range({ key: `${this.#prefix}r/${keyOf(from)}`, end: `${this.#prefix}r0`, limit }),
+      client.range({ key: `${this.#prefix}r/${keyOf(from)}`, end: `${this.#prefix}r0`, limit, bytesMax }),
     );
     return found.map(({ value }) => {
       const end = value.indexOf(LINE_END);
@@ -151,8 +157,17 @@ export class EtcdLog implements ExternalLog {
   }
 
   async read(from: number, recordsMax: number): Promise<readonly LogRecord[]> {
-    const found = await this.#readRecords(from, recordsMax);
-    return found.map(({ head: { first, last, term, writer }, body }) => ({ first, last, term, writer, body }));
+    const limit = Math.min(recordsMax, this.#fittingRecords);
+    try {
+      const found = await this.#readRecords(from, limit);
+      const largest = Math.max(0, ...found.map(({ body }) => body.byteLength + HEAD_BYTES));
+      if (largest > 0 && recordsMax > 1) this.#fittingRecords = Math.max(1, Math.floor(READ_BYTES / largest));
+      return found.map(({ head: { first, last, term, writer }, body }) => ({ first, last, term, writer, body }));
+    } catch (error) {
+      if (!(error instanceof ResponseTooLargeError)) throw error;
+      this.#fittingRecords = Math.max(1, Math.floor(limit * Math.min(1 / 2, READ_BYTES / error.bytes)));
+      return this.read(from, recordsMax);
+    }
   }
 
   async bytesAfter(index: number): Promise<number> {

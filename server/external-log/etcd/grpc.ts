@@ -1,10 +1,9 @@
 /** Calls etcd's API with gRPC over the HTTP/2 of Node.js. Each call is one request and one response. */
-import { readFileSync } from 'node:fs';
 import { type ClientHttp2Session, connect, constants, type IncomingHttpHeaders } from 'node:http2';
 import { connect as connectTcp, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import { trustOptions } from '../../../lib/client/node/certificate-authorities.ts';
 import { encodeMessage, type Fields, Message } from './protobuf.ts';
+import { tlsOptions } from './tls-files.ts';
 
 /** The server responded with an error. `status` is the number that gRPC gives it. */
 export class RefusedCallError extends Error {
@@ -22,6 +21,23 @@ export class UnansweredCallError extends Error {
   override readonly name = 'UnansweredCallError';
 }
 
+/** A response was cancelled, because it announced more bytes than the caller accepts. */
+export class ResponseTooLargeError extends Error {
+  override readonly name = 'ResponseTooLargeError';
+  readonly bytes: number;
+
+  constructor(bytes: number) {
+    super(`a response has ${bytes} bytes`);
+    this.bytes = bytes;
+  }
+}
+
+export interface CallLimits {
+  /** Time without progress after which the call fails. */
+  readonly timeoutMs: number;
+  readonly bytesMax?: number | undefined;
+}
+
 export const STATUS = {
   cancelled: 1,
   invalidArgument: 3,
@@ -35,6 +51,8 @@ export const STATUS = {
 const FRAME_HEAD_BYTES = 5;
 /** Flow control window of HTTP/2, large enough for whole records. */
 const WINDOW_BYTES = 8 * 1024 * 1024;
+/** Data for other calls that counts as progress within one timeout, because a response may have to wait behind it. */
+const TRANSFER_BYTES = 64 * 1024;
 
 /** One member of an etcd cluster. */
 export class GrpcEndpoint {
@@ -49,12 +67,12 @@ export class GrpcEndpoint {
     this.#url = new URL(url);
   }
 
-  /** @throws RefusedCallError, UnansweredCallError */
-  async call(method: string, request: Fields, token: string | null, timeoutMs: number): Promise<Message> {
+  /** @throws RefusedCallError, UnansweredCallError, ResponseTooLargeError */
+  async call(method: string, request: Fields, token: string | null, limits: CallLimits): Promise<Message> {
     try {
-      return new Message((await this.#exchange(method, request, token, timeoutMs)).subarray(FRAME_HEAD_BYTES));
+      return new Message((await this.#exchange(method, request, token, limits)).subarray(FRAME_HEAD_BYTES));
     } catch (error) {
-      if (error instanceof RefusedCallError) throw error;
+      if (error instanceof RefusedCallError || error instanceof ResponseTooLargeError) throw error;
       // Other errors count as no response: a session that is just ending, an unreadable certificate, an incomplete response.
       const hint = /self.signed|unable to (?:verify|get)/i.test(String(error)) ? '; name the CA with ca=FILE in the URL' : '';
       throw new UnansweredCallError(`${this.#url.host}: ${error instanceof Error ? error.message : String(error)}${hint}`, {
@@ -63,7 +81,7 @@ export class GrpcEndpoint {
     }
   }
 
-  #exchange(method: string, request: Fields, token: string | null, timeoutMs: number): Promise<Buffer> {
+  #exchange(method: string, request: Fields, token: string | null, { timeoutMs, bytesMax = Infinity }: CallLimits): Promise<Buffer> {
     const message = encodeMessage(request);
     const frame = Buffer.alloc(FRAME_HEAD_BYTES + message.byteLength);
     frame.writeUInt32BE(message.byteLength, 1);
@@ -84,7 +102,14 @@ export class GrpcEndpoint {
         status = Number(headers['grpc-status']);
         detail = String(headers['grpc-message'] ?? '');
       };
+      const socket = this.#sockets.get(session);
+      let bytesRead = socket?.bytesRead ?? 0;
+      const restartTimer = (): void => {
+        bytesRead = socket?.bytesRead ?? 0;
+        timer.refresh();
+      };
       const timer = setTimeout(() => {
+        if ((socket?.bytesRead ?? 0) - bytesRead >= TRANSFER_BYTES) return restartTimer();
         // The connection may be dead, so it is dropped as well.
         stream.close(constants.NGHTTP2_CANCEL);
         this.#drop(session);
@@ -94,7 +119,13 @@ export class GrpcEndpoint {
       stream.on('trailers', readStatus);
       stream.on('data', (chunk: Buffer) => {
         this.lastDataMs = performance.now();
+        restartTimer();
         chunks.push(chunk);
+        // The head of the frame may itself be split.
+        const head = chunks.length <= FRAME_HEAD_BYTES ? Buffer.concat(chunks, FRAME_HEAD_BYTES) : null;
+        if (head === null || head.readUInt32BE(1) <= bytesMax) return;
+        reject(new ResponseTooLargeError(head.readUInt32BE(1)));
+        stream.close(constants.NGHTTP2_CANCEL);
       });
       stream.on('error', (error: Error) => reject(error.cause instanceof Error && error.cause.message !== '' ? error.cause : error));
       stream.on('close', () => {
@@ -109,19 +140,13 @@ export class GrpcEndpoint {
 
   #ensureSession(): ClientHttp2Session {
     if (this.#session !== null && !this.#session.closed && !this.#session.destroyed) return this.#session;
-    const { protocol, host, searchParams } = this.#url;
-    const file = (name: string): Buffer | undefined => {
-      const path = searchParams.get(name);
-      return path === null ? undefined : readFileSync(path);
-    };
+    const { protocol, host } = this.#url;
     const isSecure = protocol === 'etcds:';
     const origin = new URL(`${isSecure ? 'https' : 'http'}://${host}`);
     const defaultPort = isSecure ? 443 : 80;
     const address = { host: origin.hostname.replaceAll(/[[\]]/g, ''), port: origin.port === '' ? defaultPort : Number(origin.port) };
     const servername = isIP(address.host) === 0 ? address.host : undefined;
-    const socket = isSecure
-      ? connectTls({ ...address, servername, ALPNProtocols: ['h2'], ...trustOptions(file('ca')), cert: file('cert'), key: file('key') })
-      : connectTcp(address);
+    const socket = isSecure ? connectTls({ ...address, servername, ALPNProtocols: ['h2'], ...tlsOptions(this.#url) }) : connectTcp(address);
     const session = connect(origin, { createConnection: () => socket, settings: { initialWindowSize: WINDOW_BYTES } });
     this.#sockets.set(session, socket);
     // Running calls get the error themselves. The next call opens a new connection.

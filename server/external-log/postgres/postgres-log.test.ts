@@ -2,22 +2,24 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import { Client } from 'pg';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { until } from '../../../testing/harness/until.ts';
+import { IN_PROCESS, until } from '../../../testing/harness/until.ts';
 import { encodeRecord } from '../record.ts';
 import { STORE_PASSWORD } from '../testing/credentials.ts';
 import { logSuite } from '../testing/log-suite.ts';
 import { movingAddress } from '../testing/moving-address.ts';
 import { hasPostgres, PostgresServer } from '../testing/postgres-server.ts';
 import { LOG_BEGINNING, type LogRecord, StandbyMissingError, StoreUnreachableError } from '../types.ts';
-import { PostgresLog, type PostgresLogOptions } from './postgres-log.ts';
+import { PostgresLog } from './postgres-log.ts';
+import type { ConnectionOptions } from './primary-connection.ts';
 
 const identity = { clusterId: 'c0c0c0c0', lineages: [{ id: '11110000', forkIndex: null }], level: 1 };
 
 describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', () => {
   let server: PostgresServer;
   const open: PostgresLog[] = [];
-  const connect = (name: string, options: Partial<PostgresLogOptions> = {}): PostgresLog => {
+  const connect = (name: string, options: Partial<ConnectionOptions> = {}): PostgresLog => {
     const log = new PostgresLog({
       urls: [server.url],
       password: () => STORE_PASSWORD,
@@ -31,7 +33,7 @@ describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', ()
     else onTestFinished(async () => log.close());
     return log;
   };
-  const created = async (name: string, options: Partial<PostgresLogOptions> = {}): Promise<PostgresLog> => {
+  const created = async (name: string, options: Partial<ConnectionOptions> = {}): Promise<PostgresLog> => {
     const creator = connect(name);
     await creator.create(identity, LOG_BEGINNING);
     await creator.close();
@@ -89,6 +91,30 @@ describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', ()
     setFlagsFromString('--expose-gc');
     (runInNewContext('gc') as () => void)();
     expect(body.deref()).toBeUndefined();
+  });
+
+  test('waits for a read that takes longer than the timeout, as long as data arrives', async () => {
+    const record = encodeRecord(LOG_BEGINNING, 5, 'n1', [Buffer.alloc(1_000_000)]);
+    await (await created('slow')).append(LOG_BEGINNING, record);
+    const address = await movingAddress(server, 1_000_000);
+    onTestFinished(() => address.remove());
+    const log = await created('slow', { urls: [address.url], timeoutMs: 1_000 });
+    // A busy machine can make the server silent for the whole timeout.
+    const [read] = await until('the record arrives', () => log.read(2, 1));
+    expect(read?.body.byteLength).toBe(record.body.byteLength);
+  });
+
+  test('leaves no probe waiting for a lock on the list of logs', async () => {
+    const log = await created('locked', { watchMs: 100 });
+    const holder = new Client({ connectionString: server.socketUrl });
+    await holder.connect();
+    onTestFinished(() => holder.end());
+    await holder.query('BEGIN; LOCK confman_log');
+    const waiting = async (): Promise<readonly number[]> =>
+      (await holder.query<{ readonly pid: number }>('SELECT pid FROM pg_locks WHERE NOT granted')).rows.map(({ pid }) => pid);
+    const first = await until('a probe waits', async () => (await waiting())[0], IN_PROCESS);
+    await until('it has given up', async () => !(await waiting()).includes(first));
+    expect(await until('the server responds', () => log.head())).toMatchObject({ refusal: undefined });
   });
 
   test('uses the next server if one falls silent after the login', async () => {
@@ -167,9 +193,8 @@ describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', ()
     const log = await created('flapping', { urls: [address.url] });
     const { epoch } = await log.head();
     address.pointAt(server);
-    const before = address.connections();
-    await until('one check of the address has ended', () => address.connections() >= before + 2);
-    expect(await log.head()).toMatchObject({ timeline: 2, epoch });
+    await until('the address is reported', async () => (await log.head()).staleAddress);
+    expect(await log.head()).toMatchObject({ timeline: 2, epoch, refusal: undefined });
   });
 
   test('reconnects to a server that has crashed', async () => {

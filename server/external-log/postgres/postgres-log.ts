@@ -4,6 +4,7 @@ import type { LogStore } from '../../../lib/contract/cluster.ts';
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import { assert } from '../../../lib/kernel/assert.ts';
 import { encodeRecord } from '../record.ts';
+import type { ServerIdentity } from '../server-identity.ts';
 import {
   type AppendResult,
   type LogHead,
@@ -15,18 +16,14 @@ import {
   type ExternalLog,
   type SnapshotDescriptor,
   type SnapshotWithAge,
+  READ_BYTES,
   StandbyMissingError,
   StoreUnreachableError,
 } from '../types.ts';
+import { IdentityReader } from './identity-reader.ts';
 import { type ConnectionOptions, PrimaryConnection } from './primary-connection.ts';
 import * as SQL from './schema.ts';
-import { readTimeline } from './server-probe.ts';
 import { type StatementResult, codeOf, messageOf } from './session.ts';
-
-export interface PostgresLogOptions extends ConnectionOptions {
-  /** Name of the cluster. One database may keep the logs of several. */
-  readonly name: string;
-}
 
 /** SQLSTATEs of an append that lost a race. They occur if transactions are isolated more strictly than by default. */
 const LOST_RACE_CODES = new Set(['40001', '23505']);
@@ -38,14 +35,13 @@ export class PostgresLog implements ExternalLog {
   readonly recordBytesMax = 16 * 1024 * 1024;
   readonly #name: string;
   readonly #connection: PrimaryConnection;
-  /** Id of this log in the tables; null until it was found. */
-  #logId: string | null = null;
+  readonly #identities = new IdentityReader();
   /** Why nothing may be written, according to the last `head`. */
   #refusal: string | undefined;
-  /** The session and server of the last `head`, the number of their changes, and the server's timeline. */
-  #headSource = { source: '', epoch: 0, timeline: 0 };
+  /** The session and server of the last `head`, and the number of their changes. */
+  #headSource = { source: '', epoch: 0 };
 
-  constructor(options: PostgresLogOptions) {
+  constructor(options: ConnectionOptions) {
     this.#name = options.name;
     this.#connection = new PrimaryConnection(options);
   }
@@ -67,8 +63,9 @@ export class PostgresLog implements ExternalLog {
   }
 
   #requireLogId(): string {
-    if (this.#logId === null) throw new StoreUnreachableError(`the log of ${this.#name} has not been found yet`);
-    return this.#logId;
+    const { logId } = this.#connection;
+    if (logId === null) throw new StoreUnreachableError(`the log of ${this.#name} has not been found yet`);
+    return logId;
   }
 
   /** Notes on missing entries are rows of `confman_node` under this id. A node's role may not be allowed to add a table. */
@@ -81,7 +78,7 @@ export class PostgresLog implements ExternalLog {
     const exists = await this.#rows("SELECT to_regclass('confman_log') IS NOT NULL AS there", []);
     const [row] = exists[0]?.['there'] === true ? await this.#rows(SQL.IDENTITY, [this.#name]) : [];
     if (row === undefined) return null;
-    this.#logId = String(row['log']);
+    this.#connection.logId = String(row['log']);
     return row['identity'] as LogIdentity;
   }
 
@@ -99,43 +96,43 @@ export class PostgresLog implements ExternalLog {
     // The wait for the standby was cancelled, so this end of the log may not be replicated.
     if (warnings.length > 0) throw new StandbyMissingError(warnings.join('; '));
     const [row] = rows;
-    if (row === undefined) throw new StoreUnreachableError(`the log of ${this.#name} no longer exists`);
+    if (row === undefined)
+      throw new StoreUnreachableError(`the log of ${this.#name} no longer exists, or the address leads to a server that lacks it`);
     if (row['standby'] !== false) {
       this.#connection.drop('it is a standby now');
       throw new StoreUnreachableError('the server is a standby now');
     }
+    const instance = String(row['instance']);
+    const identity = await this.#identityOf(instance);
+    // The old server's refusal lasts until the caller learns of the new one.
     this.#refusal = refusalOf(row);
     if (this.#refusal !== undefined) this.#connection.renew();
+    this.#connection.observe(instance);
     // A pooler can change the server under an open session.
-    const source = `${session} ${String(row['instance'])}`;
-    if (source !== this.#headSource.source) {
-      const timeline = await this.#timelineOf(String(row['instance']));
-      if (source !== this.#headSource.source) this.#headSource = { source, epoch: this.#headSource.epoch + 1, timeline };
-    }
-    const { epoch, timeline } = this.#headSource;
+    const source = `${session} ${instance}`;
+    if (source !== this.#headSource.source) this.#headSource = { source, epoch: this.#headSource.epoch + 1 };
     const position = { index: numberOf(row['last']), term: numberOf(row['term']) };
-    const { loginFailures } = this.#connection;
-    return { ...position, writer: String(row['writer']), epoch, timeline: timeline || undefined, refusal: this.#refusal, loginFailures };
+    const { refusal = this.#refusal, ...findings } = this.#connection.findings;
+    return { ...position, ...identity, ...findings, writer: String(row['writer']), epoch: this.#headSource.epoch, refusal };
   }
 
-  async #timelineOf(instance: string): Promise<number> {
+  async #identityOf(instance: string): Promise<ServerIdentity> {
     try {
-      return await readTimeline((text) => this.#connection.query('queries', text, []), instance);
+      return await this.#identities.read((text) => this.#connection.query('queries', text, []), instance);
     } catch (error) {
       throw new StoreUnreachableError(messageOf(error), { cause: error });
     }
   }
 
   async read(from: number, recordsMax: number): Promise<readonly LogRecord[]> {
-    const rows = await this.#rows(SQL.READ, [this.#requireLogId(), from, recordsMax]);
-    const records = rows.map((row) => ({
+    const rows = await this.#rows(SQL.READ, [this.#requireLogId(), from, recordsMax, READ_BYTES]);
+    return rows.map((row) => ({
       first: numberOf(row['first']),
       last: numberOf(row['last']),
       term: numberOf(row['term']),
       writer: String(row['writer']),
       body: row['body'] as Uint8Array,
     }));
-    return records.filter(({ last }) => last >= from);
   }
 
   async bytesAfter(index: number): Promise<number> {
@@ -176,11 +173,16 @@ export class PostgresLog implements ExternalLog {
 
   async facts(): Promise<LogStore> {
     const [row] = await this.#rows(SQL.FACTS, [this.#requireLogId()]);
+    // A standby has no timeline to show, which would be remembered beyond its promotion.
+    if (row?.['standby'] !== false) throw new StoreUnreachableError('the server is a standby now');
+    const identity = await this.#identityOf(String(row['instance']));
+    const hidden = (['system', 'timeline'] as const).filter((fact) => identity[fact] === undefined);
     return {
-      name: `PostgreSQL ${String(row?.['version'])}`,
-      replicated: row?.['replicated'] === true,
-      from: numberOf(row?.['from']),
-      snapshotIndex: row?.['snapshot'] === null ? null : numberOf(row?.['snapshot']),
+      name: `PostgreSQL ${String(row['version'])}`,
+      replicated: row['replicated'] === true,
+      ...(hidden.length > 0 ? { hidden } : {}),
+      from: numberOf(row['from']),
+      snapshotIndex: row['snapshot'] === null ? null : numberOf(row['snapshot']),
     };
   }
 
@@ -212,7 +214,8 @@ export class PostgresLog implements ExternalLog {
   // ------------------------------------------------------------------------------------------------------- appends
 
   async append(after: LogPosition, { last, term, writer, body }: LogRecord): Promise<AppendResult> {
-    if (this.#refusal !== undefined) return { kind: 'refused', code: 'forbidden', detail: this.#refusal };
+    const refusal = this.#connection.findings.refusal ?? this.#refusal;
+    if (refusal !== undefined) return { kind: 'refused', code: 'forbidden', detail: refusal };
     try {
       const values = [this.#requireLogId(), after.index, after.term, last, term, writer, body];
       const { rows, warnings } = await this.#connection.query('appends', SQL.APPEND, values);

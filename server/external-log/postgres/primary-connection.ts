@@ -6,15 +6,19 @@
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { parsePostgresUrl } from '../../libraries/config/postgres-url.ts';
-import { type LoginFailure, StandbyMissingError, StoreUnreachableError } from '../types.ts';
-import { type PrimaryReport, ServerProbe } from './server-probe.ts';
-import type { StatementResult, Session, SessionOptions } from './session.ts';
+import { isPromotedAfter } from '../server-identity.ts';
+import { type LogHead, StandbyMissingError, StoreUnreachableError } from '../types.ts';
+import { type Candidate, type Choice, chooseServer } from './choose-server.ts';
+import { type PrimaryReport, type ProbeOptions, ServerProbe } from './server-probe.ts';
+import type { StatementResult, Session } from './session.ts';
 
-export interface ConnectionOptions extends SessionOptions {
+export interface ConnectionOptions extends ProbeOptions {
   /** URLs of all servers that may be the primary. */
   readonly urls: readonly string[];
-  /** Time after which the caller of a statement gets an error. */
+  /** Time without any data after which the caller of a statement gets an error. */
   readonly timeoutMs?: number | undefined;
+  /** Time between two searches for a successor of a primary that responds. */
+  readonly watchMs?: number | undefined;
 }
 
 /** A session and its queue of statements. */
@@ -32,7 +36,6 @@ class Lane {
 const TIMEOUT_MS = 5_000;
 /** Time between two probes of a server, while there is no primary or a statement is slow. */
 const PROBE_MS = 400;
-/** Time between two searches for a successor of a primary that responds. */
 const WATCH_MS = 2_000;
 /** Time between two checks for the results of probes. */
 const CHECK_MS = 25;
@@ -40,6 +43,8 @@ const CHECK_MS = 25;
 const RENEW_MS = 2_000;
 
 export class PrimaryConnection {
+  /** Id of the log in the tables; null until it was found. */
+  logId: string | null = null;
   readonly #probes: readonly ServerProbe[];
   readonly #lanes = { appends: new Lane(), queries: new Lane() };
   readonly #timeoutMs: number;
@@ -55,7 +60,7 @@ export class PrimaryConnection {
     this.#timeoutMs = options.timeoutMs ?? TIMEOUT_MS;
     this.#watchTimer = setInterval(() => {
       for (const probe of this.#probes) void this.#watch(probe);
-    }, WATCH_MS).unref();
+    }, options.watchMs ?? WATCH_MS).unref();
   }
 
   /** Runs a statement after the earlier ones of its lane. `epoch` changes with the lane's session. */
@@ -69,8 +74,15 @@ export class PrimaryConnection {
     return result;
   }
 
-  get loginFailures(): readonly LoginFailure[] {
-    return this.#probes.flatMap((probe) => probe.loginFailure ?? []);
+  /** What is wrong with the servers that the addresses lead to. */
+  get findings(): Pick<LogHead, 'refusal' | 'staleAddress' | 'loginFailures'> {
+    const { refusal, staleAddress } = this.#chooseWhileWorking();
+    return { refusal, staleAddress, loginFailures: this.#probes.flatMap((probe) => probe.loginFailure ?? []) };
+  }
+
+  /** Takes note of the server that has responded. A pooler can change it under an open session. */
+  observe(instance: string): void {
+    if (instance !== this.#primary?.instance) this.drop('the primary has changed');
   }
 
   /** Has both sessions replaced soon, because settings of a role or a database apply only to new sessions. */
@@ -94,10 +106,11 @@ export class PrimaryConnection {
     if (lane.busySinceMs !== null) throw this.#unreachableError(lane.busySinceMs);
     if (lane.wantsNewSession && performance.now() - (lane.session?.createdMs ?? 0) >= RENEW_MS) lane.session?.end('renewed');
     const session = lane.session?.isOpen === true ? lane.session : await this.#connect(lane);
-    const sinceMs = performance.now();
+    let [sinceMs, { bytesRead }] = [performance.now(), session];
     lane.busySinceMs = sinceMs;
     return new Promise((resolve, reject) => {
       const watchdog = setInterval(() => {
+        if (session.bytesRead > bytesRead) [sinceMs, { bytesRead }] = [performance.now(), session];
         const waitedMs = performance.now() - sinceMs;
         if (waitedMs >= this.#timeoutMs) reject(this.#unreachableError(sinceMs));
         if (waitedMs >= 2 * PROBE_MS) this.#checkSlowStatement(session, sinceMs);
@@ -114,22 +127,38 @@ export class PrimaryConnection {
 
   /** Follows a server that has replaced the primary. The old one may keep running, and shows no sign of it. */
   async #watch(probe: ServerProbe): Promise<void> {
-    const current = this.#primary;
-    if (current === null) return;
-    const other = await probe.findOther(current);
-    if (other === null || !this.#isCurrent(current)) return;
-    const hasMoved = probe === current.probe && other.timeline === current.timeline;
-    if (other.timeline <= current.timeline && !hasMoved) return;
+    if (this.#primary === null) return;
+    await probe.watch();
+    const { server } = this.#chooseWhileWorking();
+    if (server === null || server.instance === this.#primary.instance) return;
     // An idle session may still lead to the old server.
-    probe.takeSession()?.end('superseded');
-    this.#follow(other);
+    server.probe.takeSession()?.end('superseded');
+    this.#follow(server);
+  }
+
+  #chooseWhileWorking(): Choice<PrimaryReport & Candidate> {
+    return this.#choose(
+      this.#probes.flatMap((probe) => probe.primary ?? []),
+      true,
+    );
+  }
+
+  /** Chooses by the probes since a time, without relying on the open sessions. */
+  #chooseAnew(sinceMs: number): Choice<PrimaryReport & Candidate> {
+    return this.#choose(this.#probes.map((probe) => probe.resultSince(sinceMs)).filter(isPrimary), false);
+  }
+
+  #choose(reports: readonly PrimaryReport[], isWorking: boolean): Choice<PrimaryReport & Candidate> {
+    const seen = reports.map((report) => ({ ...report, hasLog: report.logId !== null && report.logId === (this.logId ?? report.logId) }));
+    // The log may have been created since the current server was probed.
+    return chooseServer(seen, this.#primary && { ...this.#primary, hasLog: this.logId !== null }, isWorking);
   }
 
   /** Ends the session of a slow statement if waiting cannot help. */
   #checkSlowStatement(session: Session, sinceMs: number): void {
     const best = this.#bestPrimary(sinceMs);
-    // A server on an older timeline is a former primary, and the last resort.
-    const isOlder = (best?.timeline ?? 0) < (this.#primary?.timeline ?? 0);
+    // A replaced primary is the last resort.
+    const isOlder = best !== null && this.#primary !== null && isPromotedAfter(this.#primary, best);
     const currentReport = this.#primary?.probe.resultSince(sinceMs + this.#timeoutMs) ?? null;
     if (best !== null && (!isOlder || currentReport !== null)) this.#follow(best);
     if (isPrimary(currentReport) && currentReport.wait === null) session.end('the server responds, but not on this connection');
@@ -173,14 +202,11 @@ export class PrimaryConnection {
     return probe === this.#primary?.probe && instance === this.#primary.instance;
   }
 
-  /** The primary on the newest timeline. Silent servers are waited for, unless it is the current primary or was promoted after it. */
+  /** The primary to connect to. Silent servers are waited for, unless it is the current primary or was promoted after it. */
   #bestPrimary(sinceMs: number): PrimaryReport | null {
-    const [best] = this.#probes
-      .map((probe) => probe.resultSince(sinceMs))
-      .filter(isPrimary)
-      .toSorted((a, b) => (a.timeline === b.timeline ? Number(this.#isCurrent(b)) - Number(this.#isCurrent(a)) : b.timeline - a.timeline));
-    if (best === undefined) return null;
-    const isPromoted = this.#primary !== null && best.timeline > this.#primary.timeline;
+    const { server: best } = this.#chooseAnew(sinceMs);
+    if (best === null) return null;
+    const isPromoted = this.#primary !== null && isPromotedAfter(best, this.#primary);
     return isPromoted || this.#isCurrent(best) || this.#areAllProbed(sinceMs) ? best : null;
   }
 
@@ -197,6 +223,8 @@ export class PrimaryConnection {
     const best = this.#bestPrimary(sinceMs);
     const wait = best?.wait ?? null;
     if (wait !== null) return wait.isForStandby ? new StandbyMissingError(wait.detail) : new StoreUnreachableError(wait.detail);
+    const { refusal } = this.#chooseAnew(sinceMs);
+    if (best === null && refusal !== undefined) return new StoreUnreachableError(refusal);
     const errors = this.#probes.map((probe) => probe.resultSince(sinceMs)).filter((result) => typeof result === 'string');
     return new StoreUnreachableError(best === null && errors.length > 0 ? errors.join('; ') : `no response within ${this.#timeoutMs} ms`);
   }

@@ -70,7 +70,13 @@ const TLS_ONLY: readonly Case[] = [
 ];
 
 async function confman(url: string, env: Variables): Promise<string> {
-  const connection = new PrimaryConnection({ urls: parseLogUrls(url), password: () => null, applicationName: 'psql', env });
+  const connection = new PrimaryConnection({
+    urls: parseLogUrls(url),
+    password: () => null,
+    name: 'confman',
+    applicationName: 'psql',
+    env,
+  });
   try {
     return String((await connection.query('queries', QUERY, [])).rows[0]?.['found']);
   } finally {

@@ -51,13 +51,20 @@ SELECT log, $4::bigint, $4::bigint, $5::bigint, '', $6::bytea FROM made RETURNIN
 
 export const IDENTITY = 'SELECT log, identity FROM confman_log WHERE name = $1';
 
+/** For probes. A backend that waits for a lock would outlive its probe, and each further probe would add one. */
+export const LOG_IDS = "SET LOCAL lock_timeout = '100ms'; SELECT name, log FROM confman_log";
+
 export const PROBE = `
 SELECT pg_is_in_recovery() AS standby, extract(epoch FROM pg_postmaster_start_time())::text AS instance,
-       current_setting('synchronous_standby_names') AS standbys`;
+       current_setting('synchronous_standby_names') AS standbys, to_regclass('confman_log') IS NOT NULL AS has_tables,
+       current_setting('transaction_read_only') = 'off' AND has_any_column_privilege(to_regclass('confman_record'), 'INSERT') AS writable`;
+
+export const SYSTEM = `
+SELECT system_identifier::text AS fact, extract(epoch FROM pg_postmaster_start_time())::text AS instance FROM pg_control_system()`;
 
 /** The name of a WAL segment begins with the timeline. */
 export const WAL_SEGMENT = `
-SELECT pg_walfile_name(pg_current_wal_lsn()) AS name, extract(epoch FROM pg_postmaster_start_time())::text AS instance`;
+SELECT pg_walfile_name(pg_current_wal_lsn()) AS fact, extract(epoch FROM pg_postmaster_start_time())::text AS instance`;
 
 /** Finds a slow statement of any node. A role sees its own sessions without privileges. A pooler hides which of them is this node's. */
 export const SLOW_STATEMENT = `
@@ -95,10 +102,14 @@ SELECT $1::text, $2::bigint + 1, $4::bigint, $5::bigint, $6::text, $7::bytea
  WHERE (SELECT (h.last, h.term) = ($2::bigint, $3::bigint) FROM confman_record h WHERE h.log = $1 ORDER BY h.first DESC LIMIT 1)
 ON CONFLICT (log, first) DO NOTHING RETURNING last, ${DURABLE_COMMIT}`;
 
+/** Reads at most $3 records from the entry $2 on, as many as fit in $4 bytes, but at least one. Measuring a body does not fetch it. */
 export const READ = `
-SELECT first, last, term, writer, body FROM confman_record
- WHERE log = $1 AND first >= coalesce((SELECT max(first) FROM confman_record WHERE log = $1 AND first <= $2), 0)
- ORDER BY first LIMIT $3`;
+SELECT first, last, term, writer, body FROM (
+  SELECT *, sum(octet_length(body)) OVER (ORDER BY first) AS bytes FROM (
+    SELECT first, last, term, writer, body FROM confman_record
+     WHERE log = $1 AND first >= coalesce((SELECT max(first) FROM confman_record WHERE log = $1 AND first <= $2), 0) AND last >= $2
+     ORDER BY first LIMIT $3) AS next) AS summed
+ WHERE bytes <= $4 OR bytes = octet_length(body) ORDER BY first`;
 
 export const BYTES_AFTER = `
 SELECT coalesce(sum(octet_length(body)), 0) AS bytes FROM confman_record WHERE log = $1 AND first > $2`;
@@ -143,7 +154,8 @@ DELETE FROM confman_snapshot_part p
 
 export const FACTS = `
 SELECT split_part(current_setting('server_version'), ' ', 1) AS version, current_setting('synchronous_standby_names') <> '' AS replicated,
-       (SELECT min(first) FROM confman_record WHERE log = $1) AS from, (SELECT max(index) FROM confman_snapshot WHERE log = $1) AS snapshot`;
+       (SELECT min(first) FROM confman_record WHERE log = $1) AS from, (SELECT max(index) FROM confman_snapshot WHERE log = $1) AS snapshot,
+       pg_is_in_recovery() AS standby, extract(epoch FROM pg_postmaster_start_time())::text AS instance`;
 
 export const ANNOUNCE = `
 INSERT INTO confman_node (log, name, card, seen) VALUES ($1, $2, $3, now())

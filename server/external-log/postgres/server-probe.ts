@@ -1,16 +1,21 @@
 /** Finds out whether a server is the primary, and what our statements wait for there. Probes only read, so they never wait for a standby. */
 import type { PostgresTarget } from '../../libraries/config/postgres-url.ts';
 import type { LoginFailure } from '../types.ts';
+import type { Candidate } from './choose-server.ts';
+import { IdentityReader } from './identity-reader.ts';
 import * as SQL from './schema.ts';
-import { codeOf, messageOf, ServerDownError, Session, type SessionOptions, type StatementResult } from './session.ts';
+import { codeOf, messageOf, optionalRows, ServerDownError, Session, type SessionOptions } from './session.ts';
 
-export interface PrimaryReport {
+export interface ProbeOptions extends SessionOptions {
+  /** Name of the cluster. One database may keep the logs of several. */
+  readonly name: string;
+}
+
+export interface PrimaryReport extends Omit<Candidate, 'hasLog'> {
   readonly probe: ServerProbe;
-  /** Start time of the server, which distinguishes servers behind one address. */
-  readonly instance: string;
-  /** Rises with each promotion; 0 if the server does not reveal it. */
-  readonly timeline: number;
-  /** What a slow statement of any node waits for; null if there is none. */
+  /** Id of the server's log of this cluster name; null if it has none. */
+  readonly logId: string | null;
+  /** What a slow statement of any node waits for; null if there is none, and from `watch`. */
   readonly wait: { readonly isForStandby: boolean; readonly ms: number; readonly detail: string } | null;
 }
 
@@ -24,10 +29,12 @@ const IDLE_MS = 2_000;
 const WAITING_MS = 15_000;
 /** Number of failed logins in a row from which they are reported. */
 const FAILED_LOGINS_MIN = 3;
+const LOCK_NOT_AVAILABLE = '55P03';
 
 export class ServerProbe {
   readonly #target: PostgresTarget;
-  readonly #options: SessionOptions;
+  readonly #options: ProbeOptions;
+  readonly #identities = new IdentityReader();
   /** Age at which a session on a standby is replaced. An open one sees a promotion without a login. */
   readonly #standbyMs: number;
   readonly #runningSessions = new Set<Session>();
@@ -35,11 +42,12 @@ export class ServerProbe {
   #watchSession: Session | null = null;
   #idleTimer: NodeJS.Timeout | undefined;
   #startedMs = 0;
+  #primary: PrimaryReport | null = null;
   #failedLogins = { count: 0, detail: '' };
   #lastProbe: { readonly startedMs: number; readonly endedMs: number; readonly result: PrimaryReport | string } | null = null;
 
   /** @param isOnlyAddress whether this is the only address, which then has to move for a failover */
-  constructor(target: PostgresTarget, options: SessionOptions, isOnlyAddress: boolean) {
+  constructor(target: PostgresTarget, options: ProbeOptions, isOnlyAddress: boolean) {
     this.#standbyMs = isOnlyAddress ? IDLE_MS : WAITING_MS;
     this.#target = target;
     this.#options = options;
@@ -50,16 +58,25 @@ export class ServerProbe {
     return this.#lastProbe !== null && this.#lastProbe.endedMs >= ms ? this.#lastProbe.result : null;
   }
 
-  /** Why `findOther` keeps failing to log in; null if it does not, or the server is down. */
+  /** The primary that the newest probe or `watch` has reached; null if it has reached none. */
+  get primary(): PrimaryReport | null {
+    return this.#primary;
+  }
+
+  get #address(): string {
+    return `${this.#target.host}:${this.#target.port}`;
+  }
+
+  /** Why `watch` keeps failing to log in; null if it does not, or the server is down. */
   get loginFailure(): LoginFailure | null {
     const { count, detail } = this.#failedLogins;
-    return count < FAILED_LOGINS_MIN ? null : { address: `${this.#target.host}:${this.#target.port}`, detail };
+    return count < FAILED_LOGINS_MIN ? null : { address: this.#address, detail };
   }
 
   /** Starts a probe, unless a recent one is still running. */
   start(): void {
     // A login that is slow but under way would only get slower beside another one.
-    if ([...this.#runningSessions].some((session) => session.createdMs >= this.#startedMs && session.hasResponded)) return;
+    if ([...this.#runningSessions].some((session) => session.createdMs >= this.#startedMs && session.bytesRead > 0)) return;
     const { size } = this.#runningSessions;
     if (size === 0 || (size < ATTEMPTS_MAX && performance.now() - this.#startedMs >= OVERLAP_MS)) void this.#probe();
   }
@@ -72,26 +89,19 @@ export class ServerProbe {
     return session?.isOpen === true ? session : null;
   }
 
-  /**
-   * Looks for a primary other than `current`, on a new connection, because the address may have moved.
-   *
-   * @returns null if there is none, or the address is being probed already
-   */
-  async findOther(current: PrimaryReport): Promise<PrimaryReport | null> {
-    if (this.#watchSession !== null || this.#runningSessions.size > 0) return null;
+  /** Updates `primary` on a new connection, because the address may have moved. Does nothing while the address is being probed. */
+  async watch(): Promise<void> {
+    if (this.#watchSession !== null || this.#runningSessions.size > 0) return;
     const session = new Session(this.#target, this.#options);
     this.#watchSession = session;
     const timer = this.#startDeadline(session);
-    try {
-      await this.#logIn(session);
-      return await this.#inspect(session, current.instance);
-    } catch {
-      return null;
-    } finally {
-      clearTimeout(timer);
-      session.end('checked');
-      this.#watchSession = null;
-    }
+    const primary = await this.#logIn(session)
+      .then(() => this.#inspect(session, false))
+      .catch(() => null);
+    clearTimeout(timer);
+    session.end('checked');
+    this.#watchSession = null;
+    if (this.#startedMs < session.createdMs) this.#primary = primary;
   }
 
   async #logIn(session: Session): Promise<void> {
@@ -116,22 +126,22 @@ export class ServerProbe {
     const startedMs = performance.now();
     this.#startedMs = startedMs;
     this.#watchSession?.end('superseded');
-    const { host, port } = this.#target;
     const session = this.takeSession() ?? new Session(this.#target, this.#options);
     this.#runningSessions.add(session);
     const timer = this.#startDeadline(session);
     let result: PrimaryReport | string;
     try {
       if (!session.isOpen) await session.open();
-      result = (await this.#inspect(session)) ?? `${host}:${port} is a standby`;
+      result = (await this.#inspect(session, true)) ?? `${this.#address} is a standby`;
     } catch (error) {
-      result = `${host}:${port}: ${messageOf(error)}`;
+      result = `${this.#address}: ${messageOf(error)}`;
       session.end(result);
     }
     clearTimeout(timer);
     this.#runningSessions.delete(session);
     if (startedMs < (this.#lastProbe?.startedMs ?? 0)) return session.end('superseded');
     this.#lastProbe = { startedMs, endedMs: performance.now(), result };
+    this.#primary = typeof result === 'string' ? null : result;
     this.takeSession()?.end('superseded');
     // An old session would keep reporting on a server to which the address no longer leads.
     const ageMs = performance.now() - session.createdMs;
@@ -140,11 +150,12 @@ export class ServerProbe {
     this.#idleTimer = setTimeout(() => this.takeSession()?.end('idle'), IDLE_MS).unref();
   }
 
-  async #inspect(session: Session, ignoredInstance?: string): Promise<PrimaryReport | null> {
+  async #inspect(session: Session, checksWaits: boolean): Promise<PrimaryReport | null> {
     const [row] = (await session.query(SQL.PROBE)).rows;
-    if (row?.['standby'] !== false || row['instance'] === ignoredInstance) return null;
-    const timeline = await readTimeline((text) => session.query(text), String(row['instance']));
-    const [slow] = await optionalRows(session.query(SQL.SLOW_STATEMENT));
+    if (row?.['standby'] !== false) return null;
+    const identity = await this.#identities.read((text) => session.query(text), String(row['instance']));
+    const logId = row['has_tables'] === true ? await this.#readLogId(session, String(row['instance'])) : null;
+    const [slow] = checksWaits ? await optionalRows(session.query(SQL.SLOW_STATEMENT)) : [];
     const isForStandby = slow?.['event'] === 'IPC SyncRep';
     const detail = isForStandby
       ? `commits wait for a synchronous standby (synchronous_standby_names = '${String(row['standbys'])}')`
@@ -152,32 +163,27 @@ export class ServerProbe {
     return {
       probe: this,
       instance: String(row['instance']),
-      timeline,
+      address: this.#address,
+      ...identity,
+      logId,
+      isWritable: row['writable'] === true,
       wait: slow === undefined ? null : { isForStandby, ms: Number(slow['ms']), detail },
     };
   }
 
+  /** While the table is locked, the last result from that server counts. */
+  async #readLogId(session: Session, instance: string): Promise<string | null> {
+    const statement = session.query(SQL.LOG_IDS);
+    const isLocked = await statement.then(
+      () => false,
+      (error: unknown) => codeOf(error) === LOCK_NOT_AVAILABLE,
+    );
+    if (isLocked) return this.#primary?.instance === instance ? this.#primary.logId : null;
+    const log = (await optionalRows(statement)).find(({ name }) => name === this.#options.name);
+    return log === undefined ? null : String(log['log']);
+  }
+
   close(): void {
     for (const session of [this.takeSession(), this.#watchSession, ...this.#runningSessions]) session?.end('the node stops');
-  }
-}
-
-/** Returns the timeline of a primary; 0 if it does not reveal it. @throws Error if a pooler has changed the server meanwhile */
-export async function readTimeline(query: (text: string) => Promise<StatementResult>, instance: string): Promise<number> {
-  const [segment] = await optionalRows(query(SQL.WAL_SEGMENT));
-  if (segment === undefined) return 0;
-  if (segment['instance'] !== instance) throw new Error('the primary has changed');
-  return Number.parseInt(String(segment['name']).slice(0, 8), 16);
-}
-
-/** Awaits a statement that some managed services do not permit. */
-async function optionalRows(statement: Promise<StatementResult>): Promise<StatementResult['rows']> {
-  try {
-    return (await statement).rows;
-  } catch (error) {
-    const code = codeOf(error);
-    // These classes are transient: connection errors, lack of resources, and cancellations.
-    if (code === null || /^(?:08|53|57)/.test(code)) throw error;
-    return [];
   }
 }

@@ -43,8 +43,9 @@ export class Session {
     return this.#link !== null && this.#endError === null;
   }
 
-  get hasResponded(): boolean {
-    return (this.#link?.socket.bytesRead ?? 0) > 0;
+  /** Number of bytes that the server has sent. */
+  get bytesRead(): number {
+    return this.#link?.socket.bytesRead ?? 0;
   }
 
   /** Connects and authenticates. There is no timeout: `end` interrupts it. */
@@ -125,8 +126,9 @@ export class Session {
     if (client === undefined) throw new Error('the session is not open');
     this.#warnings = [];
     try {
-      const { rows } = await this.#run(() => client.query<StatementResult['rows'][number]>(text, [...values]));
-      return { rows, warnings: this.#warnings };
+      const result = await this.#run(() => client.query<StatementResult['rows'][number]>(text, [...values]));
+      // A text with several statements has a list of results.
+      return { rows: [result].flat().at(-1)?.rows ?? [], warnings: this.#warnings };
     } catch (error) {
       if (codeOf(error) === null) this.end(messageOf(error));
       throw error;
@@ -177,4 +179,16 @@ export function messageOf(error: unknown): string {
   // A host with several addresses fails with one error for each, and no message.
   if (error instanceof AggregateError) return error.errors.map(messageOf).join(', ');
   return error instanceof Error ? error.message : String(error);
+}
+
+/** Awaits a statement that some managed services do not permit. */
+export async function optionalRows(statement: Promise<StatementResult>): Promise<StatementResult['rows']> {
+  try {
+    return (await statement).rows;
+  } catch (error) {
+    const code = codeOf(error);
+    // These classes are transient: connection errors, lack of resources, and cancellations.
+    if (code === null || /^(?:08|53|57)/.test(code)) throw error;
+    return [];
+  }
 }

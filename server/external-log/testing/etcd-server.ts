@@ -90,9 +90,9 @@ export class EtcdServer {
     const endpoint = new GrpcEndpoint(this.url);
     try {
       const login = this.#hasAuthentication
-        ? await endpoint.call('Auth/Authenticate', { 1: 'root', 2: STORE_PASSWORD }, null, ADMIN_MS)
+        ? await endpoint.call('Auth/Authenticate', { 1: 'root', 2: STORE_PASSWORD }, null, { timeoutMs: ADMIN_MS })
         : null;
-      return await endpoint.call(method, request, login?.text(2) ?? null, ADMIN_MS);
+      return await endpoint.call(method, request, login?.text(2) ?? null, { timeoutMs: ADMIN_MS });
     } finally {
       endpoint.close();
     }

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import { decodeRecord, encodeRecord } from '../record.ts';
-import { LOG_BEGINNING, type LogIdentity, type LogRecord, type ExternalLog, StoreUnreachableError } from '../types.ts';
+import { LOG_BEGINNING, type LogIdentity, type LogRecord, type ExternalLog, StoreUnreachableError, READ_BYTES } from '../types.ts';
 
 export interface SuiteStore {
   /** Opens another connection to the same store. */
@@ -120,6 +120,25 @@ export function logSuite(name: string, begin: () => Promise<SuiteStore>): void {
       expect((await log.append(head, recordAfter(head, head.term, 'n1', text))).kind).toBe('appended');
       const [record] = await log.read(head.index + 1, 1);
       expect(record === undefined ? 0 : decodeRecord(record).entries[0]?.byteLength).toBe(text.length);
+    });
+
+    test('limits a read by bytes, and still gives every record', async () => {
+      const before = await log.head();
+      let end: LogPosition = before;
+      for (const bytes of [10, 900_000, 900_000, 900_000, 10, 900_000]) {
+        const record = recordAfter(end, end.term, 'n1', 'x'.repeat(bytes));
+        await log.append(end, record);
+        end = { term: record.term, index: record.last };
+      }
+      const sizes: number[] = [];
+      for (let { index } = before; index < end.index;) {
+        const records = await log.read(index + 1, 64);
+        expect(records[0]?.first).toBe(index + 1);
+        sizes.push(records.reduce((sum, { body }) => sum + body.byteLength, 0));
+        index = records.at(-1)?.last ?? end.index;
+      }
+      expect(Math.max(...sizes)).toBeLessThanOrEqual(READ_BYTES);
+      expect(sizes.length).toBeLessThan(6);
     });
 
     test('keeps snapshots that are whole and of its own history, until they are dropped', async () => {

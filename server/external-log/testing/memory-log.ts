@@ -3,6 +3,7 @@ import type { LogStore } from '../../../lib/contract/cluster.ts';
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import { must } from '../../../lib/kernel/assert.ts';
 import { encodeRecord } from '../record.ts';
+import type { ServerIdentity } from '../server-identity.ts';
 import {
   type AppendResult,
   type LogHead,
@@ -14,6 +15,7 @@ import {
   type ExternalLog,
   type SnapshotDescriptor,
   type SnapshotWithAge,
+  READ_BYTES,
   StoreUnreachableError,
 } from '../types.ts';
 
@@ -36,8 +38,10 @@ export class MemoryLog implements ExternalLog {
   #missing: readonly MissingEntry[] = [];
   readonly #monotonicMs: () => number;
   readonly #epoch: number;
+  readonly server: ServerIdentity;
 
-  constructor(monotonicMs: () => number, epoch = 0) {
+  constructor(monotonicMs: () => number, epoch = 0, server: ServerIdentity = { system: 'first', timeline: 1 }) {
+    this.server = server;
     this.#monotonicMs = monotonicMs;
     this.#epoch = epoch;
   }
@@ -45,9 +49,13 @@ export class MemoryLog implements ExternalLog {
   /**
    * Copies the log without its newest records, as a standby may have it when it is promoted. The copy also lacks everything that was done
    * after the first missing record.
+   *
+   * @param moved for a copy by dump and restore: its system, and an epoch that no other copy has
    */
-  copy(missing: number): MemoryLog {
-    const copy = new MemoryLog(this.#monotonicMs, this.#epoch + 1);
+  copy(missing: number, moved?: { readonly system: string; readonly epoch: number }): MemoryLog {
+    const { system, timeline = 0 } = this.server;
+    const server = moved === undefined ? { system, timeline: timeline + 1 } : { system: moved.system, timeline: 1 };
+    const copy = new MemoryLog(this.#monotonicMs, moved?.epoch ?? this.#epoch + 1, server);
     const retained = Math.max(1, this.#records.length - missing);
     copy.#identity = this.#identity;
     copy.#records = this.#records.slice(0, retained);
@@ -74,7 +82,7 @@ export class MemoryLog implements ExternalLog {
   get last(): LogHead {
     const record = this.#records.at(-1);
     if (record === undefined) throw new StoreUnreachableError('there is no log here');
-    return { term: record.term, index: record.last, writer: record.writer, epoch: this.#epoch, timeline: this.#epoch + 1 };
+    return { term: record.term, index: record.last, writer: record.writer, epoch: this.#epoch, ...this.server };
   }
 
   async head(): Promise<LogHead> {
@@ -93,7 +101,9 @@ export class MemoryLog implements ExternalLog {
 
   async read(from: number, recordsMax: number): Promise<readonly LogRecord[]> {
     const start = this.#records.findIndex(({ last }) => last >= Math.max(from, this.#snapshotState.from));
-    return start === -1 ? [] : this.#records.slice(start, start + recordsMax);
+    let bytes = 0;
+    const records = start === -1 ? [] : this.#records.slice(start, start + recordsMax);
+    return records.filter(({ body }, at) => (bytes += body.byteLength) <= READ_BYTES || at === 0);
   }
 
   /** All records of this history, trimmed ones included. Tests check nodes against them. */

@@ -40,11 +40,13 @@ export interface ServerOptions {
   readonly follows?: PostgresServer | undefined;
   /** Parent of the server's folder; by default in memory. */
   readonly folder?: string | undefined;
+  /** Folder with the programs of another version. */
+  readonly programs?: string | null | undefined;
 }
 
 export class PostgresServer {
   readonly #dir: string;
-  readonly #bin: string;
+  #bin: string;
   readonly port: number;
   #process: ChildProcess | null = null;
   /** Number of the current copy of the data. Each copy has its own folder. */
@@ -61,25 +63,58 @@ export class PostgresServer {
     settings = [],
     follows,
     folder = existsSync(MEMORY) ? MEMORY : tmpdir(),
+    programs = PROGRAMS,
   }: ServerOptions = {}): Promise<PostgresServer> {
-    if (PROGRAMS === null) throw new Error('PostgreSQL is not installed');
+    if (programs === null) throw new Error('PostgreSQL is not installed');
     const dir = mkdtempSync(join(folder, 'confman-postgres-'));
     const { uid, gid } = account();
     for (const path of [dir, ...writeCertificates(dir)]) if (uid !== undefined && gid !== undefined) chownSync(path, uid, gid);
     const [port] = (await freePorts(1)) as [number];
-    const server = new PostgresServer(dir, PROGRAMS, port);
+    const server = new PostgresServer(dir, programs, port);
     writeFileSync(server.file('pgpass'), `*:*:*:confman:${STORE_PASSWORD.replaceAll(':', '\\:')}\n`, { mode: 0o600 });
     if (follows !== undefined) {
       await server.follow(follows);
       return server;
     }
-    server.#run('initdb', ['-D', server.#data, '-U', 'postgres', '-A', 'trust', '--no-sync', '-E', 'UTF8', '--locale=C']);
-    appendFileSync(join(server.#data, 'postgresql.conf'), ['ssl=on', ...settings, ''].join('\n'));
-    writeFileSync(join(server.#data, 'pg_hba.conf'), 'local all,replication all trust\nhost all all 127.0.0.1/32 scram-sha-256\n');
+    server.#initialize(settings);
     await server.boot();
     server.sql(`CREATE ROLE confman LOGIN PASSWORD '${STORE_PASSWORD}'`, 'postgres');
     server.sql('CREATE DATABASE confman OWNER confman', 'postgres');
     return server;
+  }
+
+  #initialize(settings: readonly string[], ...options: readonly string[]): void {
+    this.#run('initdb', ['-D', this.#data, '-U', 'postgres', '-A', 'trust', '--no-sync', '-E', 'UTF8', '--locale=C', ...options]);
+    appendFileSync(join(this.#data, 'postgresql.conf'), ['ssl=on', ...settings, ''].join('\n'));
+    writeFileSync(join(this.#data, 'pg_hba.conf'), 'local all,replication all trust\nhost all all 127.0.0.1/32 scram-sha-256\n');
+  }
+
+  /** Stops the server, runs `pg_upgrade` of these programs, and starts it on the same port. */
+  async upgrade(programs: string): Promise<void> {
+    await this.end('SIGINT');
+    // Both sides need the same setting, and its default depends on the version.
+    this.#run('pg_checksums', ['--enable', '--no-sync', '-D', this.#data]);
+    const old = ['-b', this.#bin, '-d', this.#data];
+    this.#bin = programs;
+    this.#generation += 1;
+    this.#initialize([], '--data-checksums');
+    // Only `boot` names the certificate.
+    const options = ['-o', '-c ssl=off', '-O', '-c ssl=off', '--no-sync'];
+    this.#run('pg_upgrade', [
+      ...old,
+      ...options,
+      '-B',
+      programs,
+      '-D',
+      this.#data,
+      '-U',
+      'postgres',
+      '-p',
+      String(this.port),
+      '-P',
+      String(this.port),
+    ]);
+    await this.boot();
   }
 
   get #data(): string {
@@ -104,6 +139,21 @@ export class PostgresServer {
   /** Promotes a standby, which then accepts writes. */
   promote(): void {
     if (this.sql('SELECT pg_promote()') !== 't') throw new Error('the standby was not promoted in time');
+  }
+
+  /** Replaces the database `confman` with a dump of another server's. */
+  restoreFrom(source: PostgresServer): void {
+    const dump = join(this.#dir, 'dump.sql');
+    source.#run('pg_dump', [...source.#superuser, '--clean', '--if-exists', '-f', dump, 'confman']);
+    this.#run('psql', [...this.#superuser, '-d', 'confman', '-v', 'ON_ERROR_STOP=1', '-qf', dump]);
+  }
+
+  /** Raises the timeline, as a failover does. */
+  async raiseTimeline(): Promise<void> {
+    await this.end('SIGINT');
+    writeFileSync(join(this.#data, 'standby.signal'), '');
+    await this.boot();
+    this.promote();
   }
 
   /** Pauses the server with all its processes, or lets it continue. */
@@ -135,6 +185,11 @@ export class PostgresServer {
   /** URL of the Unix socket, which needs neither TLS nor a password. */
   get socketUrl(): string {
     return `postgres://confman@localhost:${this.port}/confman?host=${encodeURIComponent(this.#dir)}`;
+  }
+
+  /** Connection string of the superuser. */
+  get adminConnection(): string {
+    return `host=${this.#dir} port=${this.port} user=postgres dbname=confman`;
   }
 
   file(name: 'ca.crt' | 'server.crt' | 'server.key' | 'pgpass'): string {
