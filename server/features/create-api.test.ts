@@ -20,7 +20,7 @@ describe('limits', () => {
       app,
       apis: { adminKey },
     } = start({
-      sources: { wallMs: () => Date.now(), monotonicMs: () => nowMs, randomBytes: (count) => new Uint8Array(count).fill(7) },
+      sources: { ...SYSTEM_SOURCES, monotonicMs: () => nowMs, randomBytes: (count) => new Uint8Array(count).fill(7) },
     });
     const signIn = async (key: string): Promise<number> =>
       (
@@ -60,11 +60,7 @@ describe('limits', () => {
       apis: { adminKey },
     } = start({
       settings: { sessionMs: 60_000 },
-      sources: {
-        wallMs: () => wallMs,
-        monotonicMs: () => performance.now(),
-        randomBytes: (count) => crypto.getRandomValues(new Uint8Array(count)),
-      },
+      sources: { ...SYSTEM_SOURCES, wallMs: () => wallMs },
     });
     const made = await sendRequest(app, 'POST', '/api/v1/keys', {
       name: 'short',

@@ -7,6 +7,7 @@ import type { FastifyBaseLogger, FastifyInstance } from 'fastify';
 import { Authenticator } from '../auth/authenticate.ts';
 import { joinKey } from '../auth/join-proof.ts';
 import { KeyTable } from '../auth/key-table.ts';
+import { Passwords } from '../auth/passwords.ts';
 import { People } from '../auth/people.ts';
 import { lazyProvider } from '../auth/lazy-provider.ts';
 import { RuleTable } from '../auth/rule-table.ts';
@@ -71,6 +72,8 @@ export interface ApiOptions {
   readonly version: string;
   /** Sources of time and randomness; the system's by default. */
   readonly sources?: Sources | undefined;
+  /** Parameters of new password hashes. For tests. */
+  readonly passwordCost?: string | undefined;
   /** Thread that validates large values; null validates them on this one. */
   readonly valueThread?: ValueThread | null | undefined;
   /** Whether to run the cluster's background jobs while this node leads it. Only one thread of a node may do so. */
@@ -90,7 +93,7 @@ export function createApi(options: ApiOptions): FastifyInstance {
   const keyUsage = new KeyUsage((options.sources ?? SYSTEM_SOURCES).wallMs, (options.sources ?? SYSTEM_SOURCES).monotonicMs);
   const readAudit = new ReadAudit(engine, (options.sources ?? SYSTEM_SOURCES).monotonicMs);
   const api = runtimeOf(options, routes, keyUsage, readAudit, stop.signal);
-  const app = createApp(api, routes, consulTarget);
+  const app = createApp(api, routes, consulTarget, options.logger);
   addConsulRoutes(app, api);
 
   let jobs: ReturnType<typeof startJobs> | null = null;
@@ -131,7 +134,7 @@ function runtimeOf(
   const { engine, settings, version } = options;
   const sources = options.sources ?? SYSTEM_SOURCES;
   const { monotonicMs } = sources;
-  const routing = createRouting(engine, settings, monotonicMs, valueGate(readAudit));
+  const routing = createRouting(engine, settings, monotonicMs, valueGate(readAudit), sources);
   const values = new ValueValidator(options.valueThread ?? null);
   const sealer = new SessionSealer(options.sessionSecret, sources.randomBytes, () => sessionLineage(engine), options.acceptedSecrets);
   const { rules } = routing;
@@ -200,7 +203,7 @@ function runtimeOf(
       sealer,
       sessionMs: settings.sessionMs,
     },
-    passwords: new PasswordSignIn(services),
+    passwords: new PasswordSignIn(services, new Passwords(options.passwordCost)),
     signIns: new SignInBuffer(engine.nodeId, monotonicMs),
     joinKeys: [options.sessionSecret, ...(options.acceptedSecrets ?? [])].map(joinKey),
     joinLimit: new SignInLimit(),

@@ -1,9 +1,11 @@
 /** Retries of a conditional change, for every kind of document. */
 import { expect, test } from 'vitest';
-import { expectProblem } from '../http/testing/suite-api.ts';
+import { SuiteApi, expectProblem } from '../http/testing/suite-api.ts';
+import { SYSTEM_SOURCES } from '../services/settings.ts';
 import { shardsFixture } from './shards/testing/shards-fixture.ts';
 
-const fixture = shardsFixture();
+// No time passes, so that a node never rereads the registry by itself.
+const fixture = shardsFixture(() => ({ nodes: ['n1', 'n2'], sources: { ...SYSTEM_SOURCES, monotonicMs: () => 0 } }));
 const RULE = { issuer: 'https://id.example', when: [{ claim: 'sub', is: 'ci' }] };
 const HOOK = { url: 'https://hooks.example', paused: true };
 
@@ -28,9 +30,11 @@ test.each([
 });
 
 test('a retry tells the other groups of a restriction that the first attempt could not', async () => {
-  const { api, apis } = fixture();
+  const { api, apis, urls } = fixture();
   apis.cluster.raiseLevel();
-  await fixture().group('g');
+  await api.put('/api/v1/namespaces/shop/config/k', { value: 'v' });
+  const other = new SuiteApi({ name: 'n2', baseUrl: () => urls[1]!, adminKey: () => apis.adminKey });
+  expect((await other.post('/api/v1/cluster/groups', { id: 'g' })).status).toBe(201);
   const headers = { 'idempotency-key': 'restriction', 'if-none-match': '*' };
   const send = async (): Promise<unknown> => (await api.put('/api/v1/namespaces/shop/policy', { restricted: ['pin'] }, { headers })).json;
   apis.cluster.fates.push('commit', 'lose');

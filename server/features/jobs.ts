@@ -1,4 +1,5 @@
 /** The background jobs of all features. */
+import type { EventLog } from '../../lib/contract/log-line.ts';
 import { AutoPublishJob } from './change-requests/job.ts';
 import { WebhookJob } from './webhooks/job.ts';
 import type { MoveProgress } from './shards/move-attempt.ts';
@@ -9,14 +10,9 @@ import { EncryptionJob } from './encryption/job.ts';
 import type { RolloutServices } from './rollouts/runtime.ts';
 import { stagedPublisher } from './rollouts/control.ts';
 
-export interface JobLog {
-  info(fields: object, event: string): void;
-  warn(fields: object, event: string): void;
-}
-
 /** @param stopSignal aborts when the node stops; call the returned `stop` as well */
-export function startJobs(services: RolloutServices, log: JobLog, stopSignal: AbortSignal, consoleUrl: string): { stop(): void } {
-  const { engine } = services;
+export function startJobs(services: RolloutServices, log: EventLog, stopSignal: AbortSignal, consoleUrl: string): { stop(): void } {
+  const { engine, sources } = services;
   const steps = new Map<string, MoveProgress['step']>();
   const groupClient = services.groupClient(stopSignal);
   const shards = new ShardJob({
@@ -26,7 +22,7 @@ export function startJobs(services: RolloutServices, log: JobLog, stopSignal: Ab
       if (steps.get(move) === step) return;
       steps.set(move, step);
       if (step === 'done' || step === 'undone') steps.delete(move);
-      log.info(progress, 'move');
+      log.info({ ...progress }, 'move');
     },
     onRetired: (group) => log.info({ group }, 'group-retired'),
     onFailure: (move, error) => log.warn({ move, error: String(error) }, 'move-failed'),
@@ -43,9 +39,9 @@ export function startJobs(services: RolloutServices, log: JobLog, stopSignal: Ab
     'permits-failed': services.restarts.job,
     'moves-failed': shards,
     'rewrite-failed': new EncryptionJob(engine, groupClient),
-    'auto-publish-failed': new AutoPublishJob(services, stagedPublisher(services), stopSignal),
+    'auto-publish-failed': new AutoPublishJob(services, stagedPublisher(services), stopSignal, logFailure('auto-publish-failed')),
   };
-  const schedulers = Object.entries(jobs).map(([event, job]) => new JobScheduler(engine, job, logFailure(event)));
+  const schedulers = Object.entries(jobs).map(([event, job]) => new JobScheduler(engine, job, logFailure(event), sources));
   for (const scheduler of schedulers) scheduler.start();
   return { stop: () => schedulers.forEach((scheduler) => scheduler.stop()) };
 }

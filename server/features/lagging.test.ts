@@ -1,12 +1,14 @@
-/** Reads and writes on a node that is behind in some groups. `e2e/faults/lagging` calls every route on real processes. */
+/** Reads and writes on a node that is behind in some groups. `e2e/faults/lagging` calls every route on whole nodes. */
 import { once } from 'node:events';
 import { type IncomingMessage, request as httpRequest } from 'node:http';
 import { expect, test, vi } from 'vitest';
 import { EventReader } from '../http/testing/sse.ts';
 import { expectProblem } from '../http/testing/suite-api.ts';
 import { entry, shardsFixture, withToken } from './shards/testing/shards-fixture.ts';
+import { TestClock } from './testing/test-clock.ts';
 
-const nodes = shardsFixture();
+const clock = new TestClock();
+const nodes = shardsFixture(() => ({ sources: clock }));
 const BRIEFLY = { 'x-confman-max-wait': '20ms' };
 
 /** Puts `shop` into the group `g`. Requests with `at` go to the node `late`. */
@@ -21,13 +23,16 @@ async function twoGroups(hasCopy = true) {
   return { api, cluster: apis.cluster, late, at: { url: urls[2] } };
 }
 
+/** A revocation polls every 50 ms for the nodes that are behind, until it gives up. */
+const revoke = async (id: unknown) => clock.skippingWaits(async () => nodes().api.delete(`/api/v1/keys/${String(id)}`), 50);
+
 async function revokedBehind(hasCopy: boolean) {
   const { api, late, at } = await twoGroups(hasCopy);
   const { id, secret } = (await api.post('/api/v1/keys', { name: 'app', role: 'viewer' })).json;
   const key = String(secret);
   const watch = await EventReader.open(`${at.url}/api/v1/watch?namespace=shop`, { 'x-api-key': key });
   late.pauseApply(true);
-  await api.delete(`/api/v1/keys/${String(id)}`);
+  await revoke(id);
   await api.put(entry('shop', 'new'), { value: 'new' });
   await api.delete(entry('shop'));
   return { api, late, watch, revoked: { ...at, key, headers: BRIEFLY } };
@@ -121,7 +126,7 @@ test('a leader that applies nothing hands over, except for a revoked key', async
   cluster.engine('n1').pauseApply(true);
   cluster.newTerm();
   expect((await transfer()).json['leader']).toBe('n2');
-  await api.delete(`/api/v1/keys/${String(id)}`);
+  await revoke(id);
   cluster.leader = 'n1';
   expectProblem(await transfer(), 'no-leader');
 });
@@ -132,7 +137,7 @@ test('a key that is revoked before its body arrives writes nothing through a nod
   const headers = { 'x-api-key': String(secret), 'x-confman-node': 'n3', 'content-type': 'application/json', expect: '100-continue' };
   const write = httpRequest(`${nodes().urls[1]}${entry('shop')}`, { method: 'PUT', headers });
   await once(write, 'continue');
-  await api.delete(`/api/v1/keys/${String(id)}`);
+  await revoke(id);
   late.pauseApply(true);
   await api.put(entry('other'), { value: 'unapplied' });
   const [response] = (await once(write.end('{"value":"new"}'), 'response')) as [IncomingMessage];
@@ -146,7 +151,7 @@ test('a node that is behind only in default sends a revoked key no backup with n
     api.post('/api/v1/backup', undefined, { ...at, key: String(secret), headers: { ...headers, 'x-confman-consistency': 'eventual' } });
   late.pauseApply(true);
   expect((await backup()).status).toBe(200);
-  await api.delete(`/api/v1/keys/${String(id)}`);
+  await revoke(id);
   await api.put(entry('shop'), { value: 'new' });
   expectProblem(await backup(BRIEFLY), 'rules-not-reached');
   const waiting = backup();

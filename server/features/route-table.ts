@@ -8,6 +8,7 @@ import { changeRequestRoutes, type ChangeRequestRuntime, requestLifecycleRoutes 
 import { clusterRoutes, probeRoutes } from './cluster/routes.ts';
 import { compareRoutes } from './entries/compare-routes.ts';
 import { entryRoutes } from './entries/routes.ts';
+import { waitingCheck } from './change-requests/queue.ts';
 import { undoRoute } from './history/routes.ts';
 import { inheritanceRoutes } from './inheritance/routes.ts';
 import { memberRoutes } from './cluster/member-routes.ts';
@@ -37,7 +38,7 @@ export function routeTable(isLab: boolean): readonly ApiRoute<FeatureRuntime>[] 
     ...entryRoutes,
     ...inheritanceRoutes,
     ...compareRoutes,
-    undoRoute,
+    undoRoute(waitingCheck),
     ...policyRoutes,
     ...changeRequestRoutes,
     ...rolloutRoutes,

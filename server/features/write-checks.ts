@@ -31,7 +31,7 @@ import { checkRequiredKeys } from './schemas/required-keys.ts';
 import { validateCommand } from './schemas/validate-command.ts';
 import { stopAtRefusal } from '../services/write/check-runner.ts';
 import { dependsOnOf, changesWithFacts } from './change-requests/facts.ts';
-import { requireNoLinkedRollout } from './change-requests/linked-rollouts.ts';
+import { requireNoEarlierRollout, requireTurn } from './change-requests/queue.ts';
 
 export async function checkWrite(services: Services, call: WriteCall, write: WriteToCheck): Promise<CheckedWrite> {
   const { namespace, body, pointerTo, run = stopAtRefusal } = write;
@@ -101,7 +101,7 @@ async function checkRequestCommand(services: Services, call: WriteCall, body: St
   requireRestricted(services, namespace, changes);
   const approvals = requireApprovals(services, body, read, keys);
   const awaitsDependencies = await checkDependencies(services, call, body, read);
-  if (body.type === 'step-change' || body.emergency === null) requirePlan(services, namespace, keys, planOf(body, read.data));
+  if (body.type === 'step-change' || body.emergency === null) requirePlan(services, read.data, keys, planOf(body, read.data));
   const isRollingOut = body.type === 'publish-change' ? body.silent !== undefined : body.step.kind === 'rollout-stage';
   if (isRollingOut) await requireTestedResets(services, call, { namespace, changes }, read.data.rollout?.startedMs ?? Infinity);
   // A required key may be about to arrive in a source. The publication itself checks that.
@@ -112,9 +112,9 @@ async function checkRequestCommand(services: Services, call: WriteCall, body: St
   checkProtection(services, call, namespace, deletedKeys(changes), false);
   await checkConsumerProtection(services, call, namespace, deletedKeys(changes));
   const step = body.type === 'step-change' ? body.step.kind : null;
-  if (step === 'rollout-start') await requireNoLinkedRollout(services, call, namespace);
+  if (step === 'rollout-start') await requireTurn(services, call, read.data);
   if (step === 'rollout-stage' && read.data.rollout?.selected === 0)
-    await requireNoLinkedRollout(services, call, namespace, read.data.rollout);
+    await requireNoEarlierRollout(services, call, namespace, read.data.rollout.startedMs);
   return withApprovals(bodyToPropose, approvals);
 }
 

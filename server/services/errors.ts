@@ -13,6 +13,9 @@ export type ProblemExtras = Partial<
     | 'current'
     | 'operation'
     | 'idempotencyKey'
+    | 'reason'
+    | 'partial'
+    | 'recorded'
     | 'history'
     | 'version'
     | 'oldest'
@@ -37,6 +40,8 @@ export interface DecidedAt {
   readonly position: LogPosition;
   /** Whether this is the stored response to an earlier request with the same idempotency key. */
   readonly replayed?: boolean | undefined;
+  /** The caller's idempotency key, if the log has stored the result under it. */
+  readonly recordedUnder?: string | null | undefined;
 }
 
 /** State of one group that a response was read from. */
@@ -96,6 +101,10 @@ export function invalidField(pointer: string, detail: string): ServiceError {
 
 export function noLeader(why = 'no leader was found in time'): ServiceError {
   return new ServiceError('no-leader', `${why}; the change was certainly not proposed`, { leader: null, retryAfterMs: 500 });
+}
+
+export function writeOutcomeUnknown(reason: string, advice: string, extras: ProblemExtras): ServiceError {
+  return new ServiceError('write-outcome-unknown', `${reason}: ${advice}`, { ...extras, reason, retryAfterMs: 250 });
 }
 
 /** Sends the caller to the leader's public address (307). */

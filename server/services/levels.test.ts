@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { waitForLevel, type LevelSources } from './levels.ts';
+import { waitForLevel, whenLevelRises, type LevelSources } from './levels.ts';
 
 const CALL = {
   consistency: { token: [], mode: null, maxWaitMs: 2000, onTimeout: 'fail', node: null },
@@ -7,7 +7,7 @@ const CALL = {
 } as const;
 
 /** A group at level 1 whose third entry raises it to level 3. There is one entry per half second, up to index `last`. */
-function newGroup(versions: readonly (string | null)[], last: number): LevelSources & { tick: () => number } {
+function newGroup(versions: readonly (string | null)[], last: number, upgrade?: { level: number }): LevelSources & { tick: () => number } {
   let now = 0;
   let applied = 0;
   return {
@@ -16,7 +16,7 @@ function newGroup(versions: readonly (string | null)[], last: number): LevelSour
     tick: () => now,
     engine: {
       view: () => ({ level: applied < 3 ? 1 : 3, appliedIndex: applied }),
-      status: async () => Promise.resolve({ nodes: versions.map((version) => ({ version })) }),
+      status: async () => Promise.resolve({ cluster: { upgrade }, nodes: versions.map((version) => ({ version })) }),
       waitApplied: async (_group, index, { timeoutMs }) => {
         const reached = index <= last && timeoutMs >= 500;
         now += reached ? 500 : timeoutMs;
@@ -35,4 +35,11 @@ test.each([
 ])('%s', async (_what, versions, last, level, reached, waitedMs) => {
   const rising = newGroup(versions, last);
   expect([await waitForLevel(rising, CALL, 'default', level), rising.tick()]).toEqual([reached, waitedMs]);
+});
+
+test('a level that waits for the finalization is refused at once, with the command', async () => {
+  const deferred = newGroup(['2.0.0'], 9, { level: 3 });
+  expect([await waitForLevel(deferred, CALL, 'default', 3), deferred.tick()]).toEqual([false, 0]);
+  expect(await whenLevelRises(deferred)).toContain('"confman finalize-upgrade"');
+  expect(await whenLevelRises(newGroup(['2.0.0'], 9))).toBe('once every member runs this version and is connected');
 });

@@ -1,14 +1,21 @@
-/** Waits for a command level that a group is about to reach. */
+/** Waits for a command level that a group is about to reach, or says what keeps it from that. */
 import { MAX_WAIT_MS_DEFAULT } from '../../lib/contract/headers.ts';
+import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
+import { FINALIZE_COMMAND } from '../../lib/contract/upgrades.ts';
 import type { WaitOptions, WaitOutcome } from '../engine/types.ts';
 import type { Call } from './call.ts';
 import type { Sources } from './settings.ts';
+
+interface Status {
+  readonly cluster: { readonly upgrade?: { readonly level: number } | undefined };
+  readonly nodes: readonly { readonly version: string | null }[];
+}
 
 /** The parts of `Services` that show whether a command level is about to rise. */
 export interface LevelSources {
   readonly engine: {
     view(group: string): { readonly level: number; readonly appliedIndex: number };
-    status(): Promise<{ readonly nodes: readonly { readonly version: string | null }[] }>;
+    status(): Promise<Status>;
     waitApplied(group: string, index: number, options: WaitOptions): Promise<WaitOutcome>;
   };
   readonly sources: Pick<Sources, 'monotonicMs'>;
@@ -16,14 +23,26 @@ export interface LevelSources {
   readonly version: string;
 }
 
-async function runsOtherVersion(engine: LevelSources['engine'], version: string): Promise<boolean> {
-  const { nodes } = await engine.status();
-  return nodes.some((node) => node.version !== null && node.version !== version);
+/** A status can be older than a finalization that this node has applied. */
+function awaitsFinalization(engine: LevelSources['engine'], { upgrade }: Status['cluster']): boolean {
+  return upgrade !== undefined && engine.view(DEFAULT_GROUP).level < upgrade.level;
+}
+
+async function keepsLevel(engine: LevelSources['engine'], version: string): Promise<boolean> {
+  const { cluster, nodes } = await engine.status();
+  return awaitsFinalization(engine, cluster) || nodes.some((node) => node.version !== null && node.version !== version);
+}
+
+/** Says when the level rises, as the end of a refusal: "once …". */
+export async function whenLevelRises({ engine }: Pick<LevelSources, 'engine'>): Promise<string> {
+  return awaitsFinalization(engine, (await engine.status()).cluster)
+    ? `once an administrator finalizes the upgrade with "${FINALIZE_COMMAND}", which cannot be undone`
+    : 'once every member runs this version and is connected';
 }
 
 /**
- * Waits for a group of this node to reach a command level, unless a member is known to run another version: once all are connected and run
- * this one, the leader raises the level within a second. A new cluster has to rise as well.
+ * Waits for a group of this node to reach a command level, unless a member is known to run another version or defers the finalization:
+ * otherwise, once all are connected, the leader raises the level within a second. A new cluster has to rise as well.
  *
  * @returns whether the group has the level
  */
@@ -36,7 +55,7 @@ export async function waitForLevel(
   const deadlineMs = sources.monotonicMs() + (call.consistency.maxWaitMs ?? MAX_WAIT_MS_DEFAULT);
   for (let view = engine.view(group); view.level < level; view = engine.view(group)) {
     const timeoutMs = deadlineMs - sources.monotonicMs();
-    if (timeoutMs <= 0 || (await runsOtherVersion(engine, version))) return false;
+    if (timeoutMs <= 0 || (await keepsLevel(engine, version))) return false;
     const { kind } = await engine.waitApplied(group, view.appliedIndex + 1, { timeoutMs, signal: call.disconnectSignal() });
     if (kind !== 'applied') return false;
   }

@@ -1,6 +1,7 @@
 /** Limits of the services, and their sources of time and randomness. */
 import type { ConsistencyMode } from '../../lib/contract/model.ts';
 import type { Clock } from '../clock/clock.ts';
+import { SYSTEM_TIMERS, type Timers } from '../engine/timers.ts';
 import { RandomPool } from './random-pool.ts';
 
 export interface ServiceSettings {
@@ -30,14 +31,15 @@ export type PrometheusSettings = Readonly<
   { url: string; user?: string | undefined } & Record<'tokenFile' | 'caFile' | 'tenant', string | null>
 >;
 
-/** Clocks and randomness. Tests replace them. */
-export interface Sources extends Clock {
+/** Clocks, timers and randomness. Tests replace them. */
+export interface Sources extends Clock, Timers {
   readonly randomBytes: (count: number) => Uint8Array;
 }
 
 const pool = new RandomPool();
 
 export const SYSTEM_SOURCES: Sources = {
+  ...SYSTEM_TIMERS,
   wallMs: () => Date.now(),
   monotonicMs: () => performance.now(),
   randomBytes: (count) => pool.take(count),

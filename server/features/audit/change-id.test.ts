@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { ConfmanClient } from '../../../lib/client/create-client.ts';
 import { CHANGE_ID } from '../../../lib/contract/change-key.ts';
-import { isTypeFromFile } from '../../../lib/contract/released-text.ts';
+import { isTypeFromFile } from '../../../lib/contract/text-v06.ts';
 import { linksFixture } from '../inheritance/testing/links-fixture.ts';
 import { entry } from '../shards/testing/shards-fixture.ts';
 

@@ -1,7 +1,7 @@
 /** Events of the topic `requests`. */
 import { keyPrefixBelow } from '../../../lib/contract/coverage.ts';
 import type { AuditEvent } from '../../../lib/contract/model.ts';
-import { requestOf } from '../../../lib/contract/released-text.ts';
+import { requestOf } from '../../../lib/contract/text-v06.ts';
 import type { RequestSummary, SummariesEvent } from '../../../lib/contract/schemas/change-requests.ts';
 import { parseToken } from '../../../lib/contract/token.ts';
 import type { Principal } from '../../auth/principal.ts';

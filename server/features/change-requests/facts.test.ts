@@ -1,8 +1,8 @@
-/** Titles and descriptions decide nothing, and those of released requests keep what they state. */
+/** Titles and descriptions decide nothing, and those of requests up to 0.6.0 keep what they state. */
 import { expect, test } from 'vitest';
 import { BATCH_OPERATIONS_MAX } from '../../../lib/contract/batch-limits.ts';
 import type { Dependency } from '../../../lib/contract/change-requests.ts';
-import { RETYPE_MARK, dependencyLine, isTypeFromFile } from '../../../lib/contract/released-text.ts';
+import { RETYPE_MARK, dependencyLine, isTypeFromFile } from '../../../lib/contract/text-v06.ts';
 import type { Revision } from '../../../lib/contract/model.ts';
 import { dependsOnOf, storedContent, changesWithFacts } from './facts.ts';
 import { type TestNamespace, put, reviewFixture } from './testing/review-fixture.ts';

@@ -1,4 +1,4 @@
-/** The dependencies, conditions and type origins of a request: fields where the cluster and the request have them, else released text. */
+/** The dependencies, conditions and type origins of a request: fields where the cluster and the request have them, else the text of 0.6.0. */
 import type { Dependency } from '../../../lib/contract/change-requests.ts';
 import {
   dependenciesOf,
@@ -7,7 +7,7 @@ import {
   withDependencies,
   withKeepResolved,
   withRetypeMark,
-} from '../../../lib/contract/released-text.ts';
+} from '../../../lib/contract/text-v06.ts';
 import type { ProposedChange, RequestHead } from '../../state/types.ts';
 
 interface Content extends Pick<RequestHead, 'title' | 'description' | 'dependsOn'> {

@@ -59,7 +59,7 @@ const WITHOUT_ENTRIES = `
   inviteUser resetUser removeUser removeAccess updateUser revokeInvitation checkInvitation changePassword signInWithPassword createSignInLink
   putWebhook deleteWebhook rotateWebhookSecret testWebhook
   backup confirmBackup transferLeader setLab addMember setMemberRole removeMember join activateEncryptionKey purgeRevisions redactText
-  createGroup deleteGroup putRoute deleteRoute movePartitions rebalance abortMove
+  finalizeUpgrade createGroup deleteGroup putRoute deleteRoute movePartitions rebalance abortMove
 `;
 
 test('every writing route is either tried here, or listed as one that changes no entry', () => {

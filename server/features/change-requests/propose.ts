@@ -13,11 +13,15 @@ import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { requireLevelAt } from '../../services/rules/documents.ts';
 import { overriddenEntries } from '../../services/rules/resolve-write.ts';
-import { withAddedDependencies } from '../../../lib/contract/released-text.ts';
+import { withAddedDependencies } from '../../../lib/contract/text-v06.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import { dependsOnOf, storedContent } from './facts.ts';
 import { planUndo } from '../history/plan-undo.ts';
+import type { Step } from '../history/planner.ts';
+import { liftedReason } from '../../../lib/contract/restricted.ts';
+import { shellWord } from '../../../lib/kernel/shell-word.ts';
+import { waitingCheck } from './queue.ts';
 import { Approvals } from './approvals.ts';
 import { requireVisibleDependencies } from './dependencies.ts';
 import { type RequestName, outOfDateError } from './errors.ts';
@@ -200,6 +204,15 @@ async function closeParts(
   return { ...revert, group: last.group, position: last.position, clock: last.clock, warnings: failures.length > 0 ? [warning] : [] };
 }
 
+/** Other undos ask for consent to this, for which a request has no field. @throws ServiceError `not-restricted` */
+function requireNoLiftedRestriction(steps: readonly Step[], namespace: string, version: string): void {
+  const exposed = steps.filter(({ wasRestricted }) => wasRestricted === true);
+  if (exposed.length === 0) return;
+  const consent = exposed.map(({ key }) => `--allow-unrestricted-key=${shellWord(key)}`).join(' ');
+  const command = `confman revert ${namespace} ${version} --when-approved ${exposed.length > NAMED_MAX ? '--allow-unrestricted' : consent}`;
+  throw new ServiceError('not-restricted', `${joinTruncated(exposed.map(liftedReason), NAMED_MAX)}. If it is no secret, run "${command}"`);
+}
+
 /** The new request is based on what the old one published. If an entry has changed since, it is out of date instead of undoing that too. */
 export async function revertRequest(services: Services, call: WriteCall, name: RequestName): SubmitResult {
   const { namespace, number } = name;
@@ -208,12 +221,13 @@ export async function revertRequest(services: Services, call: WriteCall, name: R
   const { published } = data;
   if (published === null) throw new ServiceError('request-state', `change request ${number} is not published: there is nothing to revert`);
   const version = formatVersion(published.at.group, published.at);
-  const { steps, obstacles, requests } = (await planUndo(services, linearizable(call), { writes: [{ namespace, version }] })).data;
+  const { steps, obstacles, requests } = (await planUndo(services, linearizable(call), { writes: [{ namespace, version }] }, waitingCheck))
+    .data;
   const blocking = obstacles.filter(({ reason }) => reason !== 'changed');
   const code = blocking.some(({ reason }) => reason === 'consumer') ? 'link-conflict' : 'revision-not-found';
   if (blocking.length > 0) throw new ServiceError(code, joinTruncated([...new Set(blocking.map(({ detail }) => detail))], NAMED_MAX));
   const needed = steps.flatMap((one) => (one.namespace === namespace ? [] : `${one.key} in ${one.namespace}`));
-  const advice = `"confman revert ${namespace} ${version} --propose" opens all requests in order`;
+  const advice = `"confman revert ${namespace} ${version} --when-approved" opens all requests in order`;
   if (needed.length > 0) throw new ServiceError('link-conflict', `${joinTruncated(needed, NAMED_MAX)} must be restored first: ${advice}`);
   // A later description leaves the revision as it is, so it would not make the new request out of date.
   const redescribed = steps.find(({ state, described }) => state === 'changed' && (described?.replaced.length ?? 0) > 1);
@@ -222,6 +236,8 @@ export async function revertRequest(services: Services, call: WriteCall, name: R
   // A retry has to reach its stored response even if the revert is published by now.
   const pending = steps.filter(({ state }) => state !== 'done');
   const reverted = pending.length > 0 ? pending : steps;
+  requireNoLiftedRestriction(pending, namespace, version);
+  const hasFields = hasLevel(services, namespace, CHANGES_LEVEL);
   const changes = reverted.map((one): ProposedChange => {
     const { key, before, after, state, written, description = null } = one;
     const revision = (state === 'ready' ? before?.revision : written) ?? 0;
@@ -235,7 +251,8 @@ export async function revertRequest(services: Services, call: WriteCall, name: R
       };
     if (after === null) return { ...NO_VALUE, op: 'delete', key, revision, keepResolvedAt: one.keepResolvedAt };
     if (after.value === null) throw services.readAudit.refuse(call, 'reverting', namespace, key);
-    return { op: 'put', key, revision, type: after.type, value: after.value, description };
+    const ifRestricted = hasFields && after.restricted === true ? true : undefined;
+    return { op: 'put', key, revision, type: after.type, value: after.value, description, ifRestricted };
   });
   if (changes.length > 1) checkBytes(changes.map(({ key, value }) => ({ op: 'put', key, value: value ?? '' })));
   if (changes.length === 0)
@@ -245,10 +262,7 @@ export async function revertRequest(services: Services, call: WriteCall, name: R
     );
   const title = Array.from(`Revert "${data.title}"`).slice(0, TITLE_CHARS_MAX).join('');
   const aliases = approvals.aliasesOf(call.principal);
-  const content = storedContent(
-    { title, description: `Reverts #${number}.`, dependsOn: [], changes },
-    hasLevel(services, namespace, CHANGES_LEVEL),
-  );
+  const content = storedContent({ title, description: `Reverts #${number}.`, dependsOn: [], changes }, hasFields);
   const step = { kind: 'create', ...content, draft: false, reverts: number, aliases } as const;
   const revert = await submit(services, call, stepBody({ namespace, number: 0 }, 0, step), 'write');
   const isOutOfDate = changes.some(({ revision }, at) => revision !== (reverted[at]?.before?.revision ?? 0));

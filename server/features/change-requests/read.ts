@@ -10,7 +10,7 @@ import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace, requireRight } from '../../services/guards.ts';
 import { decodeCursor, encodeVectorCursor, isRevision, isText, withCursorVersion } from '../../services/lists/cursor.ts';
 import { mergeReadFacts, fanOut } from '../../services/lists/fan-out.ts';
-import { GroupsOfNamespaces } from '../../services/lists/needed-groups.ts';
+import { GroupsOfNamespaces, type NeededGroups } from '../../services/lists/needed-groups.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 import { timeOf } from '../../services/rows.ts';
 import { requireRestricted } from '../restricted/writes.ts';
@@ -21,7 +21,6 @@ import { type RequestName, notFound } from './errors.ts';
 import { summaryOf, toActor } from './summary.ts';
 import { checkSchemas } from './validate.ts';
 import type { RequestsQuery } from '../../../lib/contract/schemas/queries.ts';
-import { linkedName, linkedRollouts } from './linked-rollouts.ts';
 import { changesWithFacts } from './facts.ts';
 
 /** Rows that a list reads from each group at a time, and how often it does so for one page. */
@@ -123,12 +122,6 @@ async function withEligible(
   return requirements.map((one) => ({ ...one, eligible: others.filter((user) => isApprover(user, one.approvers, row.namespace)).length }));
 }
 
-/** Names the linked rollout that a request waits for. The request stays readable while the group of a linked namespace is down. */
-async function statusWithLinks(services: Services, call: Call, { namespace, approved, plan, status }: RequestSummary): Promise<string> {
-  const [linked] = approved && plan !== undefined ? await linkedRollouts(services, call, namespace).catch(() => []) : [];
-  return linked === undefined ? status : `Its rollout waits for the one in ${linkedName(call, linked)}.`;
-}
-
 /** @param asOf the iteration whose changes are wanted; by default the current one */
 export async function getRequest(services: Services, call: Call, name: RequestName, asOf?: number): Promise<ReadResult<ChangeRequest>> {
   // The first read reveals nothing, so a refusal leaves no event about restricted values.
@@ -139,7 +132,7 @@ export async function getRequest(services: Services, call: Call, name: RequestNa
   const summary = summaryOf(services, approvals, call.principal, row, awaited);
   const requirements = await withEligible(services, call, approvals, row, summary);
   const violations = (asOf ?? row.iteration) === row.iteration ? await violationsOf(services, call, row, awaited.length > 0) : null;
-  const { schemaErrors = [], status = await statusWithLinks(services, call, summary) } = violations ?? {};
+  const { schemaErrors = [], status = summary.status } = violations ?? {};
   const steps = row.steps.map(({ step, kind, iteration, actorId, actor, timeMs, subject, text, cause }) => ({
     step,
     kind,
@@ -178,7 +171,7 @@ function isSortKey(value: unknown): value is RequestSortKey {
   return Array.isArray(value) && value.length === 3 && isRevision(value[0]) && isText(value[1]) && isRevision(value[2]);
 }
 
-function newestFirst(a: RequestRow, b: RequestRow): number {
+export function newestFirst(a: RequestRow, b: RequestRow): number {
   return b.createdMs - a.createdMs || Number(a.namespace < b.namespace) - Number(a.namespace > b.namespace) || b.number - a.number;
 }
 
@@ -188,16 +181,14 @@ interface Scan {
   readonly more: boolean;
 }
 
-/** @param prefix leaves out the groups without a namespace that starts with it, so they may be down */
-export async function scanRequests(services: Services, call: Call, query: Query<'changeRequests'>, prefix = ''): Promise<Scan> {
+/** @param among the groups to ask, so that the others may be down */
+export async function scanRequests(services: Services, call: Call, query: Query<'changeRequests'>, among?: NeededGroups): Promise<Scan> {
   if (mayQueryOlderNode(services)) return { parts: [await services.reads.readCluster({ type: 'guard' }, call)], rows: [], more: false };
   if (query.namespace !== null) {
     const read = await services.reads.scan(query.namespace, query, call);
     return { parts: [read], ...read.data };
   }
-  const parts = await fanOut<'changeRequests'>(services, call, () => query, {
-    among: prefix === '' ? undefined : new GroupsOfNamespaces(services.map, [], [prefix]),
-  });
+  const parts = await fanOut<'changeRequests'>(services, call, () => query, { among });
   const rows = parts.flatMap(({ data }) => data.rows).toSorted(newestFirst);
   return { parts, rows: rows.slice(0, query.rowsMax), more: rows.length > query.rowsMax || parts.some(({ data }) => data.more) };
 }
@@ -214,11 +205,12 @@ export async function listRequests(services: Services, call: Call, input: ListIn
   const listKey = ['change-requests', namespace, state, waitingFor, principal.scope, ...(prefix === '' ? [] : [prefix])];
   const cursor = input.cursor === null ? null : decodeCursor(services.engine, listKey, input.cursor, isSortKey);
   const among = waitingFor !== null || state === 'open' || state === 'draft' ? 'active' : 'all';
+  const groups = prefix === '' ? undefined : new GroupsOfNamespaces(services.map, [], [prefix]);
   const items: RequestSummary[] = [];
   let before = cursor?.position ?? null;
   for (let scans = 1; ; scans += 1) {
     const query: Query<'changeRequests'> = { type: 'changeRequests', namespace, scope: principal.scope, among, before, rowsMax: SCAN_ROWS };
-    const { parts, rows, more } = await scanRequests(services, withCursorVersion(call, cursor), query, prefix);
+    const { parts, rows, more } = await scanRequests(services, withCursorVersion(call, cursor), query, groups);
     const page = (hasNext: boolean): ReadResult<RequestList> => ({
       ...mergeReadFacts(parts),
       data: { items, nextCursor: hasNext ? encodeVectorCursor(services.engine, listKey, parts, before) : null },

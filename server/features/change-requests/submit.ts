@@ -20,6 +20,7 @@ const STOPPING_STEPS: ReadonlySet<Step['kind']> = new Set([
   'close',
   'supersede',
   'cancel-auto-publish',
+  'rollout-wait',
   'rollout-control',
   'rollout-report',
 ]);

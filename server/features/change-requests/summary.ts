@@ -12,6 +12,7 @@ import { awaitedText } from './dependencies.ts';
 import { outOfDateText } from './errors.ts';
 import { isActive } from '../../../lib/contract/rollouts.ts';
 import { dependsOnOf } from './facts.ts';
+import { describeWait, gapsOf, isForTurn } from './waits.ts';
 
 type Action = RequestSummary['allowed'][number];
 
@@ -23,23 +24,40 @@ function isUnacknowledged({ published }: RequestRow): boolean {
   return published !== null && published.emergency !== null && published.acknowledgedBy === null;
 }
 
-function statusText(row: RequestRow, { missing, needs, requirements }: ApprovalStatus, awaited: readonly Dependency[]): string {
+type Progress = Pick<RequestSummary, 'requiresRollout' | 'waiting' | 'stopped' | 'plan' | 'rollout'>;
+
+/** Says how an approved request gets published, or why it does not. */
+function approvedText({ whenApproved }: RequestRow, { requiresRollout, waiting, plan }: Progress): string {
+  if (whenApproved === null) return requiresRollout === true ? 'Ready to roll out.' : 'Ready to publish.';
+  if (waiting !== undefined) return `Waiting for ${waiting.text}.`;
+  return (requiresRollout ?? plan) === undefined ? 'About to be published.' : 'Its rollout starts in its turn.';
+}
+
+function stopText({ whenApproved }: RequestRow, { stopped, rollout }: Progress): string | undefined {
+  if (stopped?.kind === 'cancelled') {
+    if (stopped.text !== '') return `Automatic publication was cancelled: ${stopped.text}.`;
+    return stopped.byUser ? `${stopped.by.name} has cancelled its rollout.` : undefined;
+  }
+  if (whenApproved !== null || rollout?.state !== 'rolled-back' || rollout.outdated === true) return undefined;
+  return 'The last rollout was rolled back, and nothing was published.';
+}
+
+function statusText(row: RequestRow, approvals: ApprovalStatus, awaited: readonly Dependency[], progress: Progress): string {
+  const { missing, needs, requirements } = approvals;
   if (row.superseded === true) return 'Superseded by a later run of apply, without being published.';
   if (row.state === 'closed') return 'Closed without being published.';
   if (row.state === 'published') {
     if (isUnacknowledged(row)) return 'Published in an emergency: an approver has to acknowledge it.';
-    return row.rollout?.metricWarning === undefined ? 'Published.' : `Published; ${row.rollout.metricWarning}.`;
+    return `${['Published', ...(progress.rollout?.gaps ?? [])].join('; ')}.`;
   }
   if (row.rollout?.state === 'running') return 'Rolling out.';
   if (row.rollout?.state === 'paused') return 'The rollout is paused.';
   if (row.outOfDate.length > 0) return `Out of date: ${outOfDateText(row.outOfDate)}.`;
   if (row.state === 'draft') return 'Draft: only you can see it until you open it for review.';
-  if (missing.length === 0 && row.rollout?.state === 'rolled-back' && row.isRolloutOutdated !== true)
-    return 'The last rollout was rolled back, and nothing was published.';
   const predecessors = row.waitsFor === undefined ? awaitedText(awaited) : `#${row.waitsFor}`;
   const orderNote = predecessors === '' ? '' : ` It can be published only after ${predecessors}.`;
   if (missing.length > 0) return needs.join(' ') + orderNote;
-  if (orderNote === '') return 'Ready to publish.';
+  if (orderNote === '') return stopText(row, progress) ?? approvedText(row, progress);
   return requirements.length === 0 ? orderNote.trimStart() : `Approved.${orderNote}`;
 }
 
@@ -65,19 +83,23 @@ function allowedActions({ rules }: Pick<Services, 'rules'>, approvals: Approvals
   return (Object.keys(allowed) as Action[]).filter((action) => allowed[action]);
 }
 
-/** A request waits for its author if it can be published or needs an edit, and otherwise for the users whose approval would help. */
+/**
+ * A request waits for its author if it needs an edit or gets no further by itself, and otherwise for the users whose approval would help.
+ *
+ * @param needsAuthor whether it would need its author once it is approved
+ */
 function isWaitingForCaller(
   approvals: Approvals,
   { keyId }: Principal,
   row: RequestRow,
   approvalStatus: ApprovalStatus,
   allowed: readonly Action[],
-  isUnblocked: boolean,
+  needsAuthor: boolean,
 ): boolean {
   if (row.state !== 'open') return allowed.includes('acknowledge');
   if (row.rollout?.state === 'running') return false;
   const needsEdit = row.outOfDate.length > 0 || row.reviews.some(({ verdict }) => verdict === 'request-changes');
-  if (needsEdit || approvalStatus.missing.length === 0) return approvals.isOpenedBy(keyId, row) && (needsEdit || isUnblocked);
+  if (needsEdit || approvalStatus.missing.length === 0) return approvals.isOpenedBy(keyId, row) && (needsEdit || needsAuthor);
   if (!allowed.includes('review') || approvals.reviewsOf(row).some(({ id }) => id === keyId)) return false;
   return approvalStatus.requirements.some(
     (one) => one.given < one.required && isApprover(approvals.membershipById(keyId), one.approvers, row.namespace),
@@ -89,10 +111,33 @@ function emergencyOf({ published }: RequestRow): RequestSummary['emergency'] {
   return { reason: published.emergency, acknowledgedBy: published.acknowledgedBy === null ? null : toActor(published.acknowledgedBy) };
 }
 
-function rolloutOf({ whenApproved, plan, rollout, isRolloutOutdated: outdated }: RequestRow): Pick<RequestSummary, 'plan' | 'rollout'> {
+/** Whether a user has rolled back or cancelled the last attempt to roll out a request. Only a user may then start it again. */
+export function isStoppedByUser({ rules }: Pick<Services, 'rules'>, row: RequestRow): boolean {
+  const { namespace, keys, whenApproved, plan, rollout, stop, isRolloutOutdated } = row;
+  if (stop === undefined || whenApproved !== null || isActive(rollout?.state)) return false;
+  if (stop.kind === 'cancel-auto-publish')
+    return stop.text === '' && (plan !== undefined || rules.rollout(namespace, keys).requiredBy !== null);
+  return isRolloutOutdated !== true && (rollout?.cause?.code === 'manual' || rollout?.cause?.code === 'closed');
+}
+
+function stopOf(services: Pick<Services, 'rules'>, row: RequestRow): RequestSummary['stopped'] {
+  const { whenApproved, rollout, stop, isRolloutOutdated } = row;
+  if (stop === undefined || whenApproved !== null || isActive(rollout?.state)) return undefined;
+  const facts = { by: toActor({ id: stop.actorId, name: stop.actor }), byUser: isStoppedByUser(services, row) };
+  if (stop.kind === 'cancel-auto-publish') return { kind: 'cancelled', ...facts, text: stop.text };
+  return isRolloutOutdated === true ? undefined : { kind: 'rolled-back', ...facts, text: rollout?.cause?.text ?? stop.text };
+}
+
+/** @param isReady whether it has its approvals, and depends on no other request */
+function progressOf(services: Pick<Services, 'rules'>, principal: Principal, row: RequestRow, isReady: boolean): Progress {
+  const { namespace, state, keys, whenApproved, plan, rollout, isRolloutOutdated: outdated } = row;
+  const isRequired = (state === 'open' || state === 'draft') && services.rules.rollout(namespace, keys).requiredBy !== null;
   return {
-    ...(whenApproved === null || plan === undefined ? {} : { plan: { ...plan, stages: [...plan.stages] } }),
-    ...(rollout === undefined ? {} : { rollout: { id: rollout.id, state: rollout.state, ...(outdated === true ? { outdated } : {}) } }),
+    plan: whenApproved === null || plan === undefined ? undefined : { ...plan, stages: [...plan.stages] },
+    requiresRollout: isRequired || undefined,
+    waiting: isReady && row.outOfDate.length === 0 ? describeWait(principal, row) : undefined,
+    stopped: stopOf(services, row),
+    rollout: rollout && { id: rollout.id, state: rollout.state, outdated, gaps: gapsOf(principal, rollout) },
   };
 }
 
@@ -107,11 +152,13 @@ export function summaryOf(
   const approvalStatus =
     state === 'open' || state === 'draft' ? approvals.statusOf(row) : { requirements: [], counted: [], missing: [], needs: [] };
   const allowed = allowedActions(services, approvals, principal, row);
+  const isUnblocked = row.waitsFor === undefined && awaited.length === 0;
+  const progress = progressOf(services, principal, row, isUnblocked && approvalStatus.missing.length === 0);
   const canPublishNow =
     isActive(row.rollout?.state) &&
     allowed.includes('edit') &&
     approvalStatus.missing.length === 0 &&
-    services.rules.rollout(namespace, row.keys).requiredBy === null;
+    progress.requiresRollout === undefined;
   return {
     namespace,
     number,
@@ -128,9 +175,9 @@ export function summaryOf(
     requirements: approvalStatus.requirements,
     approved: state === 'open' && approvalStatus.missing.length === 0,
     outOfDate: [...row.outOfDate],
-    status: statusText(row, approvalStatus, awaited),
+    status: statusText(row, approvalStatus, awaited, progress),
     whenApproved: row.whenApproved === null ? null : toActor(row.whenApproved),
-    ...rolloutOf(row),
+    ...progress,
     publishedVersion: published === null ? null : formatVersion(published.at.group, published.at),
     emergency: emergencyOf(row),
     reverts,
@@ -149,7 +196,7 @@ export function summaryOf(
       row,
       approvalStatus,
       allowed,
-      row.waitsFor === undefined && awaited.length === 0,
+      isUnblocked && (row.whenApproved === null || (row.waiting !== undefined && !isForTurn(row.waiting))),
     ),
     allowed,
   };

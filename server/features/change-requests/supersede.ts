@@ -11,6 +11,7 @@ import { withRestricted } from '../../services/reveal-permission.ts';
 import type { RequestName } from './errors.ts';
 import { hasLevel } from '../../services/routing/has-level.ts';
 import { type FoundRequest, findRequest } from './read.ts';
+import { isStoppedByUser } from './summary.ts';
 import { type SubmitResult, stepBody, submit } from './submit.ts';
 
 function proposesExactly({ changes, outOfDate }: FoundRequest, operations: RequestSupersession['unless'] = []): boolean {
@@ -34,7 +35,7 @@ export async function supersedeRequest(
   services: Services,
   call: WriteCall,
   name: RequestName,
-  { iteration, reason, unless }: RequestSupersession,
+  { iteration, reason, unless, keepsStopped }: RequestSupersession,
 ): Promise<Awaited<SubmitResult> | ReadResult<RequestReceipt>> {
   const { namespace, number } = name;
   requireNamespace(call.principal, 'write', namespace);
@@ -45,7 +46,9 @@ export async function supersedeRequest(
   // Any other request can be reopened, which would allow another guess.
   const restricted = canSupersede && head.data.origin === 'apply' ? 'unchecked' : 'omit';
   const { data, ...read } = await findRequest(services, withRestricted(linearizable(call), restricted), name, 'changes');
-  const keeps = data.state === 'open' && data.iteration === iteration && proposesExactly(data, unless);
+  // Up to 0.7.0, `apply` starts the rollout of a request that it keeps. So it has to open a new one, which needs new approvals.
+  const mayKeep = data.state === 'open' && data.iteration === iteration && (keepsStopped === true || !isStoppedByUser(services, data));
+  const keeps = mayKeep && proposesExactly(data, unless);
   if (canSupersede) return submit(services, call, stepBody(name, iteration, { kind: 'supersede', text: reason, keeps }), 'write');
   if (data.state === 'open' && !keeps) return submit(services, call, stepBody(name, iteration, { kind: 'close', text: reason }), 'write');
   const version = formatVersion(read.group, read.applied);

@@ -37,7 +37,7 @@ export function checkDirectReview(
 function reviewRequired(policy: string, namespace: string): ServiceError {
   return new ServiceError(
     'review-required',
-    `${policyName(policy)} requires review of changes to ${coveredPart(policy, namespace)}: open a change request in the console, with --propose on the command line, or by POST ${namespacePath(namespace)}/change-requests`,
+    `${policyName(policy)} requires review of changes to ${coveredPart(policy, namespace)}: open a change request in the console, with --when-approved on the command line, or by POST ${namespacePath(namespace)}/change-requests`,
     { policy },
   );
 }

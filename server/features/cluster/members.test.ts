@@ -1,14 +1,16 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { responseProof, isSameProof, joinKey, requestProof } from '../../auth/join-proof.ts';
 import { type TestApis, startTestApis } from '../testing/test-api.ts';
+import { TestClock } from '../testing/test-clock.ts';
 
 const key = joinKey('a secret of the test cluster');
 const nonce = 'ab'.repeat(32);
 
+const clock = new TestClock();
 let apis: TestApis;
 
 beforeEach(() => {
-  apis = startTestApis({ nodes: ['n1', 'n2'] });
+  apis = startTestApis({ nodes: ['n1', 'n2'], sources: clock });
 });
 afterEach(async () => {
   await apis.close();
@@ -72,5 +74,5 @@ test('adds and removes members for administrators, and says at which version', a
   ])
     expect((await send('POST', 'members', wrong)).status).toBe(400);
   apis.cluster.leader = null;
-  expect(await send('POST', 'members', body)).toMatchObject({ status: 503, json: { code: 'no-leader' } });
+  expect(await clock.skippingWaits(async () => send('POST', 'members', body))).toMatchObject({ status: 503, json: { code: 'no-leader' } });
 });

@@ -3,8 +3,9 @@ import * as cluster from '../../../lib/contract/schemas/cluster.ts';
 import { ReplicaJournal } from '../../../lib/contract/schemas/journal.ts';
 import { JournalQuery } from '../../../lib/contract/schemas/queries.ts';
 import { clusterStatus, replicaJournal, transferLeader } from './cluster.ts';
+import { finalizeUpgrade } from './finalize-upgrade.ts';
 import { readability, readiness } from './readiness.ts';
-import { plainResponse, bodyResponse } from '../../http/response.ts';
+import { plainResponse, bodyResponse, writeResponse } from '../../http/response.ts';
 import { route } from '../../http/route.ts';
 
 export const clusterRoutes = [
@@ -32,6 +33,18 @@ export const clusterRoutes = [
     responses: { 200: { description: 'The node leads', schema: cluster.TransferLeaderAnswer } },
     handle: async ({ api, call, params, body }) =>
       plainResponse(await transferLeader(api.services, call, { group: params.group, node: body.node })),
+  }),
+  route({
+    id: 'finalizeUpgrade',
+    method: 'POST',
+    path: '/api/v1/cluster/finalize-upgrade',
+    right: 'admin',
+    kind: 'write',
+    summary: 'Finalize an upgrade',
+    description:
+      'Raises the command level of all groups. This cannot be undone: no node can be rolled back. Every member must be upgraded and respond. A repetition changes nothing.',
+    responses: { 200: { description: 'The cluster has the newest level', schema: cluster.FinalizedUpgrade } },
+    handle: async ({ api, writeCall }) => writeResponse(await finalizeUpgrade(api.services, writeCall())),
   }),
   route<JournalQuery>({
     id: 'replicaJournal',

@@ -290,6 +290,11 @@ describe('a transaction that names a key several times', () => {
     expect((await send(set('swap/d', '1'), { ...absent, Key: 'swap/d' })).status).toBe(409);
   });
 
+  test('tells a client that asks for a session to turn locks off', async () => {
+    const { status, text } = await callConsul('session/create', { method: 'PUT', body: '{}' });
+    expect([status, text]).toEqual([404, expect.stringContaining('lock = false')]);
+  });
+
   test('reports every size limit with the words that OpenTofu looks for', async () => {
     const many = Array.from({ length: 200 }, (_, at) => set(`large/${at}`, '1'));
     await send(...many.slice(100));

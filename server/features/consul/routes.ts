@@ -112,6 +112,8 @@ async function dispatch(request: ConsulRequest): Promise<ConsulResponse> {
       status: 200,
       body: { json: api.services.engine.members().flatMap(({ url, readReplica }) => (readReplica === true ? [] : new URL(url).host)) },
     };
+  if (target.startsWith('session/'))
+    throw new ConsulError(404, 'Confman has no sessions, so turn locks off (in OpenTofu, set lock = false)');
   throw new ConsulError(404, 'Confman has the key-value part of Consul only: /v1/kv and /v1/txn');
 }
 

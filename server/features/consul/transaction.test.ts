@@ -23,6 +23,8 @@ describe('a transaction', () => {
     [body({ Verb: 'lock', Key: 'a' }), 'the verb "lock"'],
     [body({ Verb: 'set', Key: 'a', Value: '%%' }), 'not base64'],
     [body({ Verb: 'set', Key: 'a', Value: Buffer.from([0xff]).toString('base64') }), 'not UTF-8'],
+    [body({ Verb: 'set', Key: 'a', Value: Buffer.from([0x1f, 0x8b]).toString('base64') }), 'set gzip = false'],
+    [body({ Verb: 'set', Key: `a/tfstate.${'0'.repeat(32)}/1`, Value: Buffer.from([0x82]).toString('base64') }), 'max-value-bytes'],
     [body({ Verb: 'set', Key: 'a', Flags: 5 }), 'keeps no flags'],
     [body({ Verb: 'get', Key: 'a', Session: 'x' }), 'session'],
     [body(...Array.from({ length: 129 }, () => ({ Verb: 'get', Key: 'a' }))), '129 > 128'],

@@ -13,7 +13,7 @@ import { requireNamespace, requireRight } from '../../services/guards.ts';
 import { withMode } from './blocking-read.ts';
 import { type PathEntry, readPaths } from './read-paths.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
-import { RELEASED_BATCH_OPERATIONS_MAX } from '../../../lib/contract/batch-limits.ts';
+import { BATCH_OPERATIONS_MAX_V06 } from '../../../lib/contract/batch-limits.ts';
 
 /** Outcome of a write by path. */
 export interface PathWriteResult {
@@ -144,7 +144,7 @@ function batchesOf(entries: readonly PathEntry[]): readonly (readonly [PathEntry
   const openBatches = new Map<string, [PathEntry, ...PathEntry[]]>();
   for (const entry of entries) {
     const batch = openBatches.get(entry.namespace);
-    if (batch !== undefined && batch.length < RELEASED_BATCH_OPERATIONS_MAX) {
+    if (batch !== undefined && batch.length < BATCH_OPERATIONS_MAX_V06) {
       batch.push(entry);
       continue;
     }

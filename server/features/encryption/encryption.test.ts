@@ -1,10 +1,10 @@
 import { hash } from 'node:crypto';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { idOfKey } from '../../libraries/encryption/keyring.ts';
 import { ANN, write } from '../../state/testing/harness.ts';
 import { EncryptionFixture, NEW_KEY, OLD_KEY } from './testing/encryption-fixture.ts';
 import { put } from '../change-requests/testing/review-fixture.ts';
-import { entry } from '../shards/testing/shards-fixture.ts';
+import { entry, ShardsFixture } from '../shards/testing/shards-fixture.ts';
 import { expectProblem } from '../../http/testing/suite-api.ts';
 
 const K = entry('shop');
@@ -16,6 +16,17 @@ test('activation needs a cluster administrator, and the key on every member', as
   t.fixture.apis.cluster.engine('n3').keyring.replace([NEW_KEY]);
   expect(expectProblem(await t.activate(OLD_KEY), 'key-not-distributed')['detail']).toContain(`n3 has only ${idOfKey(NEW_KEY)}`);
   expect(await t.status()).toMatchObject({ activeKeyId: null, phase: 'idle', keys: [{ missingOn: ['n3'] }, { missingOn: [] }] });
+});
+
+test('an activation and a purge are refused below their command level', async () => {
+  const fixture = await ShardsFixture.start();
+  onTestFinished(async () => fixture.apis.close());
+  const t = new EncryptionFixture(fixture, new Map(), 'shop');
+  t.distribute([OLD_KEY]);
+  await t.write('old', 'new');
+  const hurried = { headers: { 'x-confman-max-wait': '20ms' } };
+  expectProblem(await t.activate(OLD_KEY, hurried), 'level-too-low');
+  expectProblem(await t.purge([1], 'confirm=shop', hurried), 'level-too-low');
 });
 
 test('rewrites reach every table of every group although proposals fail, and change nothing that clients see', async () => {

@@ -7,7 +7,7 @@ import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
 import { Reads } from '../../services/routing/read.ts';
 import { shardsFixture } from '../shards/testing/shards-fixture.ts';
 
-const fixture = shardsFixture();
+const fixture = shardsFixture(() => ({ nodes: ['n1'] }));
 const clientOf = (key = fixture().apis.adminKey) => createClient({ endpoints: [fixture().urls[0] ?? ''], key });
 
 test('sorts numbers by value across pages, and refuses a selection in byte order', async () => {

@@ -6,6 +6,7 @@ import { decodeCursor, encodeCursor, isRevision, withCursorVersion } from '../..
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { toRevision } from '../../services/rows.ts';
+import { markSecrets } from '../../services/rules/past-secrets.ts';
 
 export async function entryHistory(
   services: Services,
@@ -28,5 +29,6 @@ export async function entryHistory(
     throw new ServiceError('entry-not-found', `there is no entry ${key} in ${namespace}, and there never was`, {}, { read });
   const last = rows.at(-1);
   const nextCursor = more && last !== undefined ? encodeCursor(services, group, listKey, read.applied, last.revision) : null;
-  return { ...read, data: { items: rows.map((row) => toRevision(group, row)), nextCursor, oldestKept } };
+  const revisions = rows.map((row) => toRevision(group, row));
+  return { ...read, data: { items: await markSecrets(services, call, revisions), nextCursor, oldestKept } };
 }

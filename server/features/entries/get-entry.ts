@@ -6,6 +6,7 @@ import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { toRevision } from '../../services/rows.ts';
+import { markSecrets } from '../../services/rules/past-secrets.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 import type { EntryName } from '../../../lib/contract/paths.ts';
 
@@ -35,7 +36,8 @@ export async function getRevision(
   const read = await reads.read(namespace, { type: 'revision', namespace, key, revision }, call);
   if (read.data?.purged === true)
     throw new ServiceError('revision-purged', `the value of revision ${revision} of ${key} was purged`, {}, { read });
-  if (read.data !== null) return { ...read, data: toRevision(read.group, read.data) };
+  const [found] = read.data === null ? [] : await markSecrets(services, call, [toRevision(read.group, read.data)]);
+  if (found !== undefined) return { ...read, data: found };
   const { data } = await reads.read(
     namespace,
     { type: 'history', namespace, key, beforeRevision: null, rowsMax: 1 },

@@ -13,7 +13,7 @@ import { dryRunEntries } from './dry-run.ts';
 import { type OperationInput, writeEntries } from './write-entries.ts';
 import { RefusalCollector } from '../../services/write/check-runner.ts';
 import { CHANGES_LEVEL } from '../../../lib/contract/command-levels.ts';
-import { withRetypeMark } from '../../../lib/contract/released-text.ts';
+import { withRetypeMark } from '../../../lib/contract/text-v06.ts';
 import { hasLevel } from '../../services/routing/has-level.ts';
 import { requireLevelAt } from '../../services/rules/documents.ts';
 import { requireBatchSize } from '../../services/write/batch-size.ts';

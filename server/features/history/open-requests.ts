@@ -1,4 +1,4 @@
-/** Decides which rollouts an undo rolls back, which requests it closes, and which it only names. */
+/** Decides which rollouts an undo rolls back or cancels, which requests it closes, and which it only names. */
 import { isWithin } from '../../../lib/contract/hierarchy.ts';
 import { isActive } from '../../../lib/contract/rollouts.ts';
 import type { UndoRequest } from '../../../lib/contract/schemas/undo.ts';
@@ -8,11 +8,12 @@ import { NOW } from './past.ts';
 import { type Planner, type Step, entryId, isKeepRequested, may } from './planner.ts';
 import { readAllGroups, readRequests } from './read-groups.ts';
 import type { RestoreTarget } from './restore-goals.ts';
-import { type ChangeEvent, type RevertTarget, isInScope } from './revert-goals.ts';
+import { type RevertTarget, type Reverted, isInScope } from './revert-goals.ts';
 
 const NAMED_MAX = 3;
 
 const isRollingOut = ({ rollout }: RequestRow): boolean => isActive(rollout?.state);
+const newestFirst = (a: RequestRow, b: RequestRow): number => b.createdMs - a.createdMs || b.number - a.number;
 const nameOf = (namespace: string, number: number | null | undefined): string => `${namespace} #${number}`;
 
 /** Oldest first, so that a part comes after the one that it follows. During a move, two groups can have a request. */
@@ -31,15 +32,27 @@ function decide(planner: Planner, row: RequestRow, action: 'close' | 'roll back'
   const { namespace, number, iteration, keys = [] } = row;
   const reason = unrelated ?? reasonToLeave(planner, row);
   const rollout = isRollingOut(row) ? (row.rollout?.id ?? null) : null;
-  const closes = reason === null && action === 'close';
+  const closes = reason === null && (action === 'close' || rollout === null);
   // Viewers do not see what a request contains.
   const isVisible = may(planner, 'write', namespace);
   const name = `${nameOf(namespace, number)}${isVisible ? ` (${joinTruncated(keys, NAMED_MAX)})` : ''}`;
   const request = { namespace, number, iteration, change: isVisible ? row.change : undefined, rollout, closes, rollsBack: false };
+  if (planner.isWaiting(row)) {
+    const detail = closes
+      ? `Cancels the waiting rollout ${name}, and closes its request`
+      : `The waiting rollout ${name} will start in its turn: ${reason}`;
+    return { ...request, waiting: true, detail };
+  }
   if (rollout === null)
     return { ...request, detail: closes ? `Closes ${name}, an open request of this change` : `${name} stays open: ${reason}` };
   if (reason !== null) return { ...request, detail: `The rollout ${name} continues: ${reason}` };
   return { ...request, rollsBack: true, detail: `Rolls back the running rollout ${name}${closes ? ', and closes its request' : ''}` };
+}
+
+/** The end of a rollout starts the next one. So the waiting ones come first. @param requests newest first */
+function inOrderOfEnding(requests: readonly UndoRequest[]): UndoRequest[] {
+  const rankOf = ({ waiting, rollout }: UndoRequest): number => (waiting === true ? 0 : rollout === null ? 2 : 1);
+  return requests.toSorted((a, b) => rankOf(a) - rankOf(b));
 }
 
 /** Whether a request changes a namespace at or below some paths, or a key that one of them would inherit. */
@@ -55,20 +68,22 @@ async function reaches(planner: Planner, { namespace, keys = [] }: RequestRow, p
   return false;
 }
 
-/** Newest first. */
+/** The running and waiting rollouts, newest request first. */
 async function rolloutsReaching(planner: Planner, rows: readonly RequestRow[], paths: readonly string[]): Promise<readonly RequestRow[]> {
   const found: RequestRow[] = [];
-  for (const row of rows.filter(isRollingOut)) if (await reaches(planner, row, paths)) found.push(row);
-  return found.toSorted((a, b) => (b.rollout?.startedMs ?? 0) - (a.rollout?.startedMs ?? 0));
+  for (const row of rows) if ((isRollingOut(row) || planner.isWaiting(row)) && (await reaches(planner, row, paths))) found.push(row);
+  return found.toSorted(newestFirst);
 }
 
-/** Rolls back the rollouts of the change that has started one last. */
+/** Ends the rollouts of the change that has the newest one. */
 export async function requestsOfRollback(planner: Planner, path: string): Promise<UndoRequest[]> {
   const rows = await rolloutsReaching(planner, await openRequests(planner, [path]), [path]);
   const latest = rows.find((row) => reasonToLeave(planner, row) === null);
+  // Others' waiting rollouts have reached no instance, so they must not keep the caller from reverting a published change.
+  if (latest === undefined && !rows.some(isRollingOut)) return [];
   const isOfLatest = (row: RequestRow): boolean => row === latest || (row.change !== undefined && row.change === latest?.change);
-  return rows.map((row) =>
-    decide(planner, row, 'roll back', reasonToLeave(planner, row) ?? (isOfLatest(row) ? null : 'it is another change')),
+  return inOrderOfEnding(
+    rows.map((row) => decide(planner, row, 'roll back', reasonToLeave(planner, row) ?? (isOfLatest(row) ? null : 'it is another change'))),
   );
 }
 
@@ -80,35 +95,39 @@ export async function requestsOfRestore(planner: Planner, { namespace, keys }: R
     if (keys === undefined || !may(planner, 'write', namespace)) return null;
     return keys.some((key) => row.keys?.includes(key)) ? null : 'it changes other keys';
   };
-  return rows.map((row) => decide(planner, row, 'roll back', unrelated(row)));
+  return inOrderOfEnding(rows.map((row) => decide(planner, row, 'roll back', unrelated(row))));
 }
 
-/** @param events those that are reverted */
 export async function requestsOfRevert(
   planner: Planner,
   target: RevertTarget,
-  events: readonly ChangeEvent[],
+  { events, requests }: Reverted,
   rows: readonly RequestRow[],
 ): Promise<UndoRequest[]> {
   const changes = new Set('change' in target ? [target.change] : events.map(({ change }) => change));
   const parts = new Set(events.flatMap(({ namespace, request }) => (request === undefined ? [] : nameOf(namespace, request))));
-  const own: UndoRequest[] = [];
+  const members = new Set(requests.map(({ namespace, number }) => nameOf(namespace, number)));
+  const own: RequestRow[] = [];
   const others: RequestRow[] = [];
   for (const row of rows) {
     const { namespace, number, change, part } = row;
-    const belongs = (change !== undefined && changes.has(change)) || parts.has(nameOf(namespace, part?.follows));
+    const isMember = (change !== undefined && changes.has(change)) || members.has(nameOf(namespace, number));
+    const belongs = isMember || parts.has(nameOf(namespace, part?.follows));
     if (belongs) parts.add(nameOf(namespace, number));
     if (!belongs) others.push(row);
     else if (!may(planner, 'read', namespace))
       planner.notes.add('the change has requests in namespaces that you cannot read: they stay open');
-    else own.push(decide(planner, row, 'close', isInScope(target, namespace) ? null : 'it is outside of what you revert'));
+    else own.push(row);
   }
   const running = await rolloutsReaching(planner, others, target.within ?? [...new Set(events.map(({ namespace }) => namespace))]);
-  const all = [...own, ...running.map((row) => decide(planner, row, 'roll back', 'it is another change'))];
-  return all.toSorted((a, b) => Number(a.rollout === null) - Number(b.rollout === null));
+  const outside = ({ namespace }: RequestRow): string | null => (isInScope(target, namespace) ? null : 'it is outside of what you revert');
+  return inOrderOfEnding([
+    ...own.toSorted(newestFirst).map((row) => decide(planner, row, 'close', outside(row))),
+    ...running.map((row) => decide(planner, row, 'roll back', 'it is another change')),
+  ]);
 }
 
-/** Corrects the text of rollouts that were to continue: a write of one of their keys rolls them back. */
+/** Corrects the text of rollouts that were to continue: a write of one of their keys ends them. */
 export function withOverwritten(
   planner: Planner,
   requests: readonly UndoRequest[],
@@ -118,11 +137,12 @@ export function withOverwritten(
   const written = new Set(steps.filter(({ state, revision }) => state === 'ready' && revision !== undefined).map(entryId));
   const keysByName = new Map(rows.map(({ namespace, number, keys }) => [nameOf(namespace, number), keys]));
   return requests.map((request) => {
-    const { namespace, number, rollout, rollsBack } = request;
-    if (rollout === null || rollsBack || !may(planner, 'write', namespace)) return request;
+    const { namespace, number, rollout, waiting, rollsBack, closes } = request;
+    if ((rollout === null && waiting !== true) || rollsBack || closes || !may(planner, 'write', namespace)) return request;
     const name = nameOf(namespace, number);
     const shared = keysByName.get(name)?.find((key) => written.has(entryId({ namespace, key })));
     if (shared === undefined) return request;
-    return { ...request, detail: `The rollout ${name} is rolled back as soon as this undo writes ${shared}` };
+    const end = waiting === true ? `waiting rollout ${name} ends` : `rollout ${name} is rolled back`;
+    return { ...request, detail: `The ${end} as soon as this undo writes ${shared}` };
   });
 }

@@ -7,15 +7,17 @@ import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { requireNamespace, requireRight } from '../../services/guards.ts';
 import { mergeReadFacts } from '../../services/lists/fan-out.ts';
+import { withMinVersion } from '../../services/lists/read-layer.ts';
+import { pastRestrictions } from '../../services/rules/past-restrictions.ts';
 import { openRequests, requestsOfRestore, requestsOfRevert, requestsOfRollback, withOverwritten } from './open-requests.ts';
 import { Past } from './past.ts';
-import { type Goal, type Planner, type Step, entryId } from './planner.ts';
+import { type Goal, type Planner, type Step, type WaitingCheck, entryId } from './planner.ts';
 import { protectConsumers } from './protect-consumers.ts';
 import { type RestoreTarget, restoreGoals, restorePoint, summarizeRestore } from './restore-goals.ts';
-import { type RevertTarget, pathsOf, revertGoals, revertedEvents, writesEntries } from './revert-goals.ts';
+import { type RevertTarget, findReverted, pathsOf, revertGoals, writesEntries } from './revert-goals.ts';
 import { planSteps } from './steps.ts';
 
-interface Actions extends Pick<UndoPlan, 'restore' | 'message'> {
+interface Actions extends Pick<UndoPlan, 'restore' | 'message' | 'origin'> {
   readonly steps: readonly Step[];
   readonly requests: UndoRequest[];
 }
@@ -28,17 +30,23 @@ function isObstacle(entry: KeptEntry): entry is KeptEntry & UndoPlan['obstacles'
 
 async function stepsFor(planner: Planner, goals: readonly Goal[], requests: readonly UndoRequest[]): Promise<readonly Step[]> {
   const steps = await planSteps(planner, goals);
-  const added = await protectConsumers(planner, steps, planner.keep === undefined ? [] : requests);
+  const added = await protectConsumers(planner, steps, planner.endsRequests ? requests : []);
   return [...steps.filter((step) => step.state !== 'ready' || !planner.kept.has(entryId(step))), ...added];
 }
 
 async function planRevert(planner: Planner, target: RevertTarget): Promise<Actions> {
   // Requests are read first, so that one which is published meanwhile is not missing from both reads.
   const open = await openRequests(planner, pathsOf(target));
-  const events = await revertedEvents(planner, target);
-  const requests = await requestsOfRevert(planner, target, events, open);
+  const reverted = await findReverted(planner, target);
+  const { events } = reverted;
+  const requests = await requestsOfRevert(planner, target, reverted, open);
   const steps = await stepsFor(planner, await revertGoals(planner, target, events), requests);
-  return { steps, requests: withOverwritten(planner, requests, open, steps), message: events.find(writesEntries)?.message };
+  const origin = events[0] === undefined ? null : { author: events[0].actor, time: events[0].time };
+  const write = events.find(writesEntries);
+  // A publication appends the number of its request, which means another request in the other namespaces of the change.
+  const suffix = ` (#${write?.request})`;
+  const message = write?.message?.endsWith(suffix) === true ? write.message.slice(0, -suffix.length) : write?.message;
+  return { steps, requests: withOverwritten(planner, requests, open, steps), origin, message };
 }
 
 async function planRestore(planner: Planner, target: RestoreTarget): Promise<Actions> {
@@ -55,7 +63,12 @@ async function planActions(planner: Planner, target: UndoTarget): Promise<Action
 }
 
 /** Reads linearizably, because a lagging replica would report as undone what is not. The steps may hold restricted values. */
-export async function planUndo(services: Services, caller: Call, target: UndoTarget): Promise<ReadResult<Plan>> {
+export async function planUndo(
+  services: Services,
+  caller: Call,
+  target: UndoTarget,
+  waitingCheck: WaitingCheck,
+): Promise<ReadResult<Plan>> {
   const call: Call = { ...caller, consistency: { ...caller.consistency, mode: 'linearizable' } };
   requireRight(call.principal, 'read');
   const cluster = await services.reads.readCluster({ type: 'guard' }, call);
@@ -63,7 +76,20 @@ export async function planUndo(services: Services, caller: Call, target: UndoTar
   services.map.refresh();
   const past = new Past(services, call);
   past.reads.set(cluster.group, cluster);
-  const planner: Planner = { services, call, past, keep: target.keep, kept: new Map(), writtenOutside: new Map(), notes: new Set() };
+  const planner: Planner = {
+    services,
+    call,
+    past,
+    wasRestricted: pastRestrictions(services, withMinVersion(call, cluster)).wasRestricted,
+    isWaiting: waitingCheck(services),
+    // The API defines that `keep` asks for both, even if it is empty.
+    omitsForbidden: target.keep !== undefined,
+    endsRequests: target.keep !== undefined,
+    keep: target.keep ?? [],
+    kept: new Map(),
+    writtenOutside: new Map(),
+    notes: new Set(),
+  };
   const actions = await planActions(planner, target);
   const kept = [...planner.kept.values()];
   return {

@@ -3,7 +3,9 @@ import type { KeptEntry, UndoPlan, UndoTarget } from '../../../lib/contract/sche
 import { hasRightIn } from '../../auth/principal.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
+import type { WasRestricted } from '../../services/rules/past-restrictions.ts';
 import type { DescriptionHistory } from '../../state/descriptions/history.ts';
+import type { RequestRow } from '../../state/types.ts';
 import type { Past, Point, Value } from './past.ts';
 
 export const CONCURRENT_READS = 16;
@@ -26,18 +28,26 @@ export interface Goal extends EntryName {
   readonly warning?: string;
 }
 
-export interface Step extends Goal, Pick<UndoPlan['edits'][number], 'description' | 'keepResolvedAt' | 'returnsSecret'> {
+export interface Step extends Goal, Pick<UndoPlan['edits'][number], 'description' | 'keepResolvedAt' | 'returnsSecret' | 'wasRestricted'> {
   readonly before: Value | null;
   readonly after: Value | null;
   readonly state: 'ready' | 'changed' | 'done';
 }
 
+/** Makes a test of whether the rollout of a request is waiting. Callers supply it, because change requests depend on this feature. */
+export type WaitingCheck = (services: Services) => (row: RequestRow) => boolean;
+
 export interface Planner {
   readonly services: Services;
   readonly call: Call;
   readonly past: Past;
-  /** Undefined for clients up to 0.6.0, which check permissions themselves and end no requests. */
-  readonly keep: UndoTarget['keep'];
+  readonly wasRestricted: WasRestricted;
+  readonly isWaiting: ReturnType<WaitingCheck>;
+  /** Whether the plan has only the edits that the caller may make. */
+  readonly omitsForbidden: boolean;
+  /** Whether the caller ends the plan's requests before it makes the edits. */
+  readonly endsRequests: boolean;
+  readonly keep: NonNullable<UndoTarget['keep']>;
   /** The entries that stay, by `entryId`. */
   readonly kept: Map<string, KeptEntry>;
   /** By `entryId`, the last revision that the change gave each entry outside the named paths. */
@@ -53,7 +63,7 @@ export function may({ call }: Planner, right: 'read' | 'write', namespace: strin
   return hasRightIn(call.principal.grants, right, namespace);
 }
 
-export function isKeepRequested({ keep = [] }: Planner, { namespace, key }: EntryName): boolean {
+export function isKeepRequested({ keep }: Planner, { namespace, key }: EntryName): boolean {
   return keep.some((one) => (one.namespace ?? namespace) === namespace && (one.key ?? key) === key);
 }
 

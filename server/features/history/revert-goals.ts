@@ -8,13 +8,16 @@ import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
+import { withRestricted } from '../../services/reveal-permission.ts';
 import { versionPosition } from '../../services/routing/version-position.ts';
+import type { RequestHead } from '../../state/types.ts';
 import { type Point, justBefore, revisionAt } from './past.ts';
 import { CONCURRENT_READS, type Goal, type Planner, entryId, keepEntry, may, noteLostDescription } from './planner.ts';
 import { lastEvent, readAllGroups, readEvents } from './read-groups.ts';
 
 export type RevertTarget = Extract<UndoTarget, { writes: unknown } | { change: string }>;
 type Write = Extract<RevertTarget, { writes: unknown }>['writes'][number];
+type RequestName = Pick<RequestHead, 'namespace' | 'number'>;
 export type ChangeEvent = AuditEvent & { readonly namespace: string };
 
 const ENTRY_ACTION = /^config\.(?:created|updated|deleted|restored|described)$/;
@@ -64,12 +67,46 @@ function keepOthers(planner: Planner, others: readonly ChangeEvent[]): void {
   }
 }
 
-/** Returns the events to revert, oldest first, and keeps the other entries of their changes. */
-export async function revertedEvents(planner: Planner, target: RevertTarget): Promise<readonly ChangeEvent[]> {
+/** The requests that a change has opened, or that it has kept as a rerun of `apply`. Their own change id may be another one by now. */
+function requestsIn(events: readonly AuditEvent[]): readonly RequestName[] {
+  return events.flatMap(({ action, namespace, request: number }) =>
+    (action === 'request.opened' || action === 'request.kept') && namespace !== null && number !== undefined ? { namespace, number } : [],
+  );
+}
+
+/**
+ * The publication of a request of the change, if it has the id of another change. A kept request had exactly the edits of the change. One
+ * without an id has somebody else's edits too, so it is only named.
+ */
+async function eventsOfAdopted(planner: Planner, name: RequestName, changes: readonly string[]): Promise<readonly AuditEvent[]> {
+  const { services, call, notes } = planner;
+  const { namespace, number } = name;
+  const query = { type: 'changeRequest', namespace, number, detail: 'head' } as const;
+  const { published, change } = (await services.reads.read(namespace, query, withRestricted(call, 'omit'))).data ?? {};
+  if (!published || (change !== undefined && changes.includes(change))) return [];
+  const version = formatVersion(published.at.group, published.at);
+  if (change !== undefined) return eventsOfWrite(planner, { namespace, version }, 0);
+  notes.add(`${namespace} #${number} was published apart from this change, and stays: confman revert ${namespace} ${version} undoes it`);
+  return [];
+}
+
+export interface Reverted {
+  /** Oldest first. */
+  readonly events: readonly ChangeEvent[];
+  readonly requests: readonly RequestName[];
+}
+
+/** Finds what to revert, and keeps the other entries of its changes. */
+export async function findReverted(planner: Planner, target: RevertTarget): Promise<Reverted> {
   const writes = 'writes' in target ? [...target.writes.entries()] : [];
   const named = (await mapConcurrently(writes, CONCURRENT_READS, async ([at, write]) => eventsOfWrite(planner, write, at))).flat();
   const changes = 'change' in target ? [target.change] : [...new Set(named.flatMap(({ change }) => change ?? []))];
-  const whole = (await mapConcurrently(changes, CONCURRENT_READS, async (change) => eventsOfChange(planner, target, change))).flat();
+  const own = (await mapConcurrently(changes, CONCURRENT_READS, async (change) => eventsOfChange(planner, target, change))).flat();
+  const requests = requestsIn(own);
+  const covered = requests.filter(({ namespace }) => 'change' in target && isInScope(target, namespace) && may(planner, 'read', namespace));
+  const distinct = [...new Map(covered.map((one) => [`${one.namespace} ${one.number}`, one])).values()];
+  const adopted = await mapConcurrently(distinct, CONCURRENT_READS, async (name) => eventsOfAdopted(planner, name, changes));
+  const whole = [...own, ...adopted.flat()];
   const readable = ('change' in target ? whole : named).filter(hasNamespace).filter(({ namespace }) => may(planner, 'read', namespace));
   if (readable.length === 0)
     throw new ServiceError(
@@ -83,7 +120,7 @@ export async function revertedEvents(planner: Planner, target: RevertTarget): Pr
     planner,
     [...named, ...whole].filter(hasNamespace).filter((one) => writesEntries(one) && !subjects.has(subjectOf(one))),
   );
-  return reverted.toSorted(oldestFirst);
+  return { events: reverted.toSorted(oldestFirst), requests };
 }
 
 /** The deletion of a namespace has no event for each key. */

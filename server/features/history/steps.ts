@@ -5,7 +5,7 @@ import { isSecretKey } from '../../../lib/contract/secrets.ts';
 import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { hasLevel } from '../../services/routing/has-level.ts';
-import { NOW, type Past, type Value, isAfter, revisionAt } from './past.ts';
+import { NOW, type Past, type Value, isAfter, justBefore, revisionAt } from './past.ts';
 import { CONCURRENT_READS, type Goal, type Planner, type Step, isKeepRequested, keepEntry, may } from './planner.ts';
 
 type Reason = Pick<KeptEntry, 'reason' | 'detail'>;
@@ -50,6 +50,13 @@ function isSecret({ services }: Planner, { namespace, key }: Goal, row: Value | 
   return row !== null && (row.restricted === true || isSecretKey(services.rules.inForce(namespace), key, row.value));
 }
 
+/** Whether an earlier value was restricted until it was replaced or deleted, but its key no longer is. */
+async function hasLostRestriction({ past, wasRestricted }: Planner, { namespace, key, points }: Goal, row: Value | null): Promise<boolean> {
+  if (row === null || row.restricted === true) return false;
+  const next = (await past.history(namespace, key, points[0])).findLast(({ revision }) => revision > row.revision);
+  return wasRestricted(namespace, key, next === undefined ? points[0] : justBefore(next));
+}
+
 async function readOutcome(planner: Planner, goal: Goal): Promise<Outcome> {
   const { past } = planner;
   const { namespace, key, described } = goal;
@@ -65,8 +72,9 @@ async function readOutcome(planner: Planner, goal: Goal): Promise<Outcome> {
   const description = after === null || earlier === described?.current ? undefined : earlier;
   const isValueDone = goal.revision === undefined || isSame(before, after);
   const keepResolvedAt = after === null ? keepResolvedAtOf(planner, goal) : undefined;
-  const returnsSecret = !isValueDone && isSecret(planner, goal, after) ? true : undefined;
-  const step = { ...goal, before, after, description, keepResolvedAt, returnsSecret };
+  const wasRestricted = !isValueDone && (await hasLostRestriction(planner, goal, after)) ? true : undefined;
+  const returnsSecret = !isValueDone && isSecret(planner, goal, after) ? true : wasRestricted;
+  const step = { ...goal, before, after, description, keepResolvedAt, returnsSecret, wasRestricted };
   const conflict = await conflictOf(past, step, isValueDone);
   if (conflict === null)
     return { goal, step: { ...step, state: isValueDone && description === undefined ? 'done' : 'ready' }, obstacle: null };
@@ -79,8 +87,9 @@ async function readOutcome(planner: Planner, goal: Goal): Promise<Outcome> {
 
 function reasonToKeep(planner: Planner, { goal, step, obstacle }: Outcome): Reason | null {
   const name = `${goal.key} in ${goal.namespace}`;
-  if (step?.state === 'done' || planner.keep === undefined) return obstacle;
+  if (step?.state === 'done') return obstacle;
   if (isKeepRequested(planner, goal)) return { reason: 'requested', detail: `${name} is kept as requested` };
+  if (!planner.omitsForbidden) return obstacle;
   if (!may(planner, 'write', goal.namespace)) return { reason: 'forbidden', detail: `you may not change ${name}` };
   if (obstacle !== null || step?.after?.value !== null) return obstacle;
   return { reason: 'restricted', detail: `the earlier value of ${name} is restricted: restoring it needs the reveal permission` };

@@ -159,7 +159,7 @@ test('a key is refused if the node applies its revocation before the leader has 
   const relay = n2.relay.bind(n2);
   vi.spyOn(n2, 'relay').mockImplementation(async (...args) => {
     const outcome = await relay(...args);
-    await fixture.ok(`DELETE /keys/${String(id)}`);
+    await fixture.clock.skippingWaits(async () => fixture.ok(`DELETE /keys/${String(id)}`), 50);
     n2.pauseApply(false);
     return outcome;
   });

@@ -97,6 +97,7 @@ test('a password that is too common is refused without using up the invitation, 
   expect((await fixture.accept(url, PASSWORD)).status).toBe(200);
   const { secretIndex } = fixture.apis.cluster.engine('n1').read('default', { type: 'localUser', person: String(id) }).data!;
   const passwordHash = await new Passwords().hash('password1234', Buffer.from('salt'));
+  expect(passwordHash).toMatch(/^scrypt\$32768\$8\$3\$/);
   const body = { type: 'local-sign-in', person: String(id), secretIndex, passwordHash } as const;
   fixture.apis.cluster.append({ level: 4, actor: { keyId: String(id), name: 'ana' }, requestId: '', idempotency: null, body });
   expect((await signIn(fixture, 'ana', 'password1234')).status).toBe(200);

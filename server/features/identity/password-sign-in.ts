@@ -5,7 +5,7 @@ import type { Session } from '../../../lib/contract/schemas/access.ts';
 import type { ChangePasswordRequest, InvitationCheck, PasswordSignInRequest } from '../../../lib/contract/schemas/users.ts';
 import { LOCAL_ISSUER } from '../../../lib/contract/users.ts';
 import { PasswordBackoff } from '../../auth/password-backoff.ts';
-import { Passwords } from '../../auth/passwords.ts';
+import type { Passwords } from '../../auth/passwords.ts';
 import { summaryOf } from '../../auth/principal.ts';
 import { hashSecret, sameHash } from '../../auth/secret.ts';
 import { SignInLimit } from '../../auth/sign-in-limit.ts';
@@ -51,7 +51,7 @@ function tooManyAttemptsError(waitMs: number): ServiceError {
 
 export class PasswordSignIn {
   readonly #services: Services;
-  readonly #passwords = new Passwords();
+  readonly #passwords: Passwords;
   readonly #byAddress = new SignInLimit();
   readonly #byAccount = new SignInLimit();
   readonly #delays = new PasswordBackoff();
@@ -60,7 +60,8 @@ export class PasswordSignIn {
    */
   readonly #unknownUserDelays = new PasswordBackoff();
 
-  constructor(services: Services) {
+  constructor(services: Services, passwords: Passwords) {
+    this.#passwords = passwords;
     this.#services = services;
   }
 

@@ -1,5 +1,5 @@
 /** Finds the nodes that lack a withdrawal of access. They keep serving reads to its credentials. */
-import { setTimeout as sleep } from 'node:timers/promises';
+import { sleep } from '../../engine/timers.ts';
 import type { Services } from '../../services/context.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 
@@ -17,6 +17,6 @@ export async function pendingNodes({ engine, sources }: Services, index: number)
       .map(({ id }) => id)
       .filter((id) => !replicas.some(({ node, appliedIndex }) => node === id && appliedIndex >= index));
     if (pending.length === 0 || polls === 0 || sources.monotonicMs() >= deadlineMs) return pending.toSorted();
-    await sleep(POLL_MS);
+    await sleep(sources, POLL_MS);
   }
 }

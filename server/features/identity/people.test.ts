@@ -4,7 +4,9 @@ import { freePorts } from '../../../testing/harness/ports.ts';
 import { ProviderProcess, TestBrowser } from '../../auth/testing/provider-process.ts';
 import { SYSTEM_SOURCES } from '../../services/settings.ts';
 import { type TestApis, startTestApis } from '../testing/test-api.ts';
+import { TestClock } from '../testing/test-clock.ts';
 
+const clock = new TestClock();
 let provider: ProviderProcess;
 let apis: TestApis;
 let urls: readonly string[];
@@ -30,7 +32,12 @@ beforeAll(async () => {
     label: '',
     caFile: null,
   };
-  const sources = { ...SYSTEM_SOURCES, wallMs: () => Date.now() + laterMs, monotonicMs: () => performance.now() + laterMs };
+  const sources = {
+    ...SYSTEM_SOURCES,
+    after: clock.after,
+    wallMs: () => Date.now() + laterMs,
+    monotonicMs: () => clock.monotonicMs() + laterMs,
+  };
   const allowedOrigins = ports.map((port) => `http://127.0.0.1:${port}`);
   apis = startTestApis({ nodes: ['n1', 'n2'], settings: { oidc, allowedOrigins }, sources, logged: (line) => logged.push(line) });
   apis.cluster.raiseLevel();
@@ -268,7 +275,7 @@ test('reports a sign-in that cannot be stored', async () => {
   const back = await browser.passProvider(await start(browser), 'ann');
   const { leader } = apis.cluster;
   apis.cluster.leader = null;
-  const response = await browser.send(back);
+  const response = await clock.skippingWaits(async () => browser.send(back));
   apis.cluster.leader = leader;
   expect(location(response)).toBe('/sign-in?problem=no-leader');
 });

@@ -75,6 +75,11 @@ const TABLE: readonly (readonly [Kind, readonly Withdrawal[]])[] = [
   ['workload token', ['expired', 'rule deleted', 'rule narrowed', 'issuer removed', 'signing key withdrawn']],
 ];
 
+/** A withdrawal polls every 50 ms for the paused follower, until it gives up. */
+async function withdraw(fixture: IdentityFixture, withdrawal: Withdrawal, issued: Issued): Promise<void> {
+  await fixture.clock.skippingWaits<unknown>(() => WITHDRAWALS[withdrawal](fixture, issued), 50);
+}
+
 /** Opens all channels on a lagging follower, withdraws access, writes a secret, and returns the channels that still worked. */
 async function workingChannels(kind: Kind, withdrawal: Withdrawal): Promise<readonly string[]> {
   const fixture = await IdentityFixture.start();
@@ -102,7 +107,7 @@ async function workingChannels(kind: Kind, withdrawal: Withdrawal): Promise<read
   const waiting = reads(`/api/v1${ENTRY}`, { 'x-confman-min-version': version, 'x-confman-max-wait': '30s' });
   await until('the read waits', async () => counts('confman_read_waiters'));
 
-  await WITHDRAWALS[withdrawal](fixture, issued);
+  await withdraw(fixture, withdrawal, issued);
   await fixture.ok(`PUT ${ENTRY}`, { value: SECRET, message: SECRET });
   // A stream that still covers other namespaces ends at its next event.
   await fixture.ok('PUT /namespaces/other/config/k', { value: 'v' });
@@ -163,7 +168,7 @@ async function inheritingChannels(kind: Kind, withdrawal: Withdrawal | 'unlinked
   );
   const follower = fixture.apis.cluster.engine('n2');
   follower.pauseApply(true);
-  await (withdrawal === 'unlinked' ? fixture.ok('DELETE /namespaces/shop/policy') : WITHDRAWALS[withdrawal](fixture, issued));
+  await (withdrawal === 'unlinked' ? fixture.ok('DELETE /namespaces/shop/policy') : withdraw(fixture, withdrawal, issued));
   const { version } = await fixture.ok('PUT /namespaces/shared/config/shared', { value: SECRET });
   const waiting = reads('/namespaces/shop/inherited?from=shared', { 'x-confman-min-version': version, 'x-confman-max-wait': '30s' });
   follower.pauseApply(false);

@@ -16,7 +16,7 @@ import { timeOf } from '../../services/rows.ts';
 import { mutableGrant } from './access-rules.ts';
 import type { SignInLinks } from '../../auth/sign-in-links.ts';
 import { batchOperationsMaxAt } from '../../../lib/contract/batch-limits.ts';
-import { CHANGES_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { CHANGES_LEVEL, QUEUE_LEVEL } from '../../../lib/contract/command-levels.ts';
 
 export interface SessionTools {
   readonly authenticator: Authenticator;
@@ -57,6 +57,11 @@ export function whoAmI(services: Services, principal: Principal): Session {
       batchOperationsMax: batchOperationsMaxAt(level),
       logBytesMax: services.settings.logBytesMax,
       hasChangeRecords: level >= CHANGES_LEVEL,
+      hasRolloutQueue: level >= QUEUE_LEVEL,
+      // These store nothing, but only the level proves that no node of 0.7.0 gets the next request.
+      hasRejections: level >= QUEUE_LEVEL,
+      hasAllRulesInForce: level >= QUEUE_LEVEL,
+      hasMetricWindows: level >= QUEUE_LEVEL,
     },
   };
 }

@@ -7,7 +7,7 @@ import { EventReader } from '../../http/testing/sse.ts';
 import { fetchText, routesExposing } from './testing/acceptance.ts';
 import { linksFixture } from './testing/links-fixture.ts';
 
-const { fixture, client, createKey } = linksFixture();
+const { fixture, client, createKey } = linksFixture(1);
 const PAST = 'past-marker';
 const NOW = 'now-marker';
 let viewer = '';

@@ -5,7 +5,7 @@ import type { Policy } from '../../../lib/contract/schemas/policies.ts';
 import { groupRule } from '../identity/testing/test-users.ts';
 import { linksFixture } from './testing/links-fixture.ts';
 
-const { fixture, client, createKey } = linksFixture();
+const { fixture, client, createKey } = linksFixture(1);
 const [CONSUMER, SOURCE] = ['shop/prod', 'shop/dev/extra'];
 const review = { approvals: 1, approvers: ['sre'] };
 const rollout = { required: true, healthUrl: 'http://127.0.0.1/health', maxUnavailable: 2 };

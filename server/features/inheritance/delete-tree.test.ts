@@ -3,7 +3,7 @@ import { beforeEach, expect, test } from 'vitest';
 import type { Policy } from '../../../lib/contract/schemas/policies.ts';
 import { linksFixture } from './testing/links-fixture.ts';
 
-const { fixture, client } = linksFixture();
+const { fixture, client } = linksFixture(1);
 
 async function deleteTree(prefix: string): Promise<number> {
   const headers = { 'x-consul-token': fixture().apis.adminKey };

@@ -5,7 +5,7 @@ import type { Policy } from '../../../lib/contract/schemas/policies.ts';
 import { outagesAt } from '../watch/testing/outages.ts';
 import { linksFixture } from './testing/links-fixture.ts';
 
-const { fixture, client, createKey } = linksFixture();
+const { fixture, client, createKey } = linksFixture(2);
 const SHARED = { sharedWith: ['shop', 'search'] };
 const LINKED = { inherits: ['shared'] };
 const refusal = (code: string, text: string) => ({ code, message: expect.stringContaining(text) as unknown });
@@ -144,10 +144,10 @@ test('linking creates a namespace that does not exist, if the caller administers
 test('an override without a type gets the inherited one, also at a node that has yet to learn of the link', async () => {
   const { config, changeRequests } = client();
   for (const key of ['a', 'b', 'c', 'd']) await config.put('shared', key, { value: '1', type: 'number' });
-  const late = fixture().apis.cluster.engine('n3');
+  const late = fixture().apis.cluster.engine('n2');
   late.pauseApply(true);
   await save('shop', LINKED);
-  const written = client(undefined, 2).config.put('shop', 'a', { value: '2' });
+  const written = client(undefined, 1).config.put('shop', 'a', { value: '2' });
   let isDone = false;
   void written.finally(() => (isDone = true));
   await expect.poll(() => isDone || late.waiters() > 0).toBe(true);

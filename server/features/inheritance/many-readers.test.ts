@@ -6,11 +6,11 @@ import type { QueryResult } from '../../state/types.ts';
 import { fetchText } from './testing/acceptance.ts';
 import { linksFixture } from './testing/links-fixture.ts';
 
-const { fixture, client, createKey } = linksFixture();
+const { fixture, client, createKey } = linksFixture(2);
 const RESOLVED = '/api/v1/namespaces/shop/resolved';
 const INHERITED = '/api/v1/namespaces/shop/inherited?from=shared';
-const engine = () => fixture().apis.cluster.engine('n3');
-const at = (key = fixture().apis.adminKey) => ({ url: fixture().urls[2] ?? '', key });
+const engine = () => fixture().apis.cluster.engine('n2');
+const at = (key = fixture().apis.adminKey) => ({ url: fixture().urls[1] ?? '', key });
 
 async function untilWaiting(polls: number): Promise<void> {
   await expect.poll(async () => fetchText(at(), '/metrics')).toMatch(new RegExp(`^confman_blocking_queries\\S* ${polls}$`, 'm'));

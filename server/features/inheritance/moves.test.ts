@@ -4,9 +4,9 @@ import type { ConfmanClient } from '../../../lib/client/create-client.ts';
 import { fetchText, valuesOf } from './testing/acceptance.ts';
 import { linksFixture } from './testing/links-fixture.ts';
 
-const { fixture, client } = linksFixture();
-const LATE = 2;
-const late = () => fixture().apis.cluster.engine('n3');
+const { fixture, client } = linksFixture(2);
+const LATE = 1;
+const late = () => fixture().apis.cluster.engine('n2');
 const readLate = async (route: string) => fetchText({ url: fixture().urls[LATE] ?? '', key: fixture().apis.adminKey }, `/api/v1/${route}`);
 
 async function move(from: string, to: string): Promise<void> {

@@ -2,7 +2,7 @@
 import { beforeEach, expect, test } from 'vitest';
 import { linksFixture } from './testing/links-fixture.ts';
 
-const { client, createKey } = linksFixture();
+const { client, createKey } = linksFixture(1);
 const LONG = 'x'.repeat(300);
 const SHARED = { broker: 'amqp://one', long: LONG, pin: 'Pin-Marker', url: 'https://example.com/Pin-Marker', vault: 'Vault-Marker' };
 

@@ -3,12 +3,12 @@ import { expect, test, vi } from 'vitest';
 import { EventReader } from '../../http/testing/sse.ts';
 import { linksFixture } from './testing/links-fixture.ts';
 
-const { fixture, client, createKey } = linksFixture();
+const { fixture, client, createKey } = linksFixture(2);
 const LINKED = { inherits: ['shared'] };
-const late = () => fixture().apis.cluster.engine('n3');
+const late = () => fixture().apis.cluster.engine('n2');
 
 async function watch(key: string): Promise<EventReader> {
-  const url = `${fixture().urls[2]}/api/v1/watch?namespace=shared&subtree=false&values=true&via=shop`;
+  const url = `${fixture().urls[1]}/api/v1/watch?namespace=shared&subtree=false&values=true&via=shop`;
   return EventReader.open(url, { authorization: `Bearer ${key}` });
 }
 

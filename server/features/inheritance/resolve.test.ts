@@ -6,9 +6,9 @@ import type { Resolved } from '../../../lib/contract/schemas/entries.ts';
 import { compareWithModel, valuesOf } from './testing/acceptance.ts';
 import { linksFixture } from './testing/links-fixture.ts';
 
-const { fixture, client, createKey } = linksFixture();
-const LATE = 2;
-const late = () => fixture().apis.cluster.engine('n3');
+const { fixture, client, createKey } = linksFixture(2);
+const LATE = 1;
+const late = () => fixture().apis.cluster.engine('n2');
 
 async function resolved(headers: Readonly<Record<string, string>> = {}): Promise<Resolved['entries']> {
   const response = await fetch(`${fixture().urls[LATE]}/api/v1/namespaces/shop/resolved`, {

@@ -4,7 +4,7 @@ import type { ConfmanClient } from '../../../lib/client/create-client.ts';
 import { pacedParts } from '../../../lib/client/instance/switch.ts';
 import { linksFixture } from './testing/links-fixture.ts';
 
-const { fixture, client, createKey } = linksFixture();
+const { fixture, client, createKey } = linksFixture(2);
 const LINKED = { inherits: ['shared'] };
 const NARROWED = { sharedWith: ['search'] };
 const REVIEW = { review: { approvals: 1 } };
@@ -28,8 +28,8 @@ test('a consumer cannot bind its source by a schema or a required key', async ()
   expect([preview.weaker.at(-1), JSON.stringify(preview).includes('shop')]).toEqual(['required keys that are lost there: broker', false]);
   expect((await policyOf('shop'))?.revision).toBe(1);
 
-  fixture().apis.cluster.engine('n3').pauseApply(true);
-  const { data } = await owner(2).policies.put('shared', NARROWED, { unlink: true });
+  fixture().apis.cluster.engine('n2').pauseApply(true);
+  const { data } = await owner(1).policies.put('shared', NARROWED, { unlink: true });
   expect([data.unlinked, data.weaker]).toEqual([preview.unlinked, preview.weaker]);
   expect([(await policyOf('shop'))?.policy, (await policyOf('search'))?.policy]).toEqual([rules, LINKED]);
   await owner().config.put('shared', 'broker', { value: 'rotated' });

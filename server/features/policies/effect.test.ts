@@ -1,10 +1,13 @@
 /** The effect of a policy change in a cluster of several groups, and during a rolling upgrade. */
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import * as coverage from '../../../lib/contract/coverage.ts';
 import type { PolicyChange } from '../../../lib/contract/schemas/policies.ts';
+import { SYSTEM_SOURCES } from '../../services/settings.ts';
 import { entry, shardsFixture } from '../shards/testing/shards-fixture.ts';
 import { expectProblem } from '../../http/testing/suite-api.ts';
 
-const fixture = shardsFixture();
+// The clock stands still, so that no scan is cut short on a busy machine.
+const fixture = shardsFixture(() => ({ nodes: ['n1'], sources: { ...SYSTEM_SOURCES, monotonicMs: () => 0 } }));
 const at = (path: string): string => `/api/v1/namespaces/${encodeURIComponent(path)}`;
 
 test('patterns are counted, and requests held back, in every group', async () => {
@@ -63,4 +66,30 @@ test('the rules in force name no exempt path that the caller may not read', asyn
   const { text } = await api.get(`${at('shop/prod')}/policy`, { key });
   expect(text).toContain('"approvals":1');
   expect(text).not.toContain('merger');
+});
+
+test.each([
+  ['a new pattern', { restricted: ['k*'], secret: ['k1'] }],
+  ['a lifted restriction', {}],
+])('the work for %s grows in proportion to the services', async (_name, body) => {
+  const { api, apis } = fixture();
+  apis.cluster.raiseLevel();
+  const operations = ['k1', 'k2', 'k3'].map((key) => ({ op: 'put', key, value: '1' }));
+  await api.put(`${at('org')}/policy`, { restricted: ['k*'] });
+  const counted = [vi.spyOn(apis.cluster.engine('n1'), 'read'), vi.spyOn(coverage, 'isBelow'), vi.spyOn(coverage, 'matchesEntry')];
+  const counts: number[] = [];
+  for (const services of ['abc', 'def', 'ghi']) {
+    for (const service of services) {
+      await api.post(`${at(`org/${service}/prod`)}/batch`, { operations });
+      await api.put(`${at(`org/${service}`)}/policy`, { restricted: ['k1'] });
+    }
+    for (const spy of counted) spy.mockClear();
+    const { status } = await api.put(`${at('org')}/policy?dryRun=true`, body);
+    expect(status).toBe(200);
+    counts.push(counted.reduce((sum, { mock }) => sum + mock.calls.length, 0));
+  }
+  for (const spy of counted) spy.mockRestore();
+  const [first = 0, second = 0, third = 0] = counts;
+  expect(second).toBeGreaterThan(first);
+  expect(third - second).toBe(second - first);
 });

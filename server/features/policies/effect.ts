@@ -26,9 +26,9 @@ const NAMED_MAX = 50;
 
 type Effect = Pick<PolicyChange, 'weaker' | 'matches' | 'mismatches'> & { readonly warnings: string[] };
 
-function patternWarnings({ engine }: Services, { patterns, complete, exposed }: Matches): readonly string[] {
+function patternWarnings({ engine }: Services, { patterns, complete }: Matches): readonly string[] {
   const isUpgrading = engine.view(CLUSTER_GROUP).level < PATHS_LEVEL;
-  const warnings = patterns.flatMap(({ field, pattern, count, nearMiss, byPath }) => {
+  return patterns.flatMap(({ field, pattern, count, nearMiss, byPath }) => {
     if (isUpgrading && byPath === true)
       return [`${field} ${pattern} matches some entries only by their path: nodes before 0.2.0 do not enforce that`];
     if (count > 0) return [];
@@ -36,9 +36,16 @@ function patternWarnings({ engine }: Services, { patterns, complete, exposed }: 
     const hint = nearMiss === undefined ? comma : `; ${nearMiss.pattern} would match ${nearMiss.key}`;
     return [`${field} ${pattern} matches no entry${complete ? '' : ' among those that could be scanned'}${hint}`];
   });
-  if (exposed.count === 0) return warnings;
+}
+
+/** The scan finds only current entries, so the warning about history depends on the patterns alone. */
+function exposureWarnings({ before, after }: PolicyEdit, { complete, exposed }: Matches): readonly string[] {
+  const lifted = restrictedOnlyBy(before, after);
+  if (lifted.length === 0) return [];
+  const history = `earlier revisions and deleted keys that match ${joinTruncated(lifted, NAMED_MAX)} become readable for every viewer, unless another pattern restricts them: rotate those secrets, or purge their revisions`;
+  if (exposed.count === 0) return [history];
   const become = exposed.count === 1 ? 'becomes' : 'become';
-  return [`${countText(exposed, complete)} ${become} readable without the reveal permission: ${namesText(exposed)}`, ...warnings];
+  return [`${countText(exposed, complete)} ${become} readable without the reveal permission: ${namesText(exposed)}`, history];
 }
 
 async function accessWarnings(
@@ -131,6 +138,7 @@ export async function effectOf(
     weaker: [...weakeningsOf(path, before, after), ...delegations.weaker],
     warnings: [
       ...requestWarnings(call, stoppedRequests),
+      ...exposureWarnings(edit, matches),
       ...patternWarnings(services, matches),
       ...(await accessWarnings(services, call, edit, matches).catch(onListError)),
       ...(await missingKeyWarnings(services, call, edit.path, edit.after)),

@@ -3,7 +3,7 @@ import { beforeEach, expect, test } from 'vitest';
 import type { PolicyFilters } from '../../../lib/contract/policy-selection.ts';
 import { linksFixture } from '../inheritance/testing/links-fixture.ts';
 
-const { client, createKey } = linksFixture();
+const { client, createKey } = linksFixture(1);
 
 async function listed(filters: PolicyFilters, key?: string): Promise<readonly string[]> {
   return (await client(key).policies.list(filters)).data.items.map(({ path }) => path);

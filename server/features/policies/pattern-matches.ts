@@ -1,14 +1,15 @@
 /** Finds the stored entries that the patterns of a policy match, and those whose restriction it lifts. */
 import { isDeepStrictEqual } from 'node:util';
-import { isBelow, matchesEntry } from '../../../lib/contract/coverage.ts';
+import { isBelow, matchesEntry, policyPaths } from '../../../lib/contract/coverage.ts';
 import { isWithin } from '../../../lib/contract/hierarchy.ts';
 import type { EntryName } from '../../../lib/contract/paths.ts';
 import { matchesPattern } from '../../../lib/contract/patterns.ts';
 import type { PolicyContent } from '../../../lib/contract/policy.ts';
-import { isRestricted, matchesRestricted } from '../../../lib/contract/restricted.ts';
+import { type Restriction, isRestricted, matchesRestricted } from '../../../lib/contract/restricted.ts';
 import type { PatternMatch } from '../../../lib/contract/schemas/policies.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
+import { policiesAfter } from '../inheritance/link-rules.ts';
 import { restrictedOnlyBy } from '../restricted/policy.ts';
 import { scanBelow } from '../entries/scan-below.ts';
 import type { PolicyEdit } from './weakened.ts';
@@ -78,14 +79,17 @@ export async function findMatches(services: Services, call: Call, edit: PolicyEd
       [...new Set(patternsOf(after))].map((pattern): PatternTally => ({ field, pattern, count: 0, items: [] })),
     );
   const liftedRestrictions = [{ path, patterns: restrictedOnlyBy(before, after) }];
-  const remaining = [...services.rules.restrictions.filter((one) => one.path !== path), { path, patterns: after.restricted ?? [] }];
+  const policyOf = policiesAfter(services, edit);
+  // Only the policies above an entry are asked, because there may be one for each service.
+  const remaining = (namespace: string, key: string): readonly Restriction[] =>
+    policyPaths(namespace, key).map((one) => ({ path: one, patterns: policyOf(one)?.restricted ?? [] }));
   const exposed: Tally = { count: 0, items: [] };
   if (patterns.length === 0 && liftedRestrictions[0]?.patterns.length === 0) return { patterns, exposed, complete: true };
   const scan = { values: false, limit: PAGE_ENTRIES, deadlineMs: services.sources.monotonicMs() + SCAN_MS_MAX };
   const complete = await scanBelow(services, call, path, scan, (namespace, rows) => {
     for (const { key } of rows) {
       for (const tally of patterns) tallyIfMatching(edit, tally, { namespace, key });
-      if (isRestricted(liftedRestrictions, namespace, key) && !isRestricted(remaining, namespace, key))
+      if (isRestricted(liftedRestrictions, namespace, key) && !isRestricted(remaining(namespace, key), namespace, key))
         addToTally(exposed, { namespace, key });
     }
   });

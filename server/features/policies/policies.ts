@@ -9,7 +9,7 @@ import {
   REVIEW_LEVEL,
   SERVICES_LEVEL,
 } from '../../../lib/contract/command-levels.ts';
-import { type PolicyContent, type PolicyInForce, policyPaths } from '../../../lib/contract/policy.ts';
+import { type PolicyContent, policyPaths } from '../../../lib/contract/policy.ts';
 import type {
   PolicyAnswer,
   PolicyChange,
@@ -34,7 +34,7 @@ import { checkMetrics, displacedMetrics } from '../rollouts/metrics/check-policy
 import { hasMinimum, needsServices } from '../rollouts/policy.ts';
 import { type PolicyEdit, newlyShared, weakeningsOf } from './weakened.ts';
 import { cancelAutoPublish, releasedRequests } from './cancel-auto-publish.ts';
-import { requiredInForce } from '../../../lib/contract/required.ts';
+import { rulesInForce } from './in-force.ts';
 import { type Delegations, checkDelegations } from '../inheritance/delegation.ts';
 import { policiesAfter, requireValidLinks } from '../inheritance/link-rules.ts';
 import { recheckLinks } from '../inheritance/recheck.ts';
@@ -44,7 +44,7 @@ import type { RolloutServices } from '../rollouts/runtime.ts';
 import { requireMayChange } from '../restricted/policy.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import { jsonData } from '../../../lib/values/json-data.ts';
-import { weakenedHeadline } from '../../../lib/contract/released-text.ts';
+import { weakenedHeadline } from '../../../lib/contract/text-v06.ts';
 
 const KIND = 'policy';
 
@@ -74,29 +74,10 @@ export async function getPolicy(services: Services, call: Call, path: string): P
   requirePathRight(call, 'read', path);
   const read = await readDocument(services, call, KIND, path);
   const { document } = read.data;
-  const required = requiredInForce(path, services.rules.policyOf);
-  const { review, emergency } = services.rules.review(path);
   const own = document === null || document.content === null ? null : revisionOf(document);
-  return {
-    ...read,
-    data: {
-      path,
-      own,
-      inForce: {
-        ...mutablePolicy(services.rules.inForce(path)),
-        schemas: [...services.rules.schemas(path)],
-        required: required.length === 0 ? undefined : required,
-        // Exceptions may name namespaces that the caller may not see.
-        review: review.map(({ value, from }) => ({ value: { ...value, except: undefined }, from })),
-        emergency,
-      },
-    },
-  };
-}
-
-/** A copy with mutable lists, as the contract's types require. */
-function mutablePolicy({ label, colour, protectedBy, own, secret, restricted }: PolicyInForce): PolicyAnswer['inForce'] {
-  return { label, colour, protectedBy: [...protectedBy], own: [...own], secret: [...secret], restricted };
+  // This loads the policies that the read has waited for.
+  services.rules.epoch();
+  return { ...read, data: { path, own, inForce: rulesInForce(path, services.rules.policyOf) } };
 }
 
 export async function policyHistory(

@@ -46,7 +46,8 @@ const REDACTORS: { readonly [N in ValueQueryName]: Redactor<N> } = {
     ),
   }),
   // Nobody gets these either, nor learns whether they are short.
-  shortValues: ({ rows, current }, redaction, { namespace }) => ({
+  shortValues: ({ rows, current, isPartial }, redaction, { namespace }) => ({
+    isPartial,
     rows: rows.map((row) => (redaction.isRestricted(namespace, row.key) ? { key: row.key, state: 'restricted', value: null } : row)),
     current: current.filter(({ key }) => !redaction.isRestricted(namespace, key)),
   }),

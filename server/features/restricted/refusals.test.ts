@@ -7,7 +7,7 @@ import { expectProblem } from '../../http/testing/suite-api.ts';
 import { groupRule, signInUser } from '../identity/testing/test-users.ts';
 import { HOOKS, webhookFixture } from '../webhooks/testing/webhook-fixture.ts';
 
-const { fixture: bed, ahead, subscribe, write } = webhookFixture();
+const { fixture: bed, clock, subscribe, write } = webhookFixture();
 
 async function restrict(): Promise<void> {
   bed().apis.cluster.raiseLevel();
@@ -33,7 +33,7 @@ test('a polling client leaves one event per key and hour, and one that invents k
   }
   for (let at = 0; at < 30; at += 1)
     expectProblem(await api.post(`${entry('shop', `password${at}`)}/restore`, { revision: 1 }, inventor), 'reveal-required');
-  ahead.monotonicMs += 3_600_000;
+  clock.skip(3_600_000);
   await api.get('/api/v1/namespaces/shop/config', poller);
   const events = await refusals(22);
   expect(events.map(({ key }) => key)).toEqual(['password', ...Array.from({ length: 20 }, (_, at) => `password${at}`), 'password']);

@@ -72,7 +72,7 @@ const WITHOUT_VALUES = `putNamespace deleteNamespace reportReader requestPermit 
   whoAmI signIn createSignInLink signOut startSignIn finishSignIn signInWithPassword checkInvitation
   listPeople endSessions listUsers inviteUser resetUser removeUser removeAccess updateUser revokeInvitation listLeftovers changePassword
   clusterStatus transferLeader replicaJournal openapi labState setLab health readiness readability metrics addMember setMemberRole removeMember join
-  encryptionStatus activateEncryptionKey redactText
+  finalizeUpgrade encryptionStatus activateEncryptionKey redactText
   readRegistry placement createGroup deleteGroup putRoute deleteRoute movePartitions rebalance abortMove`.split(/\s+/);
 
 const routes = routeTable(true);

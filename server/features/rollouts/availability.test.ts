@@ -107,3 +107,40 @@ test('a canary waits for its permit as long as other instances switch', () => {
   fleet.behaviour.set('web0', 'applying');
   expect(fleet.run(120)).toBeNull();
 });
+
+test('a pause names a killed instance that still counts against the limit', () => {
+  const fleet = fleetOf(0).add('web', 1, { process: 'web0' }).setCondition('web0', 'waiting');
+  fleet.behaviour.set('web0', 'applying');
+  const waiting = fleet.connected[0]!.condition!;
+  const conditions = [waiting, { ...waiting, process: 'killed', name: 'web9', state: 'unready' } as const];
+  expect([fleet.run(120, { conditions }), fleet.text]).toEqual(['pause unhealthy', expect.stringContaining('web9 is down')]);
+});
+
+test('repeated advances do not keep a blocked rollout from pausing', () => {
+  const fleet = markFailing(fleetOf(2), 'web1');
+  const outcomes = Array.from({ length: 6 }, () => {
+    fleet.head = { ...fleet.head, sequence: fleet.head.sequence + 1, advanced: true };
+    return fleet.run(20);
+  });
+  expect(outcomes).toContain('pause unhealthy');
+});
+
+test('a failing canary that recovers counts for its stage, also before it has reported that', () => {
+  const names = ['web0', 'web1', 'web2', 'web3'];
+  const fleet = names.reduce(markFailing, fleetOf(4, { bake: '1m' }));
+  fleet.run(5);
+  for (const name of names) fleet.setCondition(name, null);
+  fleet.run(3);
+  fleet.behaviour.clear();
+  expect([fleet.run(20), fleet.selections.flat()]).toEqual([null, ['web0']]);
+});
+
+test('a shared value bakes first, also if a failing instance recovers with it', () => {
+  const fleet = ['a', 'b', 'c'].reduce((all, service) => all.add(service, 2, { inherits: true }), fleetOf(0, { bake: '1m' }));
+  fleet.run(3);
+  // It was selected while it was failing, and has accepted since.
+  fleet.instances.set('b0', { ...fleet.instances.get('a0')!, instance: 'b0', name: 'b0', service: 'b' });
+  expect([fleet.run(30), fleet.selections.flat()]).toEqual([null, ['a0']]);
+  fleet.run(40);
+  expect(fleet.selections.flat()).toContain('c0');
+});

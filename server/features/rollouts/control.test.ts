@@ -52,7 +52,7 @@ test('a rollout waits for that of its source or consumer, and then starts', asyn
     [consumer, source],
   ] as const) {
     expect([await second.start(), await second.start(undefined, WHEN_APPROVED)]).toEqual(['rollout-in-progress', 'open']);
-    expect((await second.ns.show()).status).toBe(`Its rollout waits for the one in ${first.ns.name}.`);
+    expect((await second.ns.show()).status).toBe(`Waiting for the rollout of ${first.ns.name} #1.`);
     await first.control('rollback');
     expect((await first.ns.show()).steps.at(-1)).toMatchObject({ kind: 'rollout-rollback', cause: 'manual' });
     await second.until({ state: 'running' });

@@ -1,11 +1,12 @@
 /** Starts and controls rollouts, and takes the reports of instances. */
-import { CHANGES_LEVEL, METRICS_LEVEL, SERVICES_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { CHANGES_LEVEL, METRICS_LEVEL, QUEUE_LEVEL, SERVICES_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { Failure } from '../../../lib/contract/instances.ts';
 import {
   type FinalStatus,
   type LiveStatus,
   type Plan,
   type RejectionReason,
+  type Wait,
   completePlan,
   hasMetricsOf,
   isActive,
@@ -15,7 +16,7 @@ import {
 import type { RequestPublication } from '../../../lib/contract/schemas/change-requests.ts';
 import type { RolloutControl, RolloutPreview } from '../../../lib/contract/schemas/rollouts.ts';
 import { historyOf } from '../../consistency/token-check.ts';
-import type { InstanceRow, RequestHead, StepBody, RolloutStep } from '../../state/types.ts';
+import type { InstanceRow, RequestHead, RequestRow, StepBody, RolloutStep } from '../../state/types.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { ReadResult, WriteCall } from '../../services/call.ts';
@@ -25,7 +26,7 @@ import { type SubmitResult, publishBody, stepBody, submit } from '../change-requ
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { requireLevelAt } from '../../services/rules/documents.ts';
-import { waitForLevel } from '../../services/levels.ts';
+import { waitForLevel, whenLevelRises } from '../../services/levels.ts';
 import { hasMinimum, needsServices } from './policy.ts';
 import { hasServices } from './tally.ts';
 import { checkHealth } from './health.ts';
@@ -37,10 +38,16 @@ import type { StagedPublisher } from '../change-requests/staged-publisher.ts';
 import type { MonotonicMs } from '../../clock/clock.ts';
 import { type Report, isFailedCheck } from './observation.ts';
 import { findOverloaded } from './overload.ts';
-import { LinkedRolloutError, linkedRollouts } from '../change-requests/linked-rollouts.ts';
+import { Approvals } from '../change-requests/approvals.ts';
+import { RolloutQueue } from '../change-requests/queue.ts';
+import { WaitError } from '../change-requests/waits.ts';
+import { consumerMinimums } from './consumers.ts';
+import { callForAttempt } from '../../services/write/attempts.ts';
+import { hasLevel } from '../../services/routing/has-level.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
 import { PROBLEMS } from '../../../lib/contract/problems.ts';
 
+const START_ATTEMPTS_MAX = 5;
 /** After this time without a report, an instance has skipped one. */
 const OVERDUE_MS = REPORT_MS * 1.5;
 const isOverdue = (report: Report | undefined, nowMs: MonotonicMs): boolean => report === undefined || nowMs - report.atMs > OVERDUE_MS;
@@ -64,8 +71,8 @@ function evaluateDeparture({ checked }: InstanceRow, lastReport: Report | undefi
 export function stagedPublisher(services: RolloutServices): StagedPublisher {
   return {
     // The command level may have risen while the request waited for its approvals.
-    startBody: async (call, name, iteration, plan) =>
-      startBody(services, call, name, iteration, await enforceablePlan(services, call, name.namespace, plan)),
+    startBody: async (call, request, iteration, plan) =>
+      startBody(services, call, request, iteration, await enforceablePlan(services, call, request.namespace, plan)),
     start: async (...args) => startRollout(services, ...args),
     dryRun: async (...args) => dryRunRollout(services, ...args),
   };
@@ -83,9 +90,15 @@ async function enforceablePlan(services: RolloutServices, call: WriteCall, names
  * Returns the command that starts a rollout now.
  * @throws ServiceError if the request could not be published, required instances are missing, or the health URL already fails
  */
-async function startBody(services: RolloutServices, call: WriteCall, name: RequestName, iteration: number, plan: Plan): Promise<StepBody> {
-  const { namespace } = name;
-  const body = stepBody(name, iteration, {
+async function startBody(
+  services: RolloutServices,
+  call: WriteCall,
+  request: RequestRow,
+  iteration: number,
+  plan: Plan,
+): Promise<StepBody> {
+  const { namespace, keys = [] } = request;
+  const body = stepBody(request, iteration, {
     kind: 'rollout-start',
     plan,
     history: historyOf(services.engine, CLUSTER_GROUP),
@@ -93,10 +106,36 @@ async function startBody(services: RolloutServices, call: WriteCall, name: Reque
   });
   await services.checkWrite(services, call, { namespace, body, attempt: 1, right: 'open' });
   const { connected } = await services.instances.census(call, { namespace, id: null });
-  requireInstances(namespace, plan, connected);
+  requireInstances(services, call, request, plan, {
+    connected,
+    minimums: await consumerMinimums(services, call, { namespace, keys }, connected),
+  });
   const healthError = plan.healthUrl === undefined ? null : await checkHealth(services, plan.healthUrl, call.disconnectSignal());
-  if (healthError !== null) throw new ServiceError('unhealthy', `the health URL fails before the rollout has started: ${healthError}`);
-  return body;
+  if (healthError === null) return body;
+  const wait = { cause: 'unhealthy', namespace, number: null } as const;
+  throw new WaitError('unhealthy', `the health URL fails before the rollout has started: ${healthError}`, wait);
+}
+
+/** Returns the command that starts a rollout if nothing goes before it, and otherwise the one that schedules it. */
+async function scheduleOrStart(
+  services: RolloutServices,
+  call: WriteCall,
+  request: RequestRow,
+  iteration: number,
+  plan: Plan,
+): Promise<StepBody> {
+  const schedule = (wait?: Wait): StepBody => stepBody(request, iteration, { kind: 'auto-publish', text: '', plan, wait });
+  if (await new Approvals(services).mustWait(linearizable(call), request)) return schedule();
+  const hasQueue = hasLevel(services, request.namespace, QUEUE_LEVEL);
+  const wait = await new RolloutQueue(services, call, request.namespace).waitOf(request);
+  if (wait !== null && hasQueue) return schedule(wait);
+  // A leader of 0.7.0 cancels a request that meets a rollout in its own namespace.
+  if (wait !== null && (wait.cause === 'queue' || wait.namespace !== request.namespace)) return schedule();
+  return startBody(services, call, request, iteration, plan).catch((error: unknown) => {
+    // A request that is scheduled already would start later, so a refusal would not be true.
+    if (error instanceof WaitError && hasQueue && request.whenApproved !== null) return schedule(error.wait);
+    throw error;
+  });
 }
 
 async function prepareStart(
@@ -106,18 +145,20 @@ async function prepareStart(
   { iteration, whenApproved, rollout = {} }: RequestPublication,
 ): Promise<{ readonly body: StepBody; readonly plan: Plan }> {
   requireNamespace(call.principal, 'write', name.namespace);
-  const { data, approvals } = await findRequest(services, linearizable(call), name, 'head');
+  const { data } = await findRequest(services, linearizable(call), name, 'head');
   const base = services.rules.rollout(name.namespace, data.keys).plan;
   if (!hasMetricsOf(base, rollout))
     throw new ServiceError('invalid-body', 'a rollout has no metrics of its own: an administrator sets rollout.metrics in the policy');
   const requested = completePlan(rollout, base);
   const plan = await enforceablePlan(services, call, name.namespace, requested);
-  const mustWait =
-    whenApproved === true &&
-    ((await approvals.mustWait(linearizable(call), data)) ||
-      (await linkedRollouts(services, linearizable(call), name.namespace)).length > 0);
-  if (mustWait) return { plan, body: stepBody(name, iteration, { kind: 'auto-publish', text: '', plan }) };
-  return { plan, body: await startBody(services, call, name, iteration, plan) };
+  const isScheduling = whenApproved === true && !isActive(data.rollout?.state);
+  return { plan, body: await (isScheduling ? scheduleOrStart : startBody)(services, call, data, iteration, plan) };
+}
+
+/** Adds to a refusal when the request could wait instead. */
+async function withoutQueue(services: RolloutServices, { code, message, extras, decidedAt }: ServiceError): Promise<ServiceError> {
+  const detail = `${message}. Requests can wait in a queue ${await whenLevelRises(services)}`;
+  return new ServiceError(code, detail, extras, { decidedAt: decidedAt ?? undefined });
 }
 
 /** `whenApproved` asks for an outcome, so it also succeeds if that rollout is under way or has published the request. */
@@ -128,17 +169,24 @@ async function startRollout(
   publication: RequestPublication,
 ): ReturnType<StagedPublisher['start']> {
   requireNamespace(call.principal, 'write', name.namespace);
-  try {
-    return await submit(services, call, (await prepareStart(services, call, name, publication)).body, 'write');
-  } catch (error) {
-    // A linked rollout has started in the meantime, so the next attempt waits for it.
-    if (publication.whenApproved === true && error instanceof LinkedRolloutError) return startRollout(services, call, name, publication);
-    if (publication.whenApproved !== true || !(error instanceof ServiceError) || PROBLEMS[error.code].status !== 409) throw error;
-    const { data, ...read } = await findRequest(services, linearizable(call), name, 'head');
-    const { rollout, iteration, state } = data;
-    if (rollout === undefined || rollout.state === 'rolled-back' || iteration !== publication.iteration) throw error;
-    if (!isSamePlan(completePlan(publication.rollout ?? {}, rollout.plan), rollout.plan)) throw error;
-    return { ...read, data: { ...name, iteration, state, version: formatVersion(read.group, read.applied) } };
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await submit(services, callForAttempt(call, attempt), (await prepareStart(services, call, name, publication)).body, 'write');
+    } catch (error) {
+      if (publication.whenApproved !== true || !(error instanceof ServiceError) || PROBLEMS[error.code].status !== 409) throw error;
+      const { data, ...read } = await findRequest(services, linearizable(call), name, 'head');
+      const { rollout, iteration, state } = data;
+      if (rollout === undefined || rollout.state === 'rolled-back') {
+        // Another rollout has started in the meantime, so the next attempt waits for it.
+        const mayWait = error instanceof WaitError || hasLevel(services, name.namespace, QUEUE_LEVEL);
+        const hasLostTurn = error.code === 'rollout-in-progress' || error.code === 'request-limit';
+        if (hasLostTurn && mayWait && attempt < START_ATTEMPTS_MAX) continue;
+        throw error.code === 'rollout-in-progress' && !mayWait ? await withoutQueue(services, error) : error;
+      }
+      if (iteration !== publication.iteration || !isSamePlan(completePlan(publication.rollout ?? {}, rollout.plan), rollout.plan))
+        throw error;
+      return { ...read, data: { ...name, iteration, state, version: formatVersion(read.group, read.applied) } };
+    }
   }
 }
 
@@ -154,7 +202,7 @@ async function dryRunRollout(
   await services.checkWrite(services, call, { namespace, body, attempt: 1, right: 'write' });
   const read = await previewRollout(services, linearizable(call), namespace);
   const { latest } = read.data;
-  if (isActive(latest?.state))
+  if (isActive(latest?.state) && (body.step.kind === 'rollout-start' || !hasLevel(services, namespace, QUEUE_LEVEL)))
     throw new ServiceError('rollout-in-progress', `change request ${latest?.number} is being rolled out in ${namespace}`, {}, { read });
   return { ...read, data: { ...read.data, plan: toPlan(plan) } };
 }

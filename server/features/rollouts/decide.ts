@@ -11,6 +11,7 @@ import {
   isFailedCheck,
   stopDecision,
 } from './observation.ts';
+import { decideResume, pauseDecision } from './resume.ts';
 import { latestText } from './metrics/samples.ts';
 import { desertedServices, decideProgress, isBaked, shareOf } from './progress.ts';
 import { type ServiceTally, excusedInstances, hasServices, tally } from './tally.ts';
@@ -35,10 +36,14 @@ export function decide(before: Timers | null, observation: Observation): readonl
   const probe = { ...observation, head: { ...observation.head, advanced: true, waived: true } };
   const timers = { ...updated, metrics: observation.metrics, hasBaked: last?.hasBaked === true || isBaked(updated, probe) };
   const rollback = checkRollout(observation) ?? checkInstances(services, timers, observation);
-  if (rollback !== null || observation.head.state !== 'running') return [timers, rollback];
+  if (rollback !== null) return [timers, rollback];
+  if (observation.head.state !== 'running') {
+    const [clearedMs, control] = decideResume(services, { ...timers, clearedMs: last?.clearedMs }, observation);
+    return [{ ...timers, clearedMs }, control];
+  }
   const next = decideProgress(services, timers, observation);
   if (next.kind === 'wait') return [{ ...timers, waiting: next.text }, null];
-  const decision = next.kind === 'pause' ? stopDecision(observation.head, 'pause', next.cause, next.text) : next;
+  const decision = next.kind === 'pause' ? pauseDecision(observation, next.cause, next.text, next.needsUser) : next;
   return [{ ...timers, waiting: last?.stageSequence === timers.stageSequence ? last.waiting : undefined }, decision];
 }
 

@@ -110,7 +110,7 @@ export function instanceOf(
 export function inheritingInstance(instance: ConnectedInstance, consumer: string): ConnectedInstance {
   const service = `${instance.service}@${consumer}`;
   const serviceName = SERVICE_NAME.test(service) ? service : `${instance.service.slice(0, 100)}@${hash('sha256', service).slice(0, 12)}`;
-  return { ...instance, service: serviceName, inherits: true };
+  return { ...instance, service: serviceName, inherits: true, consumer };
 }
 
 /** Counts the readers that a rollout does not cover. A reader may be known to several nodes, as after a reconnect. */

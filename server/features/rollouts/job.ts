@@ -1,18 +1,22 @@
 /** Observes every active rollout once a second, and proposes what `decide` returns. */
 import { hasLevel } from '../../services/routing/has-level.ts';
-import { CHANGES_LEVEL, REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { CHANGES_LEVEL, QUEUE_LEVEL, REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { ChangeDetector } from '../../jobs/change-detector.ts';
 import type { GroupClient } from '../../jobs/group-client.ts';
+import { GroupRounds } from '../../jobs/group-rounds.ts';
 import type { ProblemCode } from '../../../lib/contract/problems.ts';
 import { REPORT_MS, isActive } from '../../../lib/contract/rollouts.ts';
 import { historyOf } from '../../consistency/token-check.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { driverCall, publishBody, stepBody, submit } from '../change-requests/submit.ts';
-import { linkedNamespaces } from '../change-requests/linked-rollouts.ts';
+import { linkedNamespaces } from '../change-requests/queue.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { systemCall } from '../../services/routing/group-client.ts';
+import type { PublishBody } from '../../state/types.ts';
 import { decide } from './decide.ts';
-import { type Decision, type Observation, stopDecision } from './observation.ts';
+import { consumerMinimums, untestedConsumers } from './consumers.ts';
+import type { Decision, Observation } from './observation.ts';
+import { pauseDecision } from './resume.ts';
 import { type HealthState, healthMonitor } from './health.ts';
 import { MetricMonitor } from './metrics/monitor.ts';
 import { findOverloaded } from './overload.ts';
@@ -21,7 +25,7 @@ import type { RolloutServices } from './runtime.ts';
 
 const OBSERVE_MS = 1_000;
 
-/** Errors of a stage or a publication that pause the rollout, because a user has to act. */
+/** Errors of a stage or a publication that pause the rollout. */
 const BLOCKING_CODES: ReadonlySet<ProblemCode> = new Set([
   'not-approved',
   'not-restricted',
@@ -43,6 +47,7 @@ export class RolloutJob {
   readonly #onFailure: (error: unknown) => void;
   readonly #groupClient: GroupClient;
   readonly #changeDetector: ChangeDetector;
+  readonly #groupRounds: GroupRounds;
   readonly #rollouts = new Map<string, DrivenRollout>();
   /** By namespace, the proposals of first stages that are under way. */
   readonly #firstStages = new Map<string, Promise<void>>();
@@ -53,6 +58,7 @@ export class RolloutJob {
     this.#onFailure = onFailure;
     this.#groupClient = services.groupClient(stopSignal);
     this.#changeDetector = new ChangeDetector(services, 'commonIndex');
+    this.#groupRounds = new GroupRounds(services.sources);
   }
 
   leads(): boolean {
@@ -67,20 +73,22 @@ export class RolloutJob {
       return false;
     }
     map.refresh();
-    await Promise.all(map.groups.map(async (group) => this.#findRollouts(group)));
+    await this.#groupRounds.run(map.groups, async (group) => this.#findRollouts(group));
     // A rollout whose group has no quorum must not delay the others.
     for (const [namespace, driven] of this.#rollouts) if (driven.dueMs <= sources.monotonicMs()) void this.#drive(namespace, driven);
     return this.#rollouts.size > 0;
   }
 
-  async #findRollouts(group: string): Promise<void> {
+  /** @returns whether all active rollouts of the group are known */
+  async #findRollouts(group: string): Promise<boolean> {
     const version = this.#changeDetector.versionOf(group);
-    if (!this.#changeDetector.hasChanged(group, version)) return;
+    if (!this.#changeDetector.hasChanged(group, version)) return true;
     const read = await this.#groupClient.read(group, { type: 'activeRollouts' }, 0);
-    if (read === null) return;
+    if (read === null) return false;
     this.#changeDetector.markHandled(group, version);
     for (const { namespace } of read.data)
       if (!this.#rollouts.has(namespace)) this.#rollouts.set(namespace, { dueMs: -Infinity, health: null });
+    return true;
   }
 
   async #drive(namespace: string, driven: DrivenRollout): Promise<void> {
@@ -121,12 +129,16 @@ export class RolloutJob {
       instances.census(systemCall(this.#stopSignal), { namespace, id: head.id, excused }),
       findOverloaded(engine),
     ]);
+    const keys = rollout.changes.map(({ key }) => key);
+    const minimums = await consumerMinimums(this.#services, systemCall(this.#stopSignal), { namespace, keys }, census.connected);
     // If this process was suspended during the census, its reports are too old to base a decision on.
     if (sources.monotonicMs() - requestedMs > REPORT_MS) return false;
     const observation: Observation = {
       ...census,
       ...rollout,
       overloaded,
+      minimums,
+      canResume: hasLevel(this.#services, namespace, QUEUE_LEVEL),
       ...driven.health.poll(),
       metrics: driven.health.metrics.states,
       elsewhere: () => new Set([...instances.timers].flatMap(([other, { active }]) => (other === namespace ? [] : [...active.keys()]))),
@@ -138,14 +150,28 @@ export class RolloutJob {
     void driven.health.metrics.poll(timers, observation);
     instances.timers.set(namespace, timers);
     if (decision === null) return false;
-    const metricWarning = hasLevel(this.#services, namespace, CHANGES_LEVEL) ? driven.health.metrics.warning : undefined;
+    const { warning } = driven.health.metrics;
+    const gaps = (): Pick<PublishBody, 'metricWarning' | 'untested'> => ({
+      metricWarning: hasLevel(this.#services, namespace, CHANGES_LEVEL) ? warning : undefined,
+      untested: untestedConsumers(this.#services, namespace, census.connected),
+    });
     try {
-      await this.#proposeInTurn(namespace, rollout, decision.kind === 'publish' ? { ...decision, metricWarning } : decision);
+      if (decision.kind === 'rollout-control' && decision.action === 'resume') await this.#checkStage(namespace, rollout);
+      await this.#proposeInTurn(namespace, rollout, decision.kind === 'publish' ? { ...decision, ...gaps() } : decision);
     } catch (error) {
-      if (!(error instanceof ServiceError) || !BLOCKING_CODES.has(error.code)) throw error;
-      await this.#propose(namespace, rollout, stopDecision(head, 'pause', 'not-allowed', error.message));
+      if (!(error instanceof ServiceError) || !BLOCKING_CODES.has(error.code) || head.state === 'paused') throw error;
+      // A missing approval must not be cured by a weaker policy.
+      await this.#propose(namespace, rollout, pauseDecision(observation, 'not-allowed', error.message, error.code === 'not-approved'));
     }
     return true;
+  }
+
+  /** @throws ServiceError if approvals, schemas or policies would refuse the next stage */
+  async #checkStage(namespace: string, { number, iteration, head }: KnownRollout): Promise<void> {
+    const { id, sequence, stage, total } = head;
+    const body = stepBody({ namespace, number }, iteration, { kind: 'rollout-stage', id, sequence, stage, quota: 0, total, instances: [] });
+    const call = driverCall(this.#stopSignal, null, namespace);
+    await this.#services.checkWrite(this.#services, call, { namespace, body, attempt: 1, right: 'open' });
   }
 
   /** Rollouts are driven in parallel, but the check of a first stage has to see whether a linked rollout has just selected instances. */
@@ -159,11 +185,12 @@ export class RolloutJob {
 
   async #propose(namespace: string, { number, iteration, head }: KnownRollout, decision: Decision): Promise<void> {
     const name = { namespace, number };
-    const rollout = { id: head.id, sequence: head.sequence };
-    const body =
-      decision.kind === 'publish'
-        ? { ...publishBody(this.#services, name, iteration, null), rollout, silent: decision.silent, metricWarning: decision.metricWarning }
-        : stepBody(name, iteration, decision);
-    await submit(this.#services, driverCall(this.#stopSignal, decision.kind === 'publish' ? head.by : null, namespace), body, 'open');
+    if (decision.kind !== 'publish') {
+      await submit(this.#services, driverCall(this.#stopSignal, null, namespace), stepBody(name, iteration, decision), 'open');
+      return;
+    }
+    const { kind: _, ...outcome } = decision;
+    const body = { ...publishBody(this.#services, name, iteration, null), rollout: { id: head.id, sequence: head.sequence }, ...outcome };
+    await submit(this.#services, driverCall(this.#stopSignal, head.by, namespace), body, 'open');
   }
 }

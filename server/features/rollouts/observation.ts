@@ -2,8 +2,9 @@
 import type { Failure } from '../../../lib/contract/instances.ts';
 import type { UnavailableState } from '../../../lib/contract/restarts.ts';
 import type { LiveStatus, RolloutCause } from '../../../lib/contract/rollouts.ts';
+import { groupBy } from '../../../lib/kernel/group-by.ts';
 import type { MonotonicMs, WallMs } from '../../clock/clock.ts';
-import type { InstanceRow, RolloutHead, RolloutStep } from '../../state/types.ts';
+import type { InstanceRow, PublishBody, RolloutHead, RolloutStep } from '../../state/types.ts';
 import type { MetricState } from './metrics/samples.ts';
 import type { Claim } from './permits/messages.ts';
 
@@ -32,6 +33,8 @@ export interface ConnectedInstance extends Pick<InstanceRow, 'instance' | 'name'
   readonly canary?: boolean | undefined;
   /** Whether it has the namespace as a source. */
   readonly inherits?: boolean | undefined;
+  /** With `inherits`: the namespace that it follows. Nodes up to 0.7.0 name none. */
+  readonly consumer?: string | undefined;
   /** The id under which it requests permits. Clients up to 0.4.0 name none. */
   readonly process?: string | undefined;
   /** When its stream was opened, by the wall clock of its node. */
@@ -47,8 +50,17 @@ export interface Report {
   readonly failure?: Failure | undefined;
 }
 
+/** How many instances of a consumer have to take part in the rollout of its source. */
+export interface Minimum {
+  readonly consumer: string;
+  readonly instances: number;
+}
+
 export interface Observation {
   readonly head: RolloutHead;
+  readonly minimums?: readonly Minimum[] | undefined;
+  /** Whether the cluster can store that a pause ends by itself. */
+  readonly canResume?: boolean | undefined;
   readonly instances: ReadonlyMap<string, InstanceRow>;
   readonly connected: readonly ConnectedInstance[];
   /** The conditions of all processes, also of killed ones that still count against `maxUnavailable`. */
@@ -112,6 +124,8 @@ export interface Timers {
   readonly quotas: ReadonlyMap<string, number>;
   /** Since when the stage waits for an instance of a service whose canaries have all left. */
   readonly desertedMs: number | null;
+  /** Since when the cause of a pause has been gone. */
+  readonly clearedMs?: number | undefined;
   /** Whether a bake of this rollout has ended. */
   readonly hasBaked?: boolean;
   /** Those of the last observation, for the status. */
@@ -124,7 +138,7 @@ export type Control = Extract<RolloutStep, { kind: 'rollout-control' }>;
 export type Decision =
   | Control
   | Extract<RolloutStep, { kind: 'rollout-stage' }>
-  | { readonly kind: 'publish'; readonly silent: readonly string[]; readonly metricWarning?: string | undefined };
+  | ({ readonly kind: 'publish'; readonly silent: readonly string[] } & Pick<PublishBody, 'metricWarning' | 'untested'>);
 
 export function stopDecision(
   { id, sequence }: RolloutHead,
@@ -144,6 +158,12 @@ export function isFailedCheck(failure: Failure | undefined): boolean {
 /** A process that follows a namespace both directly and as a source, or for several consumers, counts once. */
 export function processCount(connected: readonly ConnectedInstance[]): number {
   return new Set(connected.map(({ process, instance }) => process ?? instance)).size;
+}
+
+export function unmetMinimums(minimums: readonly Minimum[], instances: readonly ConnectedInstance[]): readonly Minimum[] {
+  if (minimums.length === 0) return minimums;
+  const byConsumer = groupBy(instances, ({ consumer }) => consumer);
+  return minimums.filter((one) => processCount(byConsumer.get(one.consumer) ?? []) < one.instances);
 }
 
 /** Such as "web-1 and 2 more". */

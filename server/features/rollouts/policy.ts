@@ -1,4 +1,5 @@
 /** Enforces the policy field `rollout`. */
+import { commandFor } from '../../../lib/contract/change-requests.ts';
 import { isAsStrict } from '../../../lib/contract/rollout-metrics.ts';
 import { MAX_UNAVAILABLE_DEFAULT, type MaxUnavailable, unavailableLimit } from '../../../lib/contract/instances.ts';
 import type { PolicyContent, RolloutRule } from '../../../lib/contract/policy.ts';
@@ -19,12 +20,19 @@ import type { Call } from '../../services/call.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import { KeysRefused, type KeyRefusal } from '../../services/write/check-runner.ts';
 
-function rolloutRequired(path: string, namespace: string): ServiceError {
-  return new ServiceError(
-    'rollout-required',
-    `${policyName(path)} requires a staged rollout of changes to ${coveredPart(path, namespace)}: use "Roll out gradually" in the console, --rollout on the command line, or publish a change request with "rollout": {}`,
-    { policy: path },
-  );
+const DIRECT_ADVICE =
+  'use "Roll out gradually" in the console, --when-approved on the command line, or publish a change request with "rollout": {}';
+
+function rolloutRequired(path: string, namespace: string, advice = DIRECT_ADVICE): ServiceError {
+  const rule = `${policyName(path)} requires a staged rollout of changes to ${coveredPart(path, namespace)}`;
+  return new ServiceError('rollout-required', `${rule}: ${advice}`, { policy: path });
+}
+
+function requestAdvice({ namespace, number, iteration, rollout }: RequestHead): string {
+  if (isActive(rollout?.state))
+    return `this one is published after its last stage, and "confman rollout status ${namespace} ${number} --watch" waits for that`;
+  const command = commandFor('rollout start', { namespace, number, iteration });
+  return `start it with "${command}", or publish with "rollout": {}`;
 }
 
 /** Where a rollout is required, the only direct write is the deletion of an empty namespace. @throws ServiceError `rollout-required` */
@@ -53,10 +61,16 @@ export function planOf(body: StepBody | PublishBody, { rollout }: RequestHead): 
 }
 
 /** @param plan the plan by which the keys are to be published; undefined for all at once */
-export function requirePlan({ rules }: Pick<Services, 'rules'>, namespace: string, keys: readonly string[], plan: Plan | undefined): void {
+export function requirePlan(
+  { rules }: Pick<Services, 'rules'>,
+  request: RequestHead,
+  keys: readonly string[],
+  plan: Plan | undefined,
+): void {
+  const { namespace } = request;
   const { plan: requiredPlan, requiredBy } = rules.rollout(namespace, keys);
   if (requiredBy === null) return;
-  if (plan === undefined) throw rolloutRequired(requiredBy, namespace);
+  if (plan === undefined) throw rolloutRequired(requiredBy, namespace, requestAdvice(request));
   for (const { plan: keyPlan, requiredBy: keyPolicy } of keys.map((key) => rules.rollout(namespace, [key]))) {
     if (keyPolicy !== null && !isSamePlan(keyPlan, requiredPlan))
       throw new ServiceError(

@@ -1,18 +1,20 @@
 /** What a rollout would cover if it started now, and whether that is enough for its plan. */
+import { commandFor } from '../../../lib/contract/change-requests.ts';
 import { REVIEW_LEVEL, SERVICES_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { MAX_UNAVAILABLE_DEFAULT } from '../../../lib/contract/instances.ts';
 import type { Plan } from '../../../lib/contract/rollouts.ts';
 import { type RolloutCoverage, type RolloutPreview, SERVICES_LISTED_MAX } from '../../../lib/contract/schemas/rollouts.ts';
 import { countOf } from '../../../lib/kernel/count-of.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
+import type { RequestRow } from '../../state/types.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
-import { ServiceError } from '../../services/errors.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { approvalsFor } from '../change-requests/read.ts';
+import { WaitError, waitText } from '../change-requests/waits.ts';
 import { isDown, unavailableInstances } from './conditions.ts';
 import type { Census } from './instances.ts';
-import { type ConnectedInstance, nameAndMore, processCount } from './observation.ts';
+import { type ConnectedInstance, type Minimum, nameAndMore, processCount, unmetMinimums } from './observation.ts';
 import type { RolloutServices } from './runtime.ts';
 import { toPlan } from './status.ts';
 
@@ -23,28 +25,50 @@ export function withServices(plan: Plan): Plan {
   return { ...plan, maxUnavailable: plan.maxUnavailable ?? MAX_UNAVAILABLE_DEFAULT };
 }
 
-/** @throws ServiceError `no-instances` or `health-check-required` */
+/** How the policy lets a request be published without a rollout, as the end of a sentence. */
+function alternativeOf({ rules }: RolloutServices, { namespace, number, iteration, keys }: RequestRow): string {
+  const command = commandFor('requests publish', { namespace, number, iteration });
+  if (rules.rollout(namespace, keys).requiredBy === null)
+    return `. To publish without a rollout, omit --rollout, or for an open request run "${command}"`;
+  if (!rules.review(namespace, keys).emergency) return '';
+  return `. To publish without a rollout, an administrator can write with --emergency REASON, or for an open request run "${command} --emergency REASON"`;
+}
+
+/** @throws WaitError `no-instances` or `health-check-required` */
 export function requireInstances(
-  namespace: string,
+  services: RolloutServices,
+  { principal }: Call,
+  request: RequestRow,
   { minInstances = 1, requireHealthCheck }: Plan,
-  connected: readonly ConnectedInstance[],
+  { connected, minimums }: { readonly connected: readonly ConnectedInstance[]; readonly minimums: readonly Minimum[] },
 ): void {
-  const alternativeHint = 'publish without a rollout (omit --rollout, or use --emergency REASON where a policy requires one)';
+  const { namespace } = request;
+  const alternative = alternativeOf(services, request);
+  const lacking = { cause: 'no-instances', namespace, number: minInstances } as const;
   if (connected.length === 0)
-    throw new ServiceError(
+    throw new WaitError(
       'no-instances',
-      `no instance of ${namespace} is connected: a rollout needs a program under run or render, or a client that subscribes with apply. If the published values keep them from starting, start them with --fallback, or ${alternativeHint}`,
+      `no instance of ${namespace} is connected: a rollout needs a program under run or render, or a client that subscribes with apply. If the published values keep them from starting, start them with --fallback${alternative}`,
+      lacking,
     );
   if (processCount(connected) < minInstances)
-    throw new ServiceError(
+    throw new WaitError(
       'no-instances',
-      `the plan requires ${countOf(minInstances, 'instance')} of ${namespace}, and only ${processCount(connected)} connected: start more, or ${alternativeHint}`,
+      `the plan requires ${countOf(minInstances, 'instance')} of ${namespace}, and only ${processCount(connected)} connected: start more${alternative}`,
+      lacking,
     );
+  const [unmet] = unmetMinimums(minimums, connected);
+  if (unmet !== undefined) {
+    const wait = { cause: 'no-instances', namespace: unmet.consumer, number: unmet.instances } as const;
+    const detail = `a consumer's policy requires ${waitText(principal, namespace, wait)}: start them${alternative}`;
+    throw new WaitError('no-instances', detail, wait);
+  }
   const unchecked = requireHealthCheck === true ? connected.filter(isUnchecked) : [];
   if (unchecked.length > 0)
-    throw new ServiceError(
+    throw new WaitError(
       'health-check-required',
       `the plan requires health checks, and ${nameAndMore(unchecked[0]?.name, unchecked.length)} connected without one: give run or render a probe or --health-command, and subscribe the option healthy. Clients up to 0.2.0 declare no check, and need an upgrade`,
+      { cause: 'health-check-required', namespace, number: null },
     );
 }
 

@@ -1,11 +1,19 @@
 /** Takes a running rollout through its stages. Each service has its own stage, so one that appears late still begins with a canary. */
-import { effectiveBake } from '../../../lib/contract/rollout-metrics.ts';
+import { effectiveBake, windowText } from '../../../lib/contract/rollout-metrics.ts';
 import { UNNAMED_SERVICE, failureText } from '../../../lib/contract/instances.ts';
 import { type RolloutCause, SELECTED_MAX, planMs } from '../../../lib/contract/rollouts.ts';
 import { countOf } from '../../../lib/kernel/count-of.ts';
 import { downPeersOf, downText, isDown } from './conditions.ts';
-import { type ConnectedInstance, type Decision, type Observation, type Timers, nameAndMore, processCount } from './observation.ts';
-import { latestText, verdictOf } from './metrics/samples.ts';
+import {
+  type ConnectedInstance,
+  type Decision,
+  type Observation,
+  type Timers,
+  nameAndMore,
+  processCount,
+  unmetMinimums,
+} from './observation.ts';
+import { type MetricState, hasFailedLast, latestText, verdictOf } from './metrics/samples.ts';
 import { type Target, maxUnavailableOf, pickInstances } from './pick.ts';
 import { type ServiceTally, hasServices, serviceSuffix, sum, affectedCount } from './tally.ts';
 
@@ -15,13 +23,14 @@ import { type ServiceTally, hasServices, serviceSuffix, sum, affectedCount } fro
  */
 const REPLACEMENTS = { checked: 3, unchecked: 1 };
 
-/** The decisions to do nothing yet, or until a user has acted, with their reasons. */
+/** The decision to do nothing yet, with its reason. */
 type Wait = Readonly<{ kind: 'wait'; text: string }>;
-type Pause = Readonly<{ kind: 'pause'; cause: RolloutCause; text: string }>;
+/** `needsUser`: the pause must not end by itself. */
+type Pause = Readonly<{ kind: 'pause'; cause: RolloutCause; text: string; needsUser: boolean }>;
 type Stage = Extract<Decision, { kind: 'rollout-stage' }>;
 type Next = Decision | Wait | Pause;
 
-const pause = (cause: RolloutCause, text: string): Pause => ({ kind: 'pause', cause, text });
+const pause = (cause: RolloutCause, text: string, needsUser = false): Pause => ({ kind: 'pause', cause, text, needsUser });
 const wait = (text: string): Wait => ({ kind: 'wait', text });
 const RECOVERY = wait('waiting for instances to recover');
 
@@ -96,24 +105,52 @@ function stageDecision(targets: readonly Target[], stage: number, timers: Timers
   };
 }
 
-/** Returns a pause if a user has to intervene before more instances are selected. */
-function pauseForUser(states: readonly ServiceProgress[], { head }: Observation): Pause | null {
-  const depleted = states.find(({ service, lost }) => lost > service.active.length)?.service;
-  if (depleted !== undefined) {
-    const who = hasServices(head.plan) ? `: ${nameAndMore(depleted.left[0]?.name, depleted.left.length)}` : '';
-    const { failure } = depleted.left[0] ?? {};
-    const why = failure === undefined ? '' : `, before a first passed check (${failureText(failure)})`;
-    return pause('left', `more than half of the selected instances${serviceSuffix(depleted)} shut down during this stage${who}${why}`);
-  }
-  const held = states.flatMap(({ service }) =>
-    service.queued.filter(({ condition }) => condition?.state === 'held' && condition.kind === 'candidate'),
+/**
+ * A shutdown may be a liveness probe's reaction to the candidate. In a service's first stage, another try could therefore take a bad value
+ * to a second serving instance.
+ */
+function pauseForDepartures(states: readonly ServiceProgress[], { head }: Observation): Pause | null {
+  const depleted = states.filter(({ service, lost }) => lost > service.active.length).map(({ service }) => service);
+  const [first] = depleted;
+  if (first === undefined) return null;
+  const who = hasServices(head.plan) ? `: ${nameAndMore(first.left[0]?.name, first.left.length)}` : '';
+  const { failure } = first.left[0] ?? {};
+  const why = failure === undefined ? '' : `, before a first passed check (${failureText(failure)})`;
+  const needsUser = depleted.some(({ stage, left }) => stage === 1 || left.some((one) => one.failure !== undefined));
+  return pause(
+    'left',
+    `more than half of the selected instances${serviceSuffix(first)} shut down during this stage${who}${why}`,
+    needsUser,
+  );
+}
+
+/** Returns a pause if the stage must not repeat without a user, because that would replace instances which the candidate may have ended. */
+export function pauseBeforeRepeating(services: readonly ServiceTally[], timers: Timers, observation: Observation): Pause | null {
+  const states = services.map((service) => progressOf(service, timers, observation));
+  const departures = pauseForDepartures(states, observation);
+  if (departures?.needsUser === true) return departures;
+  const service = states.find(({ stage, lost }) => stage === 1 && lost > 0)?.service;
+  if (service === undefined) return null;
+  const who = nameAndMore(service.left[0]?.name, service.left.length);
+  return pause('left', `${who} shut down during the first stage${serviceSuffix(service)}`, true);
+}
+
+/** Returns a pause if some connected instances must not get the candidate. */
+export function pauseForInstances(services: readonly ServiceTally[], { head }: Observation): Pause | null {
+  const held = services.flatMap(({ queued }) =>
+    queued.filter(({ condition }) => condition?.state === 'held' && condition.kind === 'candidate'),
   );
   if (held.length > 0) return pauseForHold(held);
   if (head.plan.requireHealthCheck !== true) return null;
-  const unchecked = states.flatMap(({ service }) => service.unselected.filter(({ checked }) => checked !== true));
+  const unchecked = services.flatMap(({ unselected }) => unselected.filter(({ checked }) => checked !== true));
   if (unchecked.length === 0) return null;
   const names = nameAndMore(unchecked[0]?.name, unchecked.length);
   return pause('not-allowed', `the plan requires health checks, and ${names} connected without one`);
+}
+
+function pauseBeforeSelecting(states: readonly ServiceProgress[], observation: Observation): Pause | null {
+  const services = states.map(({ service }) => service);
+  return pauseForDepartures(states, observation) ?? pauseForInstances(services, observation);
 }
 
 /** The instances that are down in services which have to switch more. Call it when no further instance can be selected. */
@@ -124,14 +161,21 @@ function blockers(targets: readonly Pick<Target, 'service' | 'quota'>[]): readon
 }
 
 function pauseForHold(held: readonly ConnectedInstance[]): Pause {
-  const text = `${nameAndMore(held[0]?.name, held.length)} would get held values with the candidate: ${held[0]?.condition?.hold}. Write a fix or release the hold, then resume`;
+  const text = `${nameAndMore(held[0]?.name, held.length)} would get held values with the candidate: ${held[0]?.condition?.hold}. Write a fix or release the hold`;
   return pause('not-allowed', text);
 }
 
 /** Pauses if nothing has happened for the plan's `timeout`. @param sinceMs the earliest start of that time */
 function pauseIfStuck(cause: string, sinceMs: number, { progress: { atMs } }: Timers, { head, nowMs }: Observation): Pause | null {
   if (nowMs - Math.max(atMs, sinceMs) < planMs(head.plan.timeout)) return null;
-  return pause('unhealthy', `${cause}. Instances that are down count against maxUnavailable: repair or stop them, then resume`);
+  return pause('unhealthy', `${cause}. Instances that are down count against maxUnavailable: repair or stop them`);
+}
+
+/** A metric is pending until its first sample after the bake, and from then on only for its window. */
+function waitForPending(pending: readonly MetricState[], bakeEndMs: number): Wait | null {
+  const early = pending.find(({ samples }) => samples.some(({ requestedMs }) => requestedMs >= bakeEndMs));
+  if (early !== undefined) return wait(`waiting until the metric ${early.name} has had data for its whole window of ${windowText(early)}`);
+  return pending.length === 0 ? null : wait('waiting for the metrics to confirm');
 }
 
 /** What the metrics ask for at the end of a bake; null if the stage may end. */
@@ -141,8 +185,8 @@ function waitForMetrics(bakeEndMs: number, { head, metrics, nowMs }: Observation
   const isWaived = head.advanced && head.waived === true;
   const [exceeded] = having('exceeded');
   // One lost query must not hide the high values before it.
-  const unmet = exceeded ?? having('no-data').find(({ failures }) => !isWaived || (failures > 0 && !isOverdue));
-  if (unmet === undefined) return having('pending').length === 0 ? null : wait('waiting for the metrics to confirm');
+  const unmet = exceeded ?? having('no-data').find((one) => !isWaived || (hasFailedLast(one) && !isOverdue));
+  if (unmet === undefined) return waitForPending(having('pending'), bakeEndMs);
   const text = `the metric ${latestText(unmet)}`;
   return unmet === exceeded || !isOverdue ? wait(`waiting, because ${text}`) : pause('no-data', text);
 }
@@ -182,7 +226,9 @@ function waitInStage(timers: Timers, observation: Observation): Wait | Pause | n
 function decideWithoutInstances({ head, instances, connected }: Observation): Next {
   const isUnaffected = connected.length > 0 && connected.every(({ instance }) => instances.get(instance)?.status === 'unaffected');
   if (!isUnaffected) return pause('no-instances', 'no affected instance is connected');
-  return head.advanced ? { kind: 'publish', silent: [] } : pause('unaffected', 'no instance uses the changed keys; advance publishes them');
+  return head.advanced
+    ? { kind: 'publish', silent: [] }
+    : pause('unaffected', 'no instance uses the changed keys; advance publishes them', true);
 }
 
 /** Begins the earliest stage that adds an instance, or publishes. Services that are further on wait for the others. */
@@ -195,12 +241,14 @@ function decideAfterBake(states: readonly ServiceProgress[], timers: Timers, obs
   );
   const testedCount =
     timers.active.size - timers.silent.size + sum(states, ({ service }) => service.unaffected) - (counted.length - processCount(counted));
+  const [unmet] = unmetMinimums(observation.minimums ?? [], counted);
   const nextStageOf = ({ service }: ServiceProgress): number => {
     // Publication would restart the newcomers of the last stage all at once.
     const serving = service.unselected.filter((one) => !isDown(one)).length;
     const unavailable = serving === 0 ? service.unselected.length : serving + service.down.length;
     const mustRepeat =
-      service.stage === stages.length && (unavailable > maxUnavailableOf(service, observation) || testedCount < minInstances);
+      service.stage === stages.length &&
+      (unavailable > maxUnavailableOf(service, observation) || testedCount < minInstances || unmet !== undefined);
     const addsInstances = (at: number): boolean =>
       (at >= service.stage || (mustRepeat && at === stages.length - 1)) &&
       shareOf(service, at + 1, timers, observation) > service.active.length;
@@ -209,9 +257,10 @@ function decideAfterBake(states: readonly ServiceProgress[], timers: Timers, obs
   const nextStages = states.map(nextStageOf);
   const stage = nextStages.reduce((a, b) => Math.min(a, b), Infinity);
   if (stage === Infinity) {
-    return testedCount < minInstances
-      ? pause('no-instances', `the plan requires ${countOf(minInstances, 'instance')}, and only ${testedCount} took part`)
-      : { kind: 'publish', silent: [...timers.silent] };
+    if (testedCount < minInstances)
+      return pause('no-instances', `the plan requires ${countOf(minInstances, 'instance')}, and only ${testedCount} took part`);
+    if (unmet === undefined) return { kind: 'publish', silent: [...timers.silent] };
+    return pause('no-instances', `${unmet.consumer} requires ${countOf(unmet.instances, 'instance')} of its own, and fewer took part`);
   }
   const targets = states.map((one, at) =>
     nextStages[at] === stage ? { ...one, stage, quota: shareOf(one.service, stage, timers, observation) } : one,
@@ -241,8 +290,8 @@ export function decideProgress(services: readonly ServiceTally[], timers: Timers
   const { head, overloaded, nowMs } = observation;
   const { timeout } = head.plan;
   const states = services.map((service) => progressOf(service, timers, observation));
-  const forUser = pauseForUser(states, observation);
-  if (forUser !== null) return forUser;
+  const paused = pauseBeforeSelecting(states, observation);
+  if (paused !== null) return paused;
   if (overloaded.length > 0)
     return wait(
       `waiting, because node ${nameAndMore(overloaded[0], overloaded.length)} ${overloaded.length > 1 ? 'are' : 'is'} overloaded`,

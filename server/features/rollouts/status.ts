@@ -4,10 +4,11 @@ import { type Rollout, type RolloutInstance, type RolloutService, SERVICES_LISTE
 import { formatVersion } from '../../../lib/contract/token.ts';
 import { countOf } from '../../../lib/kernel/count-of.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
-import type { InstanceRow, RolloutHead } from '../../state/types.ts';
+import type { InstanceRow, RequestHead, RolloutHead } from '../../state/types.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { RequestName } from '../change-requests/errors.ts';
 import { findRequest } from '../change-requests/read.ts';
+import { gapsOf, waitText } from '../change-requests/waits.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { timeOf } from '../../services/rows.ts';
@@ -78,7 +79,7 @@ function describeMetrics({ metrics }: Plan, census: Census | null): Rollout['met
   });
 }
 
-interface StatusDetails extends Pick<Rollout, 'counts'> {
+interface StatusDetails extends Pick<Rollout, 'counts' | 'gaps'> {
   readonly rows: readonly InstanceRow[];
   readonly services: readonly ServiceTally[];
   /** Undefined until the driver has decided on this stage, and with a driver up to 0.5.0. */
@@ -88,7 +89,7 @@ interface StatusDetails extends Pick<Rollout, 'counts'> {
 function statusText(head: RolloutHead, details: StatusDetails): string {
   const { state, cause } = head;
   const { counts, rows, waiting = head.quota === null ? 'selecting instances' : 'in progress' } = details;
-  if (state === 'published') return head.metricWarning === undefined ? 'published' : `published; ${head.metricWarning}`;
+  if (state === 'published') return ['published', ...(details.gaps ?? [])].join('; ');
   if (state === 'paused') return `paused: ${cause?.text}`;
   if (state === 'rolled-back') {
     const sparedCount = head.total - (head.selected - counts.unaffected - counts.left + head.leftInStage);
@@ -103,6 +104,11 @@ function statusText(head: RolloutHead, details: StatusDetails): string {
   return `${text}${down.length === 0 ? '' : `; ${downText(down)}`}${counts.left === 0 ? '' : `; ${countOf(counts.left, 'instance')} shut down`}`;
 }
 
+function noRolloutText({ principal }: Call, { namespace, number, waiting }: RequestHead): string {
+  const fact = waiting === undefined ? 'has had no rollout' : `waits for ${waitText(principal, namespace, waiting)}`;
+  return `change request ${number} in ${namespace} ${fact}`;
+}
+
 export async function getRollout(
   services: RolloutServices,
   call: Call,
@@ -111,10 +117,10 @@ export async function getRollout(
 ): Promise<ReadResult<Rollout>> {
   const { namespace, number } = name;
   if (cursor !== null && !/^\d{1,5}$/.test(cursor)) throw new ServiceError('invalid-cursor', 'this cursor does not belong to this list');
-  await findRequest(services, call, name, 'head');
+  const { data: request } = await findRequest(services, call, name, 'head');
   const read = await services.reads.scan(namespace, { type: 'rollout', namespace, number, known: null }, withRestricted(call, 'omit'));
   const row = read.data?.rollout ?? null;
-  if (row === null) throw new ServiceError('not-found', `change request ${number} in ${namespace} has had no rollout`, {}, { read });
+  if (row === null) throw new ServiceError('not-found', noRolloutText(call, request), {}, { read });
   const { head, publishedAt } = row;
   const { id, state, stage, total, plan } = head;
   const census = isActive(state) ? await services.instances.census(call, { namespace, id }) : null;
@@ -133,6 +139,7 @@ export async function getRollout(
     reports: census?.reports ?? new Map(),
   };
   const tallies = tally(observation, excusedInstances(observation));
+  const gaps = gapsOf(call.principal, head);
   const end = Number(cursor) + limit;
   const data: Rollout = {
     id,
@@ -143,9 +150,11 @@ export async function getRollout(
     stage,
     stages,
     cause: head.cause?.code ?? null,
-    status: statusText(head, { counts, rows: row.instances, services: tallies, waiting: progress?.waiting }),
+    status: statusText(head, { counts, rows: row.instances, services: tallies, waiting: progress?.waiting, gaps }),
     metrics: describeMetrics(plan, census),
     metricWarning: head.metricWarning,
+    gaps,
+    resumes: state === 'paused' ? head.cause?.automatic : undefined,
     bakeRemainingMs: progress?.bakeRemainingMs ?? null,
     total,
     counts,

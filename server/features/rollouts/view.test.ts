@@ -62,7 +62,11 @@ test('a throwing apply rejects, and gets the published entries again', async () 
 
 test('accepts only when healthy, and rejects after three failures in a row', async () => {
   const results = [false, false, false, true, false, false, true, false, false, false];
-  const { r: env, view } = await started({ healthy: () => results.shift() });
+  let value: string | undefined;
+  const { r: env, view } = await started({
+    apply: ({ entries }) => void (value = entries.get('a')?.value),
+    healthy: () => value !== '1' || results.shift(),
+  });
   await env.until({ state: 'rolled-back', instances: [{ reason: 'unhealthy' }] });
   expect([results, view.get('a')]).toEqual([[], '0']);
 });

@@ -5,7 +5,7 @@ import type { SuiteResponse } from '../../http/testing/suite-api.ts';
 import { put } from '../change-requests/testing/review-fixture.ts';
 import { entry, shardsFixture } from './testing/shards-fixture.ts';
 
-const current = shardsFixture();
+const current = shardsFixture(() => ({ nodes: ['n1'] }));
 
 test('the largest batch of the longest keys is replayed after its namespace has moved', async () => {
   const fixture = current();

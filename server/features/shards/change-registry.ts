@@ -32,6 +32,7 @@ import { mergeReadFacts } from '../../services/lists/fan-out.ts';
 import { requireCluster } from '../../services/guards.ts';
 import { partsOf } from './registry.ts';
 import { type AppliedWrite, writeCommand, writeDeadline } from '../../services/write/write-command.ts';
+import { callForAttempt } from '../../services/write/attempts.ts';
 
 /** Maximum number of attempts at a change of the registry that other changes keep overtaking. */
 const ATTEMPTS_MAX = 4;
@@ -128,6 +129,7 @@ async function changeRegistry(services: Services, call: WriteCall, dryRun: boole
     if (attempt === 1) await raiseLevel(services, call, deadlineMs);
     const written = await writeCommand(services, callForAttempt(call, attempt), { namespace: null, body, frees: false }, deadlineMs);
     const { data } = written;
+    services.map.refresh();
     if (data.kind === 'registry') return { kind: 'done', result: toResult(written, data) };
     if (data.kind === 'refused' && data.code === 'idempotency-key-reused')
       throw new ServiceError(
@@ -137,16 +139,6 @@ async function changeRegistry(services: Services, call: WriteCall, dryRun: boole
     if (data.kind !== 'registry-refused') throw new TypeError(`a change of the registry was answered with ${data.kind}`);
     if (data.code !== 'epoch-changed' || attempt === ATTEMPTS_MAX) throw refusalError(registry, data);
   }
-}
-
-/**
- * The call with an idempotency key for this attempt. `epoch-changed` is stored as a result too, so each attempt needs its own key, which
- * must be the same when the request is repeated.
- */
-function callForAttempt(call: WriteCall, attempt: number): WriteCall {
-  const { idempotencyKey } = call.write;
-  if (idempotencyKey === null || attempt === 1) return call;
-  return { ...call, write: { ...call.write, idempotencyKey: `${idempotencyKey}~${attempt}` } };
 }
 
 function routesCommand(registry: Registry, desired: Routing): CommandBody {

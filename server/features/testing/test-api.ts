@@ -50,7 +50,7 @@ export interface TestApiOptions extends TestClusterOptions {
 }
 
 export function startTestApis(options: TestApiOptions = {}): TestApis {
-  const cluster = new TestCluster(options);
+  const cluster = new TestCluster({ timers: options.sources, ...options });
   const settings = { ...TEST_SETTINGS, ...options.settings };
   const apps = cluster.engines.map((engine) => {
     const app = createApi({
@@ -63,6 +63,7 @@ export function startTestApis(options: TestApiOptions = {}): TestApis {
           : pino({ level: 'info', redact: LOG_REDACTION }, { write: options.logged }),
       version: '0.0.0-test',
       sources: options.sources,
+      passwordCost: 'scrypt$16$8$1',
       runsJobs: options.runsJobs,
     });
     engine.serveRelays(app.relay);

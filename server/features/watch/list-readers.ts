@@ -66,7 +66,9 @@ export async function listReaders(services: Services, readers: Subscribers, call
   const matches = nameFilter(input.search ?? '');
   const count = (state: ReaderRow['state']): number => rows.filter((row) => row.state === state).length;
   const order = (row: ReaderRow): number =>
-    row.stalled || row.lockedOut === true || row.condition === 'fallback' ? -1 : ['behind', 'told', 'has'].indexOf(row.state ?? 'has');
+    row.stalled || row.lockedOut === true || row.condition === 'fallback' || row.rejected !== undefined
+      ? -1
+      : ['behind', 'told', 'has'].indexOf(row.state ?? 'has');
   return {
     namespace,
     key,
@@ -135,10 +137,11 @@ function toSubscriber(row: Pick<ReaderRow, 'name' | 'told' | 'has'> & Partial<Re
     connected,
     unaffected,
     lockedOut: row.lockedOut,
+    rejected: row.rejected,
   };
 }
 
-function toRow({ name, told, has, reportedAtMs, connected, lockedOut }: KnownSubscriber): ReaderRow {
+function toRow({ name, told, has, reportedAtMs, connected, lockedOut, rejected }: KnownSubscriber): ReaderRow {
   return {
     name,
     state: null,
@@ -150,6 +153,7 @@ function toRow({ name, told, has, reportedAtMs, connected, lockedOut }: KnownSub
     connected,
     stalled: false,
     lockedOut: lockedOut === true || undefined,
+    rejected,
   };
 }
 
@@ -204,6 +208,8 @@ async function compareReaders(
     key !== undefined && readers.some(({ has }) => has.length > 0 && !covers(has, entry))
       ? (await entryHistory(services, withRestricted(call, 'omit'), { namespace, key, limit: REVISIONS_MAX, cursor: null })).data.items
       : [];
+  const isRejected = ({ rejected }: KnownSubscriber): boolean =>
+    rejected !== undefined && covers(parseToken(entry.version), { version: rejected.first });
   const wallMs = services.sources.wallMs();
   return readers.map((reader): ReaderRow => {
     const { has, told, reports } = reader;
@@ -212,7 +218,9 @@ async function compareReaders(
     const first = has.length === 0 ? undefined : reports.find((report) => covers(report.state, running ?? { version: formatToken(has) }));
     const dueMs = Math.max(Date.parse(entry.updatedAt), reports[0]?.atMs ?? Infinity) + STALLED_MS;
     const stalled = state !== 'has' && wallMs > dueMs;
-    return { ...toRow(reader), state, revision: running?.revision ?? null, since: timeOrNull(first?.atMs ?? null), stalled };
+    // A rejection does not concern a key that the reader had before.
+    const rejected = key !== undefined && state === 'has' && !isRejected(reader) ? undefined : reader.rejected;
+    return { ...toRow(reader), state, revision: running?.revision ?? null, since: timeOrNull(first?.atMs ?? null), stalled, rejected };
   });
 }
 

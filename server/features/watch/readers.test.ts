@@ -1,7 +1,7 @@
-import { randomBytes } from 'node:crypto';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { type ConfmanClient, createClient } from '../../../lib/client/create-client.ts';
 import type { ReaderList } from '../../../lib/contract/schemas/readers.ts';
+import { SYSTEM_SOURCES } from '../../services/settings.ts';
 import { type TestApis, startTestApis } from '../testing/test-api.ts';
 
 /** Time limit that is long enough on a busy machine. */
@@ -17,7 +17,7 @@ beforeEach(async () => {
   aheadMs = 0;
   apis = startTestApis({
     nodes: ['n1', 'n2', 'n3'],
-    sources: { wallMs: () => Date.now() + aheadMs, monotonicMs: () => performance.now(), randomBytes },
+    sources: { ...SYSTEM_SOURCES, wallMs: () => Date.now() + aheadMs },
   });
   urls = await apis.listen();
 });
@@ -185,4 +185,25 @@ test('the console stream announces changes of readers, and nobody can report on 
   await expect(limited.readers.report('shop', '1:1')).rejects.toMatchObject({ code: 'forbidden' });
   await expect(limited.readers.list('shop')).rejects.toMatchObject({ code: 'forbidden' });
   await expect(client(0).readers.report('shop', 'x')).rejects.toMatchObject({ code: 'invalid-version-token' });
+});
+
+test('every node lists a rejection, except for a key that the reader has, until a later report lacks it', async () => {
+  const writer = client(0);
+  const good = (await writer.config.put('shop', 'good', { value: '1' })).data.version;
+  const bad = (await writer.config.put('shop', 'bad', { value: '1' })).data.version;
+  const rejected = { first: bad, last: bad, failure: { source: 'validate', exitCode: 1 } } as const;
+  const listed = async (key?: string): Promise<unknown> =>
+    (await writer.readers.list('shop', { key })).data.readers.map((row) => [row.name, row.rejected]);
+  await vi.waitFor(async () => client(1, 'web').readers.report('shop', good, { rejected }), PATIENCE);
+  expect([await listed(), await listed('bad'), await listed('good')]).toEqual([
+    [['web', rejected]],
+    [['web', rejected]],
+    [['web', undefined]],
+  ]);
+  await expect(client(1, 'web').readers.report('shop', good, { rejected: { ...rejected, first: 'any text' } })).rejects.toMatchObject({
+    code: 'invalid-version-token',
+  });
+  aheadMs = 1000;
+  await client(2, 'web').readers.report('shop', bad);
+  expect(await listed()).toEqual([['web', undefined]]);
 });

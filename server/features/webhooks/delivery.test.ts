@@ -6,7 +6,7 @@ import { entry } from '../shards/testing/shards-fixture.ts';
 import { expectProblem } from '../../http/testing/suite-api.ts';
 import { HOOK, webhookFixture } from './testing/webhook-fixture.ts';
 
-const { fixture: bed, ahead, subscribe, write, recorded } = webhookFixture();
+const { fixture: bed, clock, subscribe, write, recorded } = webhookFixture();
 
 async function batch(prefix: string, length: number): Promise<unknown> {
   const operations = Array.from({ length }, (_, at) => ({ op: 'put', key: `${prefix}${at}`, value: 'the-value' }));
@@ -91,7 +91,7 @@ test('waits as long as `Retry-After` asks', async () => {
   const { retryAt, deliveries } = await recorded(({ state }) => state === 'failing');
   expect(Date.parse(retryAt ?? '') - Date.parse(deliveries[0]?.time ?? '')).toBeGreaterThanOrEqual(600_000);
   receiver.status = 204;
-  ahead.wallMs = 600_000;
+  clock.wallAheadMs = 600_000;
   await until('it is retried', () => receiver.requests.length === 2);
   await recorded(({ state }) => state === 'active');
 });

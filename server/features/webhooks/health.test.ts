@@ -2,11 +2,11 @@ import { expect, test } from 'vitest';
 import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
 import { HOOK, webhookFixture } from './testing/webhook-fixture.ts';
 
-const { fixture, ahead, subscribe, write, recorded } = webhookFixture();
+const { fixture, clock, subscribe, write, recorded } = webhookFixture();
 
 /** Expects every node to count one webhook in a state, to give these reasons, and to stay healthy. */
 async function expectReport(state: string, ...codes: readonly string[]): Promise<void> {
-  ahead.monotonicMs += 1_000;
+  clock.skip(1_000);
   const { apps, adminKey } = fixture().apis;
   const headers = { authorization: `Bearer ${adminKey}` };
   for (const app of apps) {
@@ -27,7 +27,7 @@ test('a webhook that fails or has paused itself is reported, but not one that a 
   await write('shop');
   await recorded(({ state }) => state === 'failing');
   await expectReport('failing', 'webhook-failing');
-  ahead.wallMs += 25 * 3_600_000;
+  clock.wallAheadMs += 25 * 3_600_000;
   await recorded(({ paused }) => paused);
   await expectReport('paused-after-failures', 'webhook-paused');
   await fixture().api.put(HOOK, { paused: true });

@@ -6,7 +6,7 @@ import type { Services } from '../../services/context.ts';
 import { send } from '../../services/outbound/send.ts';
 import { timeOf } from '../../services/rows.ts';
 import type { Attempt, StoredWebhook } from './model.ts';
-import { requestOf } from '../../../lib/contract/released-text.ts';
+import { requestOf } from '../../../lib/contract/text-v06.ts';
 
 export const SECRET_PREFIX = 'whsec_';
 const DELIVERY_MS = 20_000;

@@ -1,5 +1,9 @@
-/** Delivers the events of one webhook, one request at a time. A cursor passes an event only after its delivery, so any recorded one is safe to resume from. */
-import { setTimeout as sleep } from 'node:timers/promises';
+/**
+ * Delivers the events of one webhook, one request at a time. Each group is read by itself, so that one without a quorum delays no other.
+ * A cursor passes an event only after its delivery, so any recorded one is safe to resume from.
+ */
+import type { LogFields } from '../../../lib/contract/log-line.ts';
+import { sleep } from '../../engine/timers.ts';
 import { historyOf } from '../../consistency/token-check.ts';
 import { ChangeDetector } from '../../jobs/change-detector.ts';
 import type { GroupClient } from '../../jobs/group-client.ts';
@@ -21,7 +25,7 @@ export interface SenderOptions {
   readonly services: Services;
   /** Base URL of the console. */
   readonly origin: string;
-  readonly warn: (fields: object, event: string) => void;
+  readonly warn: (fields: LogFields, event: string) => void;
 }
 
 export interface WebhookRevision {
@@ -39,7 +43,9 @@ export class Sender {
   #progress: Progress;
   #unrecordedProgress: keyof typeof RECORD_MS | null = null;
   #recordedMs = Number.NEGATIVE_INFINITY;
-  #isRunning = false;
+  readonly #runningGroups = new Set<string>();
+  /** Settles when the receiver is free for another request. */
+  #lastTurn: Promise<unknown> = Promise.resolve();
 
   constructor(options: SenderOptions, current: WebhookRevision) {
     const { engine, groupClient } = options.services;
@@ -54,12 +60,13 @@ export class Sender {
     this.#stopController.abort();
   }
 
-  /** Records the progress if that is due, and delivers what is waiting unless an earlier call still does. */
+  /** Records the progress if that is due, and delivers what is waiting in each group unless an earlier call still does. */
   async step(current: WebhookRevision): Promise<void> {
     // A record for the previous revision may have come too late.
     if (current.revision !== this.#webhook.revision) this.#unrecordedProgress = 'delivered';
     this.#webhook = current;
-    await Promise.all([this.#record(), this.#run()]);
+    const { groups } = this.#options.services.map.registry;
+    await Promise.all([this.#record(), ...groups.map(async ({ id, state }) => this.#run(id, state === 'retired'))]);
   }
 
   async #record(): Promise<void> {
@@ -84,18 +91,21 @@ export class Sender {
     return this.#groupClient.leads() && stateOf(hook, historyOf(engine, CLUSTER_GROUP)) === 'active' && sources.wallMs() >= retryAtMs;
   }
 
-  async #run(): Promise<void> {
-    if (this.#isRunning) return;
-    this.#isRunning = true;
+  async #run(group: string, isRetired: boolean): Promise<void> {
+    if (this.#runningGroups.has(group)) return;
+    this.#runningGroups.add(group);
     try {
-      for (let hasMore = true; hasMore;) {
-        hasMore = false;
-        for (const { id, state } of this.#options.services.map.registry.groups)
-          if (this.#maySend() && (await this.#deliverPage(id, state === 'retired'))) hasMore = true;
-      }
+      for (let hasMore = true; hasMore && this.#maySend();) hasMore = await this.#deliverPage(group, isRetired);
     } finally {
-      this.#isRunning = false;
+      this.#runningGroups.delete(group);
     }
+  }
+
+  /** Sends after the requests of other groups, unless the webhook has been changed by then. @returns whether it was delivered */
+  async #inTurn(revision: number, send: () => Promise<boolean>): Promise<boolean> {
+    const turn = this.#lastTurn.then(async () => this.#webhook.revision === revision && send());
+    this.#lastTurn = turn.catch(() => undefined);
+    return turn;
   }
 
   /** Delivers one page of a group's events. @returns whether the next page can follow at once */
@@ -113,10 +123,7 @@ export class Sender {
     const pending = pendingMessages(hook, group, events, this.#options.origin);
     const [first, ...rest] = pending;
     if (hook.format === 'slack' && first !== undefined) return this.#postToSlack(group, first, rest);
-    for (const one of pending) {
-      if (this.#webhook.revision !== revision) return true;
-      if (!(await this.#deliver(group, jsonBatch(one)))) return false;
-    }
+    for (const one of pending) if (!(await this.#inTurn(revision, async () => this.#deliver(group, jsonBatch(one))))) return false;
     const last = events.at(-1);
     if (last !== undefined) {
       this.#advance(group, last.cursor);
@@ -132,9 +139,11 @@ export class Sender {
   async #postToSlack(group: string, first: PendingMessage, rest: readonly PendingMessage[]): Promise<boolean> {
     const { revision } = this.#webhook;
     const batch = await slackBatch(this.#options.services, first, rest, this.#stopController.signal);
-    if (this.#webhook.revision !== revision) return true;
-    if (!(await this.#deliver(group, batch))) return false;
-    return sleep(SLACK_PAUSE_MS, true, { signal: this.#stopController.signal }).catch(() => false);
+    return this.#inTurn(revision, async () => {
+      if (!(await this.#deliver(group, batch))) return false;
+      await sleep(this.#options.services.sources, SLACK_PAUSE_MS, this.#stopController.signal);
+      return !this.#stopController.signal.aborted;
+    });
   }
 
   #cursor(group: string): EventCursor | undefined {

@@ -5,7 +5,7 @@ import { entry, withToken } from '../shards/testing/shards-fixture.ts';
 import { expectProblem } from '../../http/testing/suite-api.ts';
 import { HOOK, HOOKS, webhookFixture } from './testing/webhook-fixture.ts';
 
-const { fixture: bed, ahead, subscribe, write, recorded } = webhookFixture();
+const { fixture: bed, clock, subscribe, write, recorded } = webhookFixture();
 
 test('delivers the subscribed events from its creation on, with a usable token and without values', async () => {
   const { api } = bed();
@@ -38,11 +38,11 @@ test('retries with one id and a backoff, pauses after a day, and resumes where i
     const { state, retryAt, deliveries } = await recorded((hook) => hook.deliveries.length > at);
     expect([state, deliveries[0]?.status]).toEqual(['failing', 302]);
     expect(Date.parse(retryAt ?? '') - Date.parse(deliveries[0]?.time ?? '')).toBeGreaterThanOrEqual(1000 * seconds);
-    ahead.wallMs += at === 0 ? 5_000 : DAY_MS;
+    clock.wallAheadMs += at === 0 ? 5_000 : DAY_MS;
   }
   await until('it is paused', async () => (await bed().api.get(HOOK)).json['state'] === 'paused-after-failures');
   expect(new Set(receiver.requests.map(({ headers }) => headers['webhook-id'])).size).toBe(1);
-  ahead.wallMs = 0;
+  clock.wallAheadMs = 0;
   receiver.status = 204;
   await bed().api.put(HOOK, { paused: false });
   expect((await received(2)).map(({ data }) => data.key)).toEqual(['a', 'b']);
@@ -90,7 +90,7 @@ test('signs with both secrets for a day after a rotation, which a retry does not
   expect([next === secret, await rotate()]).toEqual([false, next]);
   expect((await bed().api.post(`${HOOK}/test`, undefined)).json).toMatchObject({ ok: true, status: 204 });
   for (const one of [secret, next]) expect(receiver.messages(one)).toMatchObject([{ type: 'webhook.test' }]);
-  ahead.wallMs = DAY_MS;
+  clock.wallAheadMs = DAY_MS;
   await bed().api.post(`${HOOK}/test`, undefined);
   expect(receiver.requests[1]?.headers['webhook-signature']?.split(' ')).toHaveLength(1);
 });

@@ -1,5 +1,5 @@
 /** Manages webhooks, for cluster administrators. The URL is never returned, and a secret only by the change that creates it. */
-import { REVIEW_LEVEL, WEBHOOKS_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { QUEUE_LEVEL, REVIEW_LEVEL, WEBHOOKS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { PutWebhookRequest, Webhook, WebhookChange, WebhookDelivery, WebhookList } from '../../../lib/contract/schemas/webhooks.ts';
 import { covers } from '../../../lib/contract/scope.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
@@ -144,14 +144,18 @@ function sendsMore(before: StoredWebhook, after: StoredWebhook, history: string)
   );
 }
 
+/** Lowest command level at which every node knows the settings. */
+function levelOf({ batch, events = [] }: PutWebhookRequest): number {
+  if (events.includes('rollout.waiting') || events.includes('request.kept')) return QUEUE_LEVEL;
+  return batch === true || events.some((event) => (topicOf(event) ?? event) === 'secrets') ? WEBHOOKS_LEVEL : REVIEW_LEVEL;
+}
+
 export async function putWebhook(services: Services, call: WriteCall, target: WebhookTarget, body: PutWebhookRequest): ChangeResult {
   requireCluster(call.principal);
   const { engine, settings } = services;
   const validationError = body.url === undefined ? null : urlErrorOf(body.url, settings.webhookAllow);
   if (validationError !== null) throw invalidField('/url', validationError);
-  // A leader before 0.2.0 would ignore these settings.
-  const usesNewSettings = body.batch === true || body.events?.some((event) => (topicOf(event) ?? event) === 'secrets') === true;
-  await requireCommandLevel(services, call, usesNewSettings ? WEBHOOKS_LEVEL : REVIEW_LEVEL);
+  await requireCommandLevel(services, call, levelOf(body));
   const storedHook = decodeWebhook(
     services.engine,
     (await readDocument(services, linearizable(call), 'webhook', target.name)).data.document,

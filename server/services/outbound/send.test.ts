@@ -70,7 +70,7 @@ test('a silent proxy is named in the timeout, and its connection ends with the r
     vi.unstubAllEnvs();
   });
   const host = `127.0.0.1:${(proxy.address() as AddressInfo).port}`;
-  vi.stubEnv('https_proxy', host).stubEnv('no_proxy', '');
+  vi.stubEnv('https_proxy', host).stubEnv('no_proxy', 'other.test');
   const request = { ...REQUEST, url: `https://${host}`, allow: ['127.0.0.1'], usesProxy: true };
   const stop = new AbortController();
   const result = send({ ...request, signal: stop.signal });

@@ -1,5 +1,6 @@
 /** Builds the objects through which every request reads and writes the state. */
 import type { MonotonicMs } from '../../clock/clock.ts';
+import type { Timers } from '../../engine/timers.ts';
 import type { Engine } from '../../engine/types.ts';
 import type { GroupClient } from '../../jobs/group-client.ts';
 import { EngineGroupClient } from './group-client.ts';
@@ -34,8 +35,9 @@ export function createRouting(
   settings: Pick<ServiceSettings, 'waitersMax' | 'defaultConsistency' | 'readCacheBytes' | 'staleMsMax'>,
   monotonicMs: () => MonotonicMs,
   createGate: GateFactory,
+  timers?: Timers,
 ): Routing {
-  const waits = new Waits(settings.waitersMax, monotonicMs);
+  const waits = new Waits(settings.waitersMax, monotonicMs, timers);
   const map = new ShardMap(engine, monotonicMs);
   const remote = new RemoteGroups(engine, map, monotonicMs);
   const lag = new Lag(engine);

@@ -1,18 +1,21 @@
 /** Counts and bounds the requests that wait on this node, and ends their waits when the client leaves or the node stops. */
 import { type LinkedSignal, linkedSignal } from '../../../lib/kernel/on-abort.ts';
 import type { MonotonicMs } from '../../clock/clock.ts';
+import { SYSTEM_TIMERS, type Timers, sleep } from '../../engine/timers.ts';
 import { ClientGone, ServiceError } from '../errors.ts';
 import { stoppingError } from './read-errors.ts';
 
 export class Waits {
   readonly #waitersMax: number;
   readonly #monotonicMs: () => MonotonicMs;
+  readonly #timers: Timers;
   readonly #stop = new AbortController();
   #count = 0;
 
-  constructor(waitersMax: number, monotonicMs: () => MonotonicMs) {
+  constructor(waitersMax: number, monotonicMs: () => MonotonicMs, timers = SYSTEM_TIMERS) {
     this.#waitersMax = waitersMax;
     this.#monotonicMs = monotonicMs;
+    this.#timers = timers;
   }
 
   /** Number of requests that are waiting: gauge `confman_read_waiters`. */
@@ -72,15 +75,7 @@ export class Waits {
   async pause(ms: number, deadlineMs: number, disconnected: AbortSignal): Promise<boolean> {
     if (this.remainingMs(deadlineMs) <= ms) return false;
     const wait = this.signal(disconnected);
-    await new Promise<void>((resolve) => {
-      const timer = setTimeout(done, ms);
-      function done(): void {
-        clearTimeout(timer);
-        resolve();
-      }
-      wait.signal.addEventListener('abort', done, { once: true });
-      if (wait.signal.aborted) done();
-    });
+    await sleep(this.#timers, ms, wait.signal);
     wait.release();
     this.throwIfEnded(disconnected);
     return true;

@@ -11,7 +11,7 @@ import { writeCommand, writeDeadline } from '../write/write-command.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
-import { waitForLevel } from '../levels.ts';
+import { waitForLevel, whenLevelRises } from '../levels.ts';
 import { broadcastEpoch } from './propagate-epoch.ts';
 
 /** Maximum number of attempts at a change that changes of other documents keep overtaking. */
@@ -29,7 +29,7 @@ export async function requireCommandLevel(
   const { level } = services.engine.view(group);
   throw new ServiceError(
     'level-too-low',
-    `this needs command level ${neededLevel}, the cluster has ${level}: it rises by itself once every member runs this version and is connected`,
+    `this needs command level ${neededLevel}, the cluster has ${level}: it rises ${await whenLevelRises(services)}`,
   );
 }
 
@@ -98,6 +98,8 @@ export async function propagateEpoch(
   deadlineMs: number,
   restricts = false,
 ): Promise<readonly string[]> {
+  // A group that was created a moment ago has to be told too.
+  map.refresh();
   if (map.groups.length === 1) return [];
   const client = groupClient(call.disconnectSignal());
   const guard = await client.read(CLUSTER_GROUP, { type: 'guard' }, index);

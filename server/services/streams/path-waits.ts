@@ -9,7 +9,7 @@ import { ServiceError } from '../errors.ts';
 import type { Dispatcher, Round } from './dispatcher.ts';
 import { PrefixIndex } from './prefix-index.ts';
 import { Alarm } from './stream-event.ts';
-import type { PathSubject } from './subscribers.ts';
+import type { PathSubject } from './subjects.ts';
 
 /** Ends a whole path in the index, so that it is the prefix of no other. */
 const END = '\0';

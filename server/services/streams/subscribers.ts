@@ -1,12 +1,10 @@
 /** Subscribers that follow namespaces on this node: by their open streams and their own reports. Kept in memory, never in the log. */
-import { isWithin, ROOT_NAMESPACE } from '../../../lib/contract/hierarchy.ts';
-import { candidatesOf, pathOf, rangeWithin } from '../../../lib/contract/paths.ts';
 import { matchesPattern } from '../../../lib/contract/patterns.ts';
 import { type Token, TokenError, formatToken, mergeTokens, parseToken } from '../../../lib/contract/token.ts';
-import type { ReportReaderRequest } from '../../../lib/contract/schemas/readers.ts';
+import type { Rejection, ReportReaderRequest } from '../../../lib/contract/schemas/readers.ts';
 import type { MonotonicMs, WallMs } from '../../clock/clock.ts';
 import type { Sources } from '../settings.ts';
-import { topicsOfFilter, topicsOfNamespace } from './audiences.ts';
+import { type PathSubject, type Scope, type Subject, concerns, folderOf, topicsConcerning, topicsOf } from './subjects.ts';
 import { SubscriberChanges } from './subscriber-changes.ts';
 
 /** How long a subscriber stays in the list after its stream has ended, so that a rolling update does not look like a failure. */
@@ -18,20 +16,6 @@ const REPORTS_MAX = 16;
 /** Maximum number of characters of key patterns kept per list. A longer list counts as all keys. */
 const PATTERN_CHARS_MAX = 4096;
 
-/** A namespace, alone or with those below it; null for all that the subscriber may read. */
-interface Scope {
-  readonly namespace: string | null;
-  readonly subtree: boolean;
-  /** Start of the keys that are followed. */
-  readonly prefix?: string | undefined;
-}
-
-/** One path of Consul's protocol, or all that begin with it. */
-export interface PathSubject {
-  readonly path: string;
-  readonly isPrefix: boolean;
-}
-
 /** A version that a subscriber has confirmed, and the wall time at which it first did. */
 export interface Confirmation {
   readonly state: Token;
@@ -42,7 +26,7 @@ export interface Confirmation {
 interface Row {
   readonly id: string;
   readonly name: string;
-  readonly follows: Scope | PathSubject;
+  readonly follows: Subject;
   open: number;
   /** Open streams, whose tokens may be newer than the version recorded as sent. */
   streams: Set<StreamTracker> | null;
@@ -54,6 +38,8 @@ interface Row {
   keys: readonly string[] | null;
   /** Keys that the subscriber still uses at an older version. */
   pinned: { readonly state: Token; readonly keys: readonly string[] | null } | null;
+  /** Published versions that the subscriber cannot use, according to its latest report. */
+  rejected: Rejection | undefined;
   /** Last response to a blocking query: its index, and the state that it was read from; null if there was none. */
   lastResponse: { readonly index: number; readonly state: Token } | null;
   /** Whether a read was refused for lack of the reveal permission since the last stream began. */
@@ -92,6 +78,7 @@ export interface KnownSubscriber {
   readonly pollers?: number | undefined;
   /** Whether it is disconnected because it may not read a restricted key. */
   readonly lockedOut?: boolean | undefined;
+  readonly rejected?: Rejection | undefined;
   /** Whether it has reported that it does not use the key. */
   readonly unaffected: boolean;
 }
@@ -172,11 +159,18 @@ export class Subscribers {
    *
    * @throws TokenError if the text is no version
    */
-  report(name: string, namespace: string, version: string, { keys, pinned }: Pick<ReportReaderRequest, 'keys' | 'pinned'> = {}): void {
+  report(
+    name: string,
+    namespace: string,
+    version: string,
+    { keys, pinned, rejected }: Pick<ReportReaderRequest, 'keys' | 'pinned' | 'rejected'> = {},
+  ): void {
     const state = parseToken(version).filter(({ index }) => index > 0n);
     const older = pinned === undefined ? null : { state: parseToken(pinned.version), keys: normalizePatterns(pinned.keys) };
+    for (const text of rejected === undefined ? [] : [rejected.first, rejected.last]) parseToken(text);
     const row = this.#ensureRow(name, { namespace, subtree: false, prefix: '' });
-    [row.keys, row.pinned] = [normalizePatterns(keys), older];
+    if (JSON.stringify(rejected) !== JSON.stringify(row.rejected)) this.#recordChange(row);
+    [row.keys, row.pinned, row.rejected] = [normalizePatterns(keys), older, rejected];
     if (state.length === 0 && (row.has.length > 0 || row.reports.length === 0)) {
       [row.has, row.reports] = [[], [{ state, atMs: this.#wallMs() }]];
       this.#recordChange(row);
@@ -223,7 +217,7 @@ export class Subscribers {
 
   #rowsOf(namespace: string, key: string | null): readonly Row[] {
     this.#evictDisconnected();
-    const topics = [...topicsOfNamespace(namespace), `${BELOW}${namespace === ROOT_NAMESPACE ? '/' : `${namespace}/`}`];
+    const topics = topicsConcerning(namespace);
     const rows = new Set(topics.flatMap((topic) => [...(this.#byTopic.get(topic) ?? [])]));
     return [...rows].filter(({ follows }) => concerns(follows, namespace, key));
   }
@@ -232,7 +226,7 @@ export class Subscribers {
     this.changes.record('path' in follows ? folderOf(follows) : (follows.namespace ?? ''));
   }
 
-  #open(name: string, follows: Row['follows']): Row {
+  #open(name: string, follows: Subject): Row {
     const row = this.#ensureRow(name, follows);
     row.open++;
     this.#disconnected.delete(row);
@@ -250,7 +244,7 @@ export class Subscribers {
     if (row.open === 0) this.#disconnected.add(row);
   }
 
-  #ensureRow(name: string, follows: Row['follows']): Row {
+  #ensureRow(name: string, follows: Subject): Row {
     const id = JSON.stringify([name, follows]);
     let row = this.#rows.get(id);
     if (row === undefined) {
@@ -267,6 +261,7 @@ export class Subscribers {
         reportedAtMs: null,
         keys: null,
         pinned: null,
+        rejected: undefined,
         lastResponse: null,
         isRefused: false,
         seenAtMs: 0,
@@ -304,19 +299,6 @@ export class Subscribers {
   }
 }
 
-/** Marks the topic of the paths that begin with a folder. */
-const BELOW = '>';
-
-const folderOf = ({ path }: PathSubject): string => path.slice(0, Math.max(0, path.lastIndexOf('/')));
-
-/** Topics under which a row is found. A path may be in any namespace above it, and a prefix also covers those below its folder. */
-function topicsOf(follows: Row['follows']): readonly string[] {
-  if (!('path' in follows)) return topicsOfFilter({ namespacePrefix: follows.namespace, subtree: follows.subtree, scope: null });
-  const folder = folderOf(follows);
-  const above = topicsOfNamespace(folder).filter((topic) => topic.endsWith('/'));
-  return [...(follows.isPrefix ? [`${folder}/`] : []), ...above.map((topic) => BELOW + topic)];
-}
-
 function sentTokenOf(sent: Token, streams: Iterable<StreamTracker>): Token {
   const tokens = new Set(Array.from(streams, ({ token }) => token));
   return [...tokens].reduce((all, token) => (token === null ? all : merge(all, parseToken(token))), sent);
@@ -344,22 +326,10 @@ function subscriberOf(row: Row, key: string | null): KnownSubscriber {
     reportedAtMs,
     connected: open > 0,
     pollers,
+    rejected: row.rejected,
     unaffected: !matches(keys),
     lockedOut: row.isRefused && open === 0,
   };
-}
-
-/** Whether a subscriber follows an entry or, if `key` is null, anything in a namespace. */
-function concerns(follows: Row['follows'], namespace: string, key: string | null): boolean {
-  if ('path' in follows) {
-    const { path, isPrefix } = follows;
-    if (key === null)
-      return isPrefix ? rangeWithin(path, namespace) !== null : candidatesOf(path).some((name) => name.namespace === namespace);
-    const entryPath = pathOf({ namespace, key });
-    return isPrefix ? entryPath.startsWith(path) : entryPath === path;
-  }
-  if (key !== null && !key.startsWith(follows.prefix ?? '')) return false;
-  return follows.namespace === null || follows.namespace === namespace || (follows.subtree && isWithin(namespace, follows.namespace));
 }
 
 /** The later of two tokens. After a restore, positions in the old history no longer count. */
@@ -373,13 +343,24 @@ function merge(before: Token, after: Token): Token {
 }
 
 function mergeSubscriber(a: KnownSubscriber, b: KnownSubscriber): KnownSubscriber {
-  const { name, reportedAtMs, unaffected } = (a.reportedAtMs ?? -1) >= (b.reportedAtMs ?? -1) ? a : b;
+  const { name, reportedAtMs, unaffected, rejected } = (a.reportedAtMs ?? -1) >= (b.reportedAtMs ?? -1) ? a : b;
   const reports = [...a.reports, ...b.reports].toSorted((x, y) => x.atMs - y.atMs);
   reports.splice(2, reports.length - REPORTS_MAX);
   const connected = a.connected || b.connected;
   const lockedOut = !connected && (a.lockedOut === true || b.lockedOut === true);
   const pollers = Math.max(a.pollers ?? 0, b.pollers ?? 0);
-  return { name, told: merge(a.told, b.told), has: merge(a.has, b.has), reports, reportedAtMs, connected, pollers, unaffected, lockedOut };
+  return {
+    name,
+    told: merge(a.told, b.told),
+    has: merge(a.has, b.has),
+    reports,
+    reportedAtMs,
+    connected,
+    pollers,
+    unaffected,
+    lockedOut,
+    rejected,
+  };
 }
 
 /** Merges subscribers of the same name, on whatever nodes and streams they are. */

@@ -3,7 +3,7 @@ import type { Entry } from '../../../lib/contract/model.ts';
 import { unreachable } from '../../../lib/kernel/assert.ts';
 import type { Call, WriteCall } from '../call.ts';
 import type { Services } from '../context.ts';
-import { type DecidedAt, type ProblemExtras, ServiceError, asServiceError } from '../errors.ts';
+import { type ProblemExtras, ServiceError, asServiceError } from '../errors.ts';
 import { stateToEntry } from '../rows.ts';
 import { type RefusedResult, type AppliedWrite, writeCommand, type CommandInput } from './write-command.ts';
 import { withRestricted } from '../reveal-permission.ts';
@@ -33,12 +33,11 @@ export async function refusalOf(
   refusal: RefusedResult,
   subject: Subject,
 ): Promise<ServiceError> {
-  const decidedAt: DecidedAt = { group: written.group, position: written.position, replayed: written.replayed };
   const ordinal = 'operation' in refusal ? (refusal.operation ?? 0) : 0;
   const key = subject.keys[ordinal] ?? '';
   const batch: ProblemExtras = subject.keys.length > 1 ? { operation: ordinal } : {};
   const error = (code: ServiceError['code'], detail: string, extras: ProblemExtras = {}): ServiceError =>
-    new ServiceError(code, detail, { ...batch, ...extras }, { decidedAt });
+    new ServiceError(code, detail, { ...batch, ...extras }, { decidedAt: written });
   switch (refusal.code) {
     case 'version-conflict': {
       const current = await currentEntry(services, call, written, refusal, subject.namespace);

@@ -6,7 +6,7 @@ import type { ProposedCommand, ProposeOptions, ProposeOutcome } from '../../engi
 import type { Applied, CommandBody, CommandResult, Precondition } from '../../state/types.ts';
 import type { Call, WriteCall, WriteResult } from '../call.ts';
 import type { Services } from '../context.ts';
-import { LeaderRedirect, ServiceError, noLeader } from '../errors.ts';
+import { type DecidedAt, LeaderRedirect, ServiceError, noLeader, writeOutcomeUnknown } from '../errors.ts';
 import { failFast } from '../routing/fail-fast.ts';
 import { markProposed } from '../routing/lag.ts';
 import { CLUSTER_GROUP, type RequestPlacement } from '../routing/placement.ts';
@@ -24,7 +24,7 @@ export type AcceptedResult = Exclude<CommandResult, { kind: 'refused' }>;
 export type RefusedResult = Extract<CommandResult, { kind: 'refused' }>;
 
 /** Result of a command that was applied, whether the state machine accepted or refused it. */
-export interface AppliedWrite extends WriteResult<AcceptedResult | RefusedResult> {
+export interface AppliedWrite extends WriteResult<AcceptedResult | RefusedResult>, Pick<DecidedAt, 'recordedUnder'> {
   readonly deadlineMs: number;
 }
 
@@ -106,7 +106,9 @@ export async function writeCommand(
     if (!isRetried) markProposed(call, data.kind.endsWith('refused') ? null : { idempotencyKey });
     // An engine may send a command twice. If this node generated the idempotency key, that is no replay for the caller.
     const replayed = written.replayed && call.write.idempotencyKey !== null;
-    return { ...written, replayed, warnings: await warningsOf(services, call, namespace, data) };
+    const isRecorded = !isRetried && !(data.kind === 'refused' && data.code === 'idempotency-key-reused');
+    const recordedUnder = isRecorded ? call.write.idempotencyKey : null;
+    return { ...written, replayed, recordedUnder, warnings: await warningsOf(services, call, namespace, data) };
   }
 }
 
@@ -218,13 +220,10 @@ function proposalErrorOf(outcome: Exclude<ProposeOutcome, { kind: 'applied' | 'k
         retryAfterMs: 500,
       });
     case 'unknown':
-      return new ServiceError(
-        'write-outcome-unknown',
-        `${UNKNOWN_REASONS[outcome.reason]}: repeat the request with the Idempotency-Key in this problem to learn what became of it, or to have it done`,
-        {
-          idempotencyKey,
-          retryAfterMs: 250,
-        },
+      return writeOutcomeUnknown(
+        UNKNOWN_REASONS[outcome.reason],
+        'repeat the request with the Idempotency-Key in this problem to learn what became of it, or to have it done',
+        { idempotencyKey },
       );
     case 'refused':
       return outcome.byStore === true ? storeRefusalError(outcome.code === 'storage-full') : nodeRefusalError(outcome.code);

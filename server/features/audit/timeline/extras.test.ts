@@ -5,7 +5,7 @@ import { Timeline } from '../../../../lib/contract/schemas/timeline.ts';
 import { TIMELINE_EXTRAS as include, summaryOf } from '../../../../lib/contract/timeline.ts';
 import { linksFixture } from '../../inheritance/testing/links-fixture.ts';
 
-const { client, createKey } = linksFixture();
+const { client, createKey } = linksFixture(1);
 let admin: ConfmanClient;
 
 beforeEach(async () => {
@@ -37,13 +37,13 @@ test('a rollout in progress is the first row, with the rest of its change, and o
   const { control } = await rollOut(save, 'shop/prod', 'pool', '0');
   for (const key of 'ab') await admin.config.put('shop/prod', key, { value: '1' });
   const later = ['entries: b (none) → 1', 'entries: a (none) → 1'];
-  for (const limit of [1, 50]) expect(await rows(admin, limit)).toEqual(['running,entries: pool 40 → 0 in prod', ...later]);
+  for (const limit of [1, 50]) expect(await rows(admin, limit)).toEqual(['running,entries: pool 40 → 0 in prod and 1 more', ...later]);
   Timeline.parse((await admin.timeline('shop', { include }).page()).data);
   expect(JSON.stringify(await admin.timeline('shop').all())).not.toMatch(/rollout|previews/);
   await control('pause');
-  expect(await rows()).toEqual(['paused,entries: pool 40 → 0 in prod', ...later]);
+  expect(await rows()).toEqual(['paused,entries: pool 40 → 0 in prod and 1 more', ...later]);
   await control('rollback');
-  expect(await rows()).toEqual([...later, 'rolled-back,entries: pool 40 → 0 in prod']);
+  expect(await rows()).toEqual([...later, 'rolled-back,entries: pool (none) → 0 in dev']);
 });
 
 test('a rolled-back rollout keeps its values when its request is corrected and published', async () => {
@@ -85,4 +85,60 @@ test('a row has no secret, restricted or long value, and tells nothing about a r
   await rollOut(admin, 'shop/prod', 'pin', 'hunter');
   expect(await rows()).toEqual(['running: pin (restricted)', ...cases.map((one) => `entries: ${one[2]}`).toReversed()]);
   expect(JSON.stringify(await admin.timeline('shop', { include }).all())).not.toContain('hunter');
+});
+
+test('a change of several namespaces names that of each key, and has no value that was only rolled back', async () => {
+  const save = admin.withChange();
+  await save.config.put('shop/dev', 'pool', { value: '0' });
+  await save.config.put('shop/dev', 'password', { value: 'hunter-22' });
+  const { control } = await rollOut(save, 'shop/prod', 'ttl', '1');
+  const published = 'pool (none) → 0 in dev, password (masked) in dev';
+  expect(await rows()).toEqual([expect.stringContaining(`: ${published}, ttl (none) → 1 in prod`)]);
+  await control('rollback');
+  expect(await rows()).toEqual([expect.stringContaining(`: ${published}, ttl (rolled back) in prod`)]);
+});
+
+test('a row hides a value with a secret that has since been replaced or deleted, or was only proposed', async () => {
+  await admin.policies.put('shop/prod', { inherits: ['shared'], secret: ['marked'] });
+  const secrets = [
+    ['shop/prod', 'password'],
+    ['shop/prod', 'marked'],
+    ['shared', 'token'],
+  ] as const;
+  for (const [namespace, key] of secrets) {
+    await admin.config.put(namespace, key, { value: `hunter-${key}` });
+    await admin.config.put('shop/prod', 'dsn', { value: `app/hunter-${key}` });
+    await admin.config.put('shop/prod', 'dsn', { value: 'app/nothing' });
+    await admin.config.put(namespace, key, { value: 'rotated-1' });
+  }
+  await admin.config.delete('shop/prod', 'password');
+  await admin.subscribe('shop/prod', { apply: () => undefined });
+  await expect.poll(async () => (await admin.changeRequests.previewRollout('shop/prod')).data.instances).toBeGreaterThan(0);
+  const values = { a: 'app/hunter-new', b: '1', c: '1', secret: 'hunter-new' };
+  const operations = Object.entries(values).map(([key, value]) => ({ op: 'put' as const, key, value }));
+  const { data: request } = await admin.changeRequests.create('shop/prod', { title: 'Rotate', operations });
+  await admin.changeRequests.publish(request, { iteration: 1, rollout: {} });
+  const shown = (await rows(admin, 1)).join('\n');
+  expect(shown.match(/dsn \(masked\)/g)).toHaveLength(6);
+  expect(shown).toContain('a (masked), b (none) → 1');
+  expect(shown).not.toContain('hunter');
+});
+
+test('a row hides the values of a key that was restricted at its time or later', async () => {
+  await admin.config.put('shop/prod', 'pin', { value: '1111' });
+  await admin.policies.put('shop', { restricted: ['pin'] });
+  await admin.config.put('shop/prod', 'pin', { value: '2222' });
+  await admin.config.delete('shop/prod', 'pin');
+  await admin.policies.put('shop', {});
+  await admin.config.put('shop/prod', 'pin', { value: 'off' });
+  expect(await rows()).toEqual(['entries: pin (none) → off', ...Array.from({ length: 3 }, () => 'entries: pin (masked)')]);
+});
+
+test('with too many secrets to compare, a row shows only values that can contain none', async () => {
+  const operations = Array.from({ length: 1000 }, (_, at) => ({ op: 'put' as const, key: `token${at}`, value: 'x' }));
+  for (const value of 'abcdef') await admin.config.batch('shop/prod', { operations: operations.map((one) => ({ ...one, value })) });
+  await admin.config.put('shop/prod', 'pool', { value: '50' });
+  await admin.config.put('shop/prod', 'dsn', { value: 'app/anything' });
+  const { data } = await admin.timeline('shop', { include, limit: 2 }).page();
+  expect(data.items.map((change) => summaryOf(change))).toEqual(['dsn', 'pool 40 → 50']);
 });

@@ -1,7 +1,7 @@
 /** Decides which writes to a source reached the namespaces of a timeline. */
 import { HELD_KEYS_LEVEL } from '../../../../lib/contract/command-levels.ts';
 import { isRestricted } from '../../../../lib/contract/restricted.ts';
-import { isActive } from '../../../../lib/contract/rollouts.ts';
+import { isUnfinished } from '../../../../lib/contract/timeline.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { NOW, type Subject, knowsQueriesOf, mayRead } from './subject.ts';
 import type { Write } from './writes.ts';
@@ -32,14 +32,14 @@ async function passingLayer({ services, call }: Subject, namespace: string, cand
 }
 
 /**
- * Fills in `altered` and `consumers`, by the links and overrides at the time of each write, and by the present ones for a rollout in
- * progress. In doubt, a value counts as altered.
+ * Fills in `altered` and `consumers`, by the links and overrides at the time of each write, and by the present ones for an unfinished
+ * rollout. In doubt, a value counts as altered.
  */
 export async function markAltered(subject: Subject, writes: readonly Write[]): Promise<void> {
   for (const [consumer, history] of groupBy(subject.links, (link) => link.consumer)) {
     let candidates = writes.flatMap((write): Candidate[] => {
-      const { kind, namespace, keys, consumers, rollout } = write.part;
-      const hlc = isActive(rollout?.state) ? NOW : write.event.hlc;
+      const { kind, namespace, keys, consumers } = write.part;
+      const hlc = isUnfinished(write.part) ? NOW : write.event.hlc;
       const sources = history.findLast((link) => link.hlc < hlc)?.after ?? [];
       if (!sources.includes(namespace)) return [];
       if (kind === 'namespace-deleted' || (kind === 'rollout' && keys.length === 0)) consumers.push(consumer);

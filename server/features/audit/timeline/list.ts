@@ -12,12 +12,10 @@ import { timeOf } from '../../../services/rows.ts';
 import { type EventRow, oldestStates } from './events.ts';
 import { findWindow, pageOf, pinOf, pinnedChanges } from './page.ts';
 import { withPreviews } from './previews.ts';
-import { readActiveStarts, visiblePart } from './rollouts.ts';
+import { visiblePart } from './rollouts.ts';
 import { NOW, type Subject, authorise, describeHiddenSources, msOf, subjectOf } from './subject.ts';
+import { readUnfinished } from './unfinished.ts';
 import type { Change } from './writes.ts';
-
-/** Number of pinned changes that fit into a cursor. Any further rollouts stand at the time of their start. */
-const PINS_MAX = 100;
 
 /** The position of a cursor. It sorts right after the stamp `end`, which is how nodes of 0.6.0 read it. */
 function positionOf(end: string, pins: readonly string[]): string {
@@ -54,7 +52,7 @@ export async function listTimeline(
 
   const links = await services.reads.readCluster({ type: 'linkChanges', path: namespace }, call);
   const subject = subjectOf(services, call, input, links.data);
-  const activeStarts = cursor === null ? await readActiveStarts(subject) : [];
+  const unfinished = cursor === null ? await readUnfinished(subject) : [];
   const window = await findWindow(subject, start, limit);
   const states = oldestStates([links, ...window.reads]);
   const read = mergeReadFacts(states);
@@ -66,7 +64,7 @@ export async function listTimeline(
   const asOf = cursor?.asOf ?? tokenOf(services, states);
   const isListed = ({ group, index }: EventRow): boolean => index <= Number(asOf.find((one) => one.group === group)?.index ?? Infinity);
   const confirmed = atStates(subject, tokenOf(services, states));
-  const pinned = await pinnedChanges(confirmed, activeStarts.slice(0, PINS_MAX), isListed);
+  const pinned = await pinnedChanges(confirmed, unfinished, isListed);
   const pins = [...earlierPins, ...pinned.map(({ writes }) => pinOf(writes[0].event))];
   const { changes, end } = await pageOf(confirmed, window, { limit, pins, isListed });
 

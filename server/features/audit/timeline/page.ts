@@ -1,14 +1,14 @@
 /**
  * Chooses the rows of one page, with bounded work. A change stands at its newest write, so a page skips the older writes of changes that
- * an earlier page had. Changes with a rollout in progress are pinned to the top of the first page.
+ * an earlier page had. Changes with an unfinished rollout are pinned to the top of the first page.
  */
 import { BATCH_OPERATIONS_MAX } from '../../../../lib/contract/batch-limits.ts';
-import { isActive } from '../../../../lib/contract/rollouts.ts';
+import { isUnfinished } from '../../../../lib/contract/timeline.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { type EventRow, type Events, readWindow } from './events.ts';
-import { shownOf } from './inherited.ts';
+import { markAltered, shownOf } from './inherited.ts';
 import { CHANGE_EVENTS_MAX, type RecordedChange, changeOf, readChange, readWrites } from './recorded-changes.ts';
-import { releasedChangesOf } from './released-changes.ts';
+import { changesV06Of } from './changes-v06.ts';
 import { NOW, type Subject } from './subject.ts';
 import type { Change, Write } from './writes.ts';
 
@@ -24,7 +24,7 @@ interface Window extends Events {
   /** Those that are shown, newest first. */
   readonly writes: readonly Write[];
   /** The changes without an id, by their newest event. */
-  readonly released: ReadonlyMap<EventRow, Change>;
+  readonly unrecorded: ReadonlyMap<EventRow, Change>;
   /** The newest event of a change without an id that may go on beyond the horizon. */
   readonly unfinished: EventRow | undefined;
 }
@@ -53,14 +53,14 @@ export function pinOf({ change, version }: EventRow): string {
   return change?.slice(-12) ?? version;
 }
 
-/** @param starts the events that started the rollouts in progress */
-export async function pinnedChanges(subject: Subject, starts: readonly EventRow[], isListed: PageBounds['isListed']): Promise<Change[]> {
+/** @param unfinished the running and waiting rollouts, newest first */
+export async function pinnedChanges(subject: Subject, unfinished: readonly Write[], isListed: PageBounds['isListed']): Promise<Change[]> {
   const pinned: Change[] = [];
-  for (const events of groupBy(starts, pinOf).values()) {
-    const id = events[0]?.change;
-    const change =
-      id === undefined ? changeOf(await readWrites(subject, events)) : (await readChange(subject, id, isListed, events)).change;
-    if (change?.writes.some(({ part }) => isActive(part.rollout?.state)) === true) pinned.push(change);
+  for (const writes of groupBy(unfinished, ({ event }) => pinOf(event)).values()) {
+    const id = writes[0]?.event.change;
+    await markAltered(subject, writes);
+    const change = id === undefined ? changeOf(writes) : (await readChange(subject, id, isListed, writes)).change;
+    if (change?.writes.some(({ part }) => isUnfinished(part)) === true) pinned.push(change);
   }
   return pinned;
 }
@@ -70,20 +70,20 @@ export async function findWindow(subject: Subject, start: string, limit: number)
   for (let rowsMax = limit + 16; ;) {
     const read = await readWindow(subject, start, rowsMax);
     const all = await readWrites(subject, read.events);
-    const released = await releasedChangesOf(
+    const unrecorded = await changesV06Of(
       subject,
       all.filter(({ event }) => event.change === undefined),
     );
-    const newest = new Map(released.map((change) => [change.writes[0].event, change]));
+    const newest = new Map(unrecorded.map((change) => [change.writes[0].event, change]));
     const writes = all.filter((write) => newest.has(write.event) || (write.event.change !== undefined && isShown(write)));
     const count = new Set(writes.map(({ event }) => pinOf(event))).size;
-    const oldest = read.horizon === '' ? undefined : released.find((change) => change.writes.at(-1)?.event === all.at(-1)?.event);
+    const oldest = read.horizon === '' ? undefined : unrecorded.find((change) => change.writes.at(-1)?.event === all.at(-1)?.event);
     const unfinished = oldest?.writes[0].event;
     // An unfinished change is left to the next page, unless it is the first of this one.
     const budget = unfinished !== undefined && unfinished === writes[0]?.event ? CHANGE_EVENTS_MAX : WINDOW_EVENTS_MAX;
     const hiddenCount = start === NOW ? all.filter((write) => !isShown(write)).length : 0;
     if (read.horizon === '' || count > limit || rowsMax >= budget || hiddenCount >= FIRST_HIDDEN_MAX)
-      return { ...read, writes, released: newest, unfinished };
+      return { ...read, writes, unrecorded: newest, unfinished };
     rowsMax = Math.min(budget, rowsMax * 6);
   }
 }
@@ -105,11 +105,11 @@ export async function pageOf(subject: Subject, window: Window, { limit, pins, is
     const { event } = write;
     const isFull = changes.length >= limit || recorded.size >= limit + SKIPPED_MAX || eventCount >= CHANGE_EVENTS_MAX;
     if (floor !== null && event.hlc < floor && (isFull || event === window.unfinished)) return { changes, end: event.hlc };
-    const released = window.released.get(event);
-    const oldest = released?.writes.at(-1)?.event.hlc ?? event.hlc;
+    const unrecorded = window.unrecorded.get(event);
+    const oldest = unrecorded?.writes.at(-1)?.event.hlc ?? event.hlc;
     if (floor === null || oldest < floor) floor = oldest;
     if (write.part.kind !== 'backup-restored' && pins.includes(pinOf(event))) continue;
-    if (released !== undefined) changes.push(released);
+    if (unrecorded !== undefined) changes.push(unrecorded);
     if (event.change === undefined) continue;
     const found = recorded.get(event.change) ?? (await readChange(subject, event.change, isListed));
     if (!recorded.has(event.change)) eventCount += found.eventCount;

@@ -1,14 +1,14 @@
 /** The values that a row of the timeline shows. Nobody gets a secret or a restricted value here, nor learns its length. */
 import { byStage } from '../../../../lib/contract/stages.ts';
-import { CHANGES_LEVEL } from '../../../../lib/contract/command-levels.ts';
 import type { TimelineChange, TimelinePart, TimelinePreview } from '../../../../lib/contract/schemas/timeline.ts';
-import { type Masks, isSecretKey, masksAmong } from '../../../../lib/contract/secrets.ts';
-import { PREVIEWS_MAX, keysOf } from '../../../../lib/contract/timeline.ts';
+import { type Masks, isSecretKey, mayContainSecret } from '../../../../lib/contract/secrets.ts';
+import { PREVIEWS_MAX, isRolledBack, keysOf } from '../../../../lib/contract/timeline.ts';
 import { mapConcurrently } from '../../../../lib/kernel/concurrently.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
-import { withRestricted } from '../../../services/reveal-permission.ts';
+import { type PastRestrictions, pastRestrictions } from '../../../services/rules/past-restrictions.ts';
+import { momentOf, readPastSecrets } from '../../../services/rules/past-secrets.ts';
 import type { Query, QueryResult } from '../../../state/types.ts';
-import { type Subject, knowsQueriesOf, mayRead } from './subject.ts';
+import type { Subject } from './subject.ts';
 
 type ShortValues = QueryResult<'shortValues'>;
 type ValueName = Query<'shortValues'>['names'][number];
@@ -20,9 +20,12 @@ interface Wanted {
   readonly names: readonly [ValueName, ValueName];
 }
 
-/** The first keys of a change, each in the environment that is nearest to production. */
+/** The first keys of a change, each in the environment that is nearest to production, unless it was rolled back only there. */
 function wantedOf(change: TimelineChange): readonly Wanted[] {
-  const parts = change.parts.toSorted((a, b) => Number(a.inherited) - Number(b.inherited) || byStage(b.namespace, a.namespace));
+  const parts = change.parts.toSorted(
+    (a, b) =>
+      Number(isRolledBack(a)) - Number(isRolledBack(b)) || Number(a.inherited) - Number(b.inherited) || byStage(b.namespace, a.namespace),
+  );
   return keysOf(change)
     .slice(0, PREVIEWS_MAX)
     .flatMap((key): Wanted | [] => {
@@ -38,44 +41,56 @@ function wantedOf(change: TimelineChange): readonly Wanted[] {
     });
 }
 
-function previewOf({ part, key }: Wanted, sides: ShortValues['rows'], masks: readonly Masks[]): TimelinePreview | null {
+interface Secrets {
+  readonly masks: readonly Masks[];
+  /** Whether the key was restricted at the time of the write, or later. */
+  readonly wasRestricted: boolean;
+  /** Whether the masks lack some of the secrets that a value may contain. */
+  readonly isPartial: boolean;
+}
+
+function previewOf(
+  { part, key }: Wanted,
+  sides: ShortValues['rows'],
+  { masks, wasRestricted, isPartial }: Secrets,
+): TimelinePreview | null {
   const has = (state: ShortValues['rows'][number]['state']): boolean => sides.some((side) => side.state === state);
   const [before = null, after = null] = sides.map(({ value }) => value);
   const empty = { namespace: part.namespace, key, before: null, after: null };
   if (has('restricted')) return { ...empty, withheld: 'restricted' };
   if (has('purged')) return { ...empty, withheld: 'purged' };
-  if (masks.some((one) => isSecretKey(one, key, before, after))) return { ...empty, withheld: 'masked' };
-  return has('unavailable') ? null : { ...empty, before, after, withheld: null };
+  if (wasRestricted || masks.some((one) => isSecretKey(one, key, before, after))) return { ...empty, withheld: 'masked' };
+  const isUnchecked = isPartial && sides.some(({ value }) => mayContainSecret(value ?? ''));
+  return has('unavailable') || isUnchecked ? null : { ...empty, before, after, withheld: null };
 }
 
 async function readPreviews(
   { services, call }: Subject,
   namespace: string,
   wanted: readonly Wanted[],
+  past: PastRestrictions,
 ): Promise<[Wanted, TimelinePreview | null][]> {
-  const { reads, rules } = services;
-  const sources = rules.sources(namespace).filter((source) => mayRead(call, source));
-  if (![namespace, ...sources].every((one) => knowsQueriesOf(services, one, CHANGES_LEVEL))) return [];
-  const read = async (of: string, names: readonly ValueName[]): Promise<ShortValues> =>
-    (await reads.scan(of, { type: 'shortValues', namespace: of, names }, withRestricted(call, 'omit'))).data;
-  const { rows, current } = await read(
-    namespace,
-    wanted.flatMap(({ names }) => names),
+  const names = wanted.flatMap((one) => one.names);
+  const found = await readPastSecrets(services, call, past, namespace, names);
+  if (found === null) return [];
+  return Promise.all(
+    wanted.map(async (one, at): Promise<[Wanted, TimelinePreview | null]> => {
+      const secrets = {
+        masks: [found.masks, ...one.part.consumers.map((consumer) => services.rules.inForce(consumer))],
+        wasRestricted: await past.wasRestricted(namespace, one.key, momentOf(one.part), 'since'),
+        isPartial: found.isPartial,
+      };
+      return [one, previewOf(one, found.rows.slice(2 * at, 2 * at + 2), secrets)];
+    }),
   );
-  const inherited = await Promise.all(sources.map(async (source) => masksAmong(rules.inForce(source), (await read(source, [])).current)));
-  const own = masksAmong(rules.inForce(namespace), [...current, ...rows]);
-  const masks: Masks = { ...own, containsSecret: (value) => [own, ...inherited].some((one) => one.containsSecret?.(value) === true) };
-  return wanted.map((one, at) => {
-    const ofConsumers = one.part.consumers.map((consumer) => rules.inForce(consumer));
-    return [one, previewOf(one, rows.slice(2 * at, 2 * at + 2), [masks, ...ofConsumers])];
-  });
 }
 
 export async function withPreviews(subject: Subject, changes: readonly TimelineChange[]): Promise<TimelineChange[]> {
   const wanted = changes.map(wantedOf);
   const byNamespace = [...groupBy(wanted.flat(), ({ part }) => part.namespace)];
+  const past = pastRestrictions(subject.services, subject.call);
   const previews = new Map(
-    (await mapConcurrently(byNamespace, 4, async ([namespace, all]) => readPreviews(subject, namespace, all))).flat(),
+    (await mapConcurrently(byNamespace, 4, async ([namespace, all]) => readPreviews(subject, namespace, all, past))).flat(),
   );
   return changes.map((change, at) => ({ ...change, previews: wanted[at]?.flatMap((one) => previews.get(one) ?? []) }));
 }

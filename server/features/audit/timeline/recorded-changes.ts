@@ -4,7 +4,7 @@ import { type EventRow, readEvents } from './events.ts';
 import { markAltered, shownOf } from './inherited.ts';
 import { describeRollouts } from './rollouts.ts';
 import type { Subject } from './subject.ts';
-import { type Change, type Write, writesOf } from './writes.ts';
+import { type Change, type Write, newestFirst, writesOf } from './writes.ts';
 
 /** Events that are read of a namespace to complete one change. */
 export const CHANGE_EVENTS_MAX = 25 * BATCH_OPERATIONS_MAX;
@@ -41,15 +41,16 @@ export function changeOf(all: readonly Write[]): Change | null {
 
 /**
  * @param isListed whether an event is in the state that the list shows
- * @param known events of the change that may lie outside of the timeline's ranges, as a rollout can begin before a link
+ * @param unfinished its running and waiting rollouts. They may lie outside of the timeline's ranges, as one can begin before a link
  */
 export async function readChange(
   subject: Subject,
   id: string,
   isListed: (event: EventRow) => boolean,
-  known: readonly EventRow[] = [],
+  unfinished: readonly Write[] = [],
 ): Promise<RecordedChange> {
   const { events, horizon } = await readEvents(subject, subject.ranges, { change: id, rowsMax: CHANGE_EVENTS_MAX });
-  const writes = await readWrites(subject, [...events.filter(isListed), ...known]);
+  const others = events.filter((event) => isListed(event) && !unfinished.some((one) => one.event.id === event.id));
+  const writes = [...unfinished, ...(await readWrites(subject, others))].toSorted(newestFirst);
   return { change: changeOf(writes), horizon, eventCount: events.length };
 }

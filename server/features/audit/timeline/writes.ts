@@ -1,6 +1,6 @@
 /** Turns audit events into the parts of a timeline, one for each command. */
 import type { AuditAction } from '../../../../lib/contract/model.ts';
-import { requestOf } from '../../../../lib/contract/released-text.ts';
+import { requestOf } from '../../../../lib/contract/text-v06.ts';
 import type { TimelinePart } from '../../../../lib/contract/schemas/timeline.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { withRestricted } from '../../../services/reveal-permission.ts';
@@ -23,6 +23,8 @@ export interface Change {
   readonly writes: readonly [Write, ...Write[]];
   readonly message: string;
 }
+
+export const newestFirst = ({ event: a }: Write, { event: b }: Write): number => Number(a.hlc < b.hlc) - Number(a.hlc > b.hlc);
 
 const KEY_ACTIONS: Partial<Record<AuditAction, TimelinePart['keys'][number]['action']>> = {
   'config.created': 'created',

@@ -9,6 +9,7 @@ import { SYSTEM_SOURCES } from '../../../services/settings.ts';
 import { COMMAND_LEVEL_MAX } from '../../../../lib/contract/command-levels.ts';
 import type { ApiSettings } from '../../../http/runtime.ts';
 import { type TestApis, startTestApis } from '../../testing/test-api.ts';
+import { TestClock } from '../../testing/test-clock.ts';
 
 /** Request headers that authenticate a caller. */
 export type Credential = Readonly<Record<string, string>>;
@@ -35,9 +36,10 @@ export class IdentityFixture {
   readonly issuer: TestIssuer;
   readonly apis: TestApis;
   readonly admin: Credential;
+  readonly clock = new TestClock();
   readonly #folder = mkdtempSync(join(tmpdir(), 'confman-access-'));
   urls: readonly string[] = [];
-  /** Time by which the nodes' clocks are ahead. */
+  /** Time by which the nodes' clocks are ahead. It leaves the timers of waiting requests alone. */
   laterMs = 0;
 
   private constructor(issuer: TestIssuer, settings: Partial<ApiSettings>, level: number) {
@@ -55,7 +57,12 @@ export class IdentityFixture {
     this.apis = startTestApis({
       nodes: ['n1', 'n2'],
       settings: { oidc, trustedIssuersFile: join(this.#folder, 'issuers.json'), sessionMs: HOUR_MS, ...settings },
-      sources: { ...SYSTEM_SOURCES, wallMs: () => Date.now() + this.laterMs, monotonicMs: () => performance.now() + this.laterMs },
+      sources: {
+        ...SYSTEM_SOURCES,
+        after: this.clock.after,
+        wallMs: () => Date.now() + this.laterMs,
+        monotonicMs: () => this.clock.monotonicMs() + this.laterMs,
+      },
     });
     this.apis.cluster.append({
       level: 1,

@@ -1,8 +1,9 @@
-/** Checks of inheritance that run on nodes in one process, and on real ones with each log. */
+/** Checks of inheritance that run on nodes in one process, and on whole ones with each log. */
 import { expect } from 'vitest';
 import { SeededRandom } from '../../../../e2e/cluster/seeded-random.ts';
 import type { ConfmanClient } from '../../../../lib/client/create-client.ts';
 import type { Snapshot } from '../../../../lib/client/view/state.ts';
+import { IN_PROCESS, until } from '../../../../testing/harness/until.ts';
 import { routeTable } from '../../route-table.ts';
 
 export interface Caller {
@@ -84,7 +85,7 @@ export async function compareWithModel({ config, policies }: ConfmanClient, lagg
       // Whatever does not wait for the node has responded by then, with a wrong result.
       let hasResponded = false;
       void results.finally(() => (hasResponded = true));
-      await expect.poll(async () => hasResponded || (await lagging.waiters()) > 0, { interval: 5 }).toBe(true);
+      await until('a read waits', async () => hasResponded || (await lagging.waiters()) > 0, IN_PROCESS);
       await release();
       const merged = Object.fromEntries([...inherits, own].flatMap((namespace) => [...(model.get(namespace) ?? [])]));
       expect(await results, `step ${step}`).toEqual([merged, merged]);

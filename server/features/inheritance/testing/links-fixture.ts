@@ -1,9 +1,10 @@
-/** Three nodes in one process, on which `shared` is a source in a group of its own, and `shop` may link it. */
+/** Nodes in one process, on which `shared` is a source in a group of its own, and `shop` may link it. */
 import { beforeEach, onTestFinished } from 'vitest';
 import { type ConfmanClient, createClient } from '../../../../lib/client/create-client.ts';
 import type { ClientOptions } from '../../../../lib/client/types.ts';
 import type { CreateKeyRequest } from '../../../../lib/contract/schemas/access.ts';
 import { type ShardsFixture, shardsFixture } from '../../shards/testing/shards-fixture.ts';
+import type { TestApiOptions } from '../../testing/test-api.ts';
 
 export interface LinksFixture {
   readonly fixture: () => ShardsFixture;
@@ -12,8 +13,8 @@ export interface LinksFixture {
   readonly createKey: (request: Omit<CreateKeyRequest, 'name'>) => Promise<string>;
 }
 
-export function linksFixture(): LinksFixture {
-  const fixture = shardsFixture();
+export function linksFixture(nodeCount: 1 | 2 | 3 = 3, api: TestApiOptions = {}): LinksFixture {
+  const fixture = shardsFixture(() => ({ ...api, nodes: ['n1', 'n2', 'n3'].slice(0, nodeCount) }));
   const client = (key = fixture().apis.adminKey, node = 0, options: Partial<ClientOptions> = {}): ConfmanClient => {
     const created = createClient({ endpoints: [fixture().urls[node] ?? ''], key, onNotice: () => undefined, ...options });
     const subscribe = created.subscribe.bind(created);

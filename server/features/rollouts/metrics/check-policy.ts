@@ -1,13 +1,15 @@
 /** Runs the metrics of a policy when it is saved, so that a mistake shows before a rollout depends on it. */
-import { isFailing, longerBakeLines, metricText, windowOf } from '../../../../lib/contract/rollout-metrics.ts';
+import { QUEUE_LEVEL } from '../../../../lib/contract/command-levels.ts';
+import { isFailing, metricText, windowLines } from '../../../../lib/contract/rollout-metrics.ts';
 import type { PolicyContent, PolicyOf } from '../../../../lib/contract/policy.ts';
-import { type Metric, completePlan, includesMetric, planMs, rolloutInForce } from '../../../../lib/contract/rollouts.ts';
+import { type Metric, completePlan, includesMetric, rolloutInForce } from '../../../../lib/contract/rollouts.ts';
 import type { Call } from '../../../services/call.ts';
 import { ServiceError } from '../../../services/errors.ts';
+import { CLUSTER_GROUP } from '../../../services/routing/placement.ts';
 import { policyName } from '../../../services/rules/policy-names.ts';
 import { lostMetrics } from '../policy.ts';
 import type { RolloutServices } from '../runtime.ts';
-import { HAS_NO_RANGE, PROVES_NOTHING } from './findings.ts';
+import { PROVES_NOTHING } from './findings.ts';
 import { type Reading, isAbsent, isPassing, readMetric } from './prometheus.ts';
 import { NOBODY, usesInstances } from './query.ts';
 
@@ -28,7 +30,6 @@ function queryWarnings(metric: Metric, control: Reading | null): string[] {
   const warnings: string[] = [];
   if (control !== null && isPassing(metric, control))
     warnings.push(`the metric ${name} ${PROVES_NOTHING}: let it have no data then, without a final "or vector(0)"`);
-  if (planMs(windowOf(metric)) === 0) warnings.push(`the metric ${name} ${HAS_NO_RANGE}`);
   if (!/=~\s*["'`][^"'`]*\$instances\b/.test(query))
     warnings.push(`the metric ${name} has no matcher such as pod=~"$instances", so one canary may not show in it`);
   return warnings;
@@ -96,5 +97,6 @@ export async function checkMetrics(services: RolloutServices, call: Call, path: 
       warnings.push(`the metric ${name} has no effect, because ${policyName(inForce.requiredBy ?? path)} prescribes the plan`);
     return warnings;
   };
-  return [...(await Promise.all(metrics.map(check))).flat(), ...longerBakeLines({ bake, metrics })];
+  const hasWindows = services.engine.view(CLUSTER_GROUP).level >= QUEUE_LEVEL;
+  return [...(await Promise.all(metrics.map(check))).flat(), ...windowLines({ bake, metrics }, hasWindows)];
 }

@@ -1,20 +1,20 @@
 /** Turns the readings of each service into the verdict of a metric, and says what the metrics do not cover. Pure. */
-import { excessOf, isFailing, windowOf } from '../../../../lib/contract/rollout-metrics.ts';
-import { type Metric, planMs } from '../../../../lib/contract/rollouts.ts';
+import { excessOf, isFailing, windowGap } from '../../../../lib/contract/rollout-metrics.ts';
+import type { Metric } from '../../../../lib/contract/rollouts.ts';
 import { joinTruncated } from '../../../../lib/kernel/truncate.ts';
-import type { Reading } from './prometheus.ts';
+import type { Judgement } from './evidence.ts';
 import type { Summary } from './samples.ts';
 
 const NAMED_MAX = 10;
 export const PROVES_NOTHING = 'also passes when $instances matches nobody, so its pass proves nothing';
-export const HAS_NO_RANGE = 'has no range in h, m or s, such as [3m], so samples from before the candidate may let it pass';
+const EARLY_TEXTS = {
+  failing: 'that does not count yet, because its window may reach back before the candidate',
+  gap: 'data was missing, so the stage waits for a whole window',
+};
 
-export interface Finding {
+export interface Finding extends Judgement {
   /** Undefined for a query that cannot tell several services apart. */
   readonly service: string | undefined;
-  readonly reading: Reading;
-  /** Failing values since the last passing one. Missing data changes nothing. */
-  readonly failures: number;
   /** Whether the metric had no value for this service, neither at the start of the rollout nor since. */
   readonly isUnseen: boolean;
 }
@@ -28,7 +28,7 @@ export interface Round {
   readonly isVacuous: boolean;
   /** Whether it sees no affected service, but unaffected instances. */
   readonly isSkipped: boolean;
-  /** Whether its window reaches back before the latest acceptance. */
+  /** Whether some service has less than a whole window. */
   readonly isInWindow: boolean;
 }
 
@@ -45,7 +45,9 @@ export function summaryOf({ metric, findings, isVacuous, isSkipped }: Round): Su
   const gap = unseen.length === 0 ? undefined : `it does not cover ${namesOf(unseen)}`;
   if (isSkipped) return { value: null, problem: 'it sees only unaffected instances, and is skipped', isSkipped, warning: gap };
   if (worst.isUnseen) return worst.reading;
-  const warning = isVacuous && !isFailing(metric, worst.reading.value) ? `it ${PROVES_NOTHING}` : gap;
+  const fails = isFailing(metric, worst.reading.value);
+  const early = fails ? worst.early : findings.find((one) => one.early === 'gap' && worst.reading.value !== null)?.early;
+  const warning = isVacuous && !fails ? `it ${PROVES_NOTHING}` : early === undefined ? gap : EARLY_TEXTS[early];
   return { ...worst.reading, service: findings.length > 1 ? worst.service : undefined, warning };
 }
 
@@ -64,7 +66,7 @@ export function coverageWarning(services: readonly string[], mixed: readonly str
     const missing = findings.filter(({ service, reading }) => reading.value === null && (service === undefined || covered.has(service)));
     return missing.length === 0 ? [] : `${name} had no data for ${namesOf(missing.map(({ service }) => service ?? 'any service'))}`;
   });
-  for (const { metric, isSkipped } of rounds) if (!isSkipped && planMs(windowOf(metric)) === 0) gaps.push(`${metric.name} ${HAS_NO_RANGE}`);
+  gaps.push(...rounds.flatMap(({ metric, isSkipped }) => (isSkipped ? [] : (windowGap(metric) ?? []))));
   const doubtful = mixed.filter((service) => covered.has(service));
   if (doubtful.length > 0) gaps.push(`the metrics of ${namesOf(doubtful)} may include other services with the same host or instance name`);
   return [...(uncovered.length === 0 ? [] : [`not covered by any metric: ${namesOf(uncovered)}`]), ...gaps].join('; ') || undefined;

@@ -47,7 +47,7 @@ test.each([
   [vector(), null],
   [{ data: { result: [1, ''] } }, null],
   [{ data: { result: [{ values: [[1, '0']] }] } }, null],
-  [{ code: 422, error: 'duplicate series LABEL' }, null],
+  [{ code: 422, error: 'duplicate series {pod="LABEL"}' }, null],
   [{}, null],
 ])('%j has the value %s', async (body, value) => {
   respond = () => body;
@@ -131,17 +131,17 @@ test('a source is at least as strict as its consumer', async () => {
 });
 
 test.each([
-  ['0', [1, 2, 3, 4]],
-  ['0.5', [0, 0, 0, 1]],
-])('with the value %s before the rollout, high values count as %j', async (before, expected) => {
-  respond = (_, isPast) => vector(isPast ? before : '0.2');
-  const fleet = new Fleet(1, { bake: '30s' });
+  ['30s', 30],
+  ['1h', 300],
+  ['manual', 300],
+])('without a range and with the bake %s, high values count after %d s', async (bake, seconds) => {
+  const fleet = new Fleet(1, { bake });
   fleet.run(3);
-  const monitor = new MetricMonitor(prometheus, [{ ...METRIC, query: 'recorded:rate1m' }]);
+  const monitor = new MetricMonitor(null, [{ ...METRIC, query: 'recorded:rate1m' }], () => async () => ({ value: 0.2 }));
   const { head, instances, connected } = fleet;
-  for (const [at, failures] of expected.entries()) {
-    await monitor.poll(fleet.timers!, { head, instances, connected, nowMs: at * 10_000, wallMs: 0 });
-    expect(monitor.states[0]?.failures).toBe(failures);
+  for (let now = 0; now <= seconds; now += 10) {
+    await monitor.poll(fleet.timers!, { head, instances, connected, nowMs: now * 1000, wallMs: 0 });
+    expect(monitor.states[0]?.failures).toBe(Number(now === seconds));
   }
 });
 
@@ -154,6 +154,15 @@ test('an advance does not take one lost query after high values for missing data
   fleet.run(3);
   fleet.head = { ...fleet.head, advanced: true, waived: true };
   expect([fleet.run(60, withoutData(2)), fleet.run(5, withoutData(0))]).toEqual([null, 'publish']);
+});
+
+test('an advance does not take a lost query for missing data after a high value that did not count yet', () => {
+  const fleet = new Fleet(1, { metrics: [METRIC] });
+  fleet.run(3);
+  fleet.head = { ...fleet.head, advanced: true, waived: true };
+  const [state] = withoutData(0).metrics;
+  const samples = [{ value: 0.2, requestedMs: 0, wallMs: 0 }, ...state!.samples];
+  expect(fleet.run(60, { metrics: [{ ...state!, samples }] })).toBeNull();
 });
 
 test("the probe of a shared value needs no data of other services' metrics, but its stage does", () => {
@@ -182,6 +191,23 @@ test('a manual bake lasts for the window of its query, however early it is advan
   }
 });
 
+test.each([
+  [vector('NaN'), 'passed'],
+  [vector('0', 'NaN'), 'passed'],
+  [vector(), 'pending'],
+  [{ code: 503 }, 'pending'],
+])('after %j within its window, a passing value is %s', async (body, verdict) => {
+  const fleet = new Fleet(1);
+  fleet.run(3);
+  const monitor = new MetricMonitor(prometheus, [{ ...METRIC, query: 'rate(e[20s])' }]);
+  const { head, instances, connected } = fleet;
+  for (const at of [0, 1, 2]) {
+    respond = () => (at === 1 ? body : vector('0'));
+    await monitor.poll(fleet.timers!, { head, instances, connected, nowMs: at * 10_000, wallMs: 0 });
+  }
+  expect(verdictOf(monitor.states[0]!, 0)).toBe(verdict);
+});
+
 /** Polls once for each entry, which has the values by instance. Two services of one instance are affected, and `idle0` is not. */
 async function judge(
   rounds: readonly Record<string, string>[],
@@ -196,8 +222,8 @@ async function judge(
   fleet.run(5);
   const monitor = new MetricMonitor(prometheus, [{ ...METRIC, query }]);
   const { head, instances, connected } = fleet;
-  // The first poll begins the window.
-  for (const [at, now] of [{}, ...rounds].entries()) {
+  // The first poll begins the window, so its values do not count.
+  for (const [at, now] of [...rounds.slice(0, 1), ...rounds].entries()) {
     respond = (sent, isPast) =>
       vector(
         ...Object.entries(isPast ? past : now)
@@ -232,6 +258,22 @@ test('a service that a metric has never seen is named, and one whose data has en
   expect(await judge([{ cart: '0' }], { pay: '0' })).toMatchObject({ verdict: 'no-data' });
 });
 
+test('a service that a metric has never seen does not start the window again', async () => {
+  const rounds: Record<string, string>[] = [{ cart: '0' }, { cart: '0', pay: 'NaN' }, { cart: '0' }];
+  expect(await judge(rounds)).toMatchObject({ verdict: 'passed', warning: 'not covered by any metric: pay' });
+});
+
+test('a stage that waits for a window after its bake names the metric and the window', () => {
+  const metric = { ...METRIC, query: 'rate(e[15s] offset 1m)' };
+  const fleet = new Fleet(1, { metrics: [metric] });
+  const waitingAfter = (requestedMs: number) => {
+    fleet.run(600, { metrics: [{ ...metric, failures: 0, samples: [{ value: 0, isEarly: true, requestedMs, wallMs: 0 }] }] });
+    return fleet.timers?.waiting;
+  };
+  expect(waitingAfter(0)).toBe('waiting for the metrics to confirm');
+  expect(waitingAfter(Infinity)).toBe('waiting until the metric errors has had data for its whole window of 1m15s');
+});
+
 test('a metric is skipped only if it sees an unaffected service, and no other', async () => {
   expect(await judge([{ idle: '0.5' }])).toMatchObject({ verdict: 'passed', warning: 'not covered by any metric: cart, pay' });
   expect(await judge([{ idle: '0' }], { cart: '0' })).toMatchObject({ verdict: 'no-data' });
@@ -244,6 +286,12 @@ test('a metric that has series of an idle service is not skipped', async () => {
 
 test('the pass of a query without a range is qualified', async () => {
   expect((await judge([{ cart: '0', pay: '0' }], {}, undefined, METRIC.query)).warning).toMatch(/^errors has no range/);
+});
+
+test('the pass of a query with a fixed time is qualified, and that of one with a baseline is not', async () => {
+  const warningOf = async (modifier: string) =>
+    (await judge([{ cart: '0', pay: '0' }], {}, undefined, `rate(${METRIC.query}[5s]) / rate(e[5s] ${modifier})`)).warning;
+  expect([await warningOf('@ 5'), await warningOf('offset 1d')]).toEqual([expect.stringContaining('unknown length'), undefined]);
 });
 
 test('a service whose instances have all left is not covered', async () => {
@@ -273,7 +321,7 @@ test('a failed control query is no data, and is named as the cause', async () =>
 test('a query that passes for nobody is named at saving, in the verdict and in the audit log', async () => {
   const env = await prepared();
   const { text: saved } = await save(env, { rollout: RULE });
-  expect(saved).toMatch(/proves nothing.*has no range/);
+  expect(saved).toMatch(/proves nothing.*the metric errors has no range/);
   await env.connect();
   await env.start({});
   const { status } = await env.until({ state: 'published' }, 'accepted');

@@ -1,10 +1,11 @@
 /** Queries the metrics of one rollout, once for each service that runs its candidate. */
 import { UNNAMED_SERVICE } from '../../../../lib/contract/instances.ts';
-import { effectiveBake, isFailing, windowOf } from '../../../../lib/contract/rollout-metrics.ts';
-import { METRIC_INTERVAL_MS, type Metric, planMs } from '../../../../lib/contract/rollouts.ts';
+import { isFailing } from '../../../../lib/contract/rollout-metrics.ts';
+import { METRIC_INTERVAL_MS, type Metric } from '../../../../lib/contract/rollouts.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import type { PrometheusSettings } from '../../../services/settings.ts';
 import type { Observation, Timers } from '../observation.ts';
+import { type Evidence, judge, settledMembers, windowsOf } from './evidence.ts';
 import { type Finding, type Round, coverageWarning, summaryOf } from './findings.ts';
 import { type Reading, isAbsent, isPassing } from './prometheus.ts';
 import { NOBODY, usesInstances, withHosts } from './query.ts';
@@ -13,10 +14,12 @@ import { type MetricState, withSample } from './samples.ts';
 
 type View = Pick<Observation, 'head' | 'instances' | 'connected' | 'nowMs' | 'wallMs'>;
 type Member = Readonly<{ name: string; service?: string | undefined }>;
+/** `sinceMs`: when this driver first saw that it runs the candidate. */
+type Accepted = Member & { readonly sinceMs: number };
 
-/** The names with which a query runs. */
+/** Those for whom a query runs. */
 interface Target extends Pick<Finding, 'service'> {
-  readonly instances: readonly string[];
+  readonly members: readonly Accepted[];
   readonly others: readonly string[];
 }
 
@@ -24,12 +27,11 @@ const namesOf = (members: readonly Member[] = []): readonly string[] => members.
 const serviceOf = ({ service = UNNAMED_SERVICE }: Member): string => service;
 const hasSeries = (reading: Reading): boolean => reading.value !== null || reading.kind === 'nan';
 
-function targetsOf({ query }: Metric, accepted: readonly Member[], { instances, connected }: View): readonly Target[] {
+function targetsOf({ query }: Metric, accepted: readonly Accepted[], { instances, connected }: View): readonly Target[] {
   const unselected = connected.filter(({ instance }) => !instances.has(instance));
   const [services, others] = [groupBy(accepted, serviceOf), groupBy(unselected, serviceOf)];
-  if (services.size > 1 && !usesInstances(query))
-    return [{ service: undefined, instances: namesOf(accepted), others: namesOf(unselected) }];
-  return [...services].map(([service, members]) => ({ service, instances: namesOf(members), others: namesOf(others.get(service)) }));
+  if (services.size > 1 && !usesInstances(query)) return [{ service: undefined, members: accepted, others: namesOf(unselected) }];
+  return [...services].map(([service, members]) => ({ service, members, others: namesOf(others.get(service)) }));
 }
 
 /** Includes services whose selected instances have all left, because the publication reaches their successors. */
@@ -62,16 +64,18 @@ export class MetricMonitor {
   states: readonly MetricState[];
   /** What `states` do not prove. */
   warning: string | undefined;
-  readonly #server: PrometheusSettings | null;
+  readonly #newReader: () => Reader;
   #dueMs = -Infinity;
-  #accepted: ReadonlySet<string> = new Set();
-  /** When the queries last gained an instance. */
-  #grownMs = 0;
-  /** `Finding.failures` by metric and service, once the metric has seen that service. */
-  readonly #failures = new Map<string, number>();
+  #polledMs = -Infinity;
+  /** Since when this driver has observed the rollout without a break. */
+  #watchedMs = 0;
+  /** By instance. */
+  #accepted: ReadonlyMap<string, Accepted> = new Map();
+  /** By metric and service. */
+  readonly #evidence = new Map<string, Evidence>();
 
-  constructor(server: PrometheusSettings | null, metrics: readonly Metric[] = []) {
-    this.#server = server;
+  constructor(server: PrometheusSettings | null, metrics: readonly Metric[] = [], readerOf: typeof roundReader = roundReader) {
+    this.#newReader = () => readerOf(server);
     this.states = metrics.map((metric) => ({ ...metric, samples: [], failures: 0 }));
   }
 
@@ -79,14 +83,18 @@ export class MetricMonitor {
   async poll({ active }: Timers, view: View): Promise<void> {
     const { head, instances, nowMs, wallMs } = view;
     if (this.states.length === 0) return;
-    const accepted = [...active.values()].flatMap(({ instance, hasAccepted }) => (hasAccepted ? (instances.get(instance) ?? []) : []));
-    if (accepted.some(({ instance }) => !this.#accepted.has(instance))) this.#grownMs = nowMs;
-    this.#accepted = new Set(accepted.map(({ instance }) => instance));
+    if (nowMs - this.#polledMs > METRIC_INTERVAL_MS) this.#watchedMs = nowMs;
+    this.#polledMs = nowMs;
+    const rows = [...active.values()].flatMap(({ instance, hasAccepted }) => (hasAccepted ? (instances.get(instance) ?? []) : []));
+    this.#accepted = new Map(
+      rows.map(({ instance, name, service }) => [instance, this.#accepted.get(instance) ?? { name, service, sinceMs: nowMs }]),
+    );
+    const accepted = [...this.#accepted.values()];
     if (accepted.length === 0 || nowMs < this.#dueMs) return;
     this.#dueMs = Infinity;
     const affected = affectedServices(accepted, view);
     const mixed = this.states.some(({ query }) => usesInstances(query)) ? mixedServices(accepted, view) : [];
-    const read = roundReader(this.#server);
+    const read = this.#newReader();
     const rounds = await Promise.all(this.states.map(async (state) => ({ state, ...(await this.#query(read, state, accepted, view)) })));
     this.states = rounds.map((round) => {
       const isEarly = round.isInWindow && !(head.advanced && head.waived === true);
@@ -97,14 +105,10 @@ export class MetricMonitor {
     this.#dueMs = nowMs + METRIC_INTERVAL_MS;
   }
 
-  async #query(read: Reader, metric: Metric, accepted: readonly Member[], view: View): Promise<Round> {
-    const { plan, advanced, startedMs } = view.head;
-    const ageMs = view.nowMs - this.#grownMs;
-    const isInWindow = ageMs < planMs(windowOf(metric));
-    const isBaking = plan.bake === 'manual' ? isInWindow || !advanced : ageMs < planMs(effectiveBake(plan));
+  async #query(read: Reader, metric: Metric, accepted: readonly Accepted[], view: View): Promise<Round> {
     const [control, measured] = await Promise.all([
       usesInstances(metric.query) ? read(metric, NOBODY) : null,
-      Promise.all(targetsOf(metric, accepted, view).map(async (target) => this.#measure(read, metric, target, startedMs, isBaking))),
+      Promise.all(targetsOf(metric, accepted, view).map(async (target) => this.#measure(read, metric, target, view))),
     ]);
     // Without a response to the control query, nobody knows what a pass is worth.
     const isUntested = control?.value === null && !isAbsent(control);
@@ -112,26 +116,26 @@ export class MetricMonitor {
     const findings = measured.map((one) => (untested !== null && isPassing(metric, one.reading) ? { ...one, reading: untested } : one));
     const isSkipped =
       findings.every(({ isUnseen, reading }) => isUnseen && !hasSeries(reading)) && (await seesUnaffected(read, metric, view));
+    const isInWindow = findings.some(({ isWhole }) => !isWhole);
     return { metric, findings, isVacuous: control !== null && isPassing(metric, control), isSkipped, isInWindow };
   }
 
-  /** The past comes from Prometheus, so that a new leader knows it too. */
-  async #measure(read: Reader, metric: Metric, target: Target, startedMs: number, isBaking: boolean): Promise<Finding> {
-    const { service, instances, others } = target;
+  async #measure(read: Reader, metric: Metric, { service, members, others }: Target, { head, nowMs }: View): Promise<Finding> {
     const key = `${metric.name} ${service}`;
-    const before = this.#failures.get(key);
-    const reading = await read(metric, target);
-    if (reading.value === null) {
-      // If the service had data before, the candidate may be the reason why it has none now.
-      const whole = { instances: [...instances, ...others], others: null };
-      const isUnseen = before === undefined && isAbsent(reading) && isAbsent(await read(metric, whole, startedMs));
-      return { service, reading, failures: before ?? 0, isUnseen };
-    }
-    const fails = isFailing(metric, reading.value);
-    // If the metric failed before the rollout, the candidate may be its fix.
-    const isExcused = fails && isBaking && isFailing(metric, (await read(metric, target, startedMs)).value);
-    const failures = fails ? (before ?? 0) + Number(!isExcused) : 0;
-    this.#failures.set(key, failures);
-    return { service, reading, failures, isUnseen: false };
+    const [before, watchedMs] = [this.#evidence.get(key), this.#watchedMs];
+    const { windowMs, settleMs } = windowsOf(metric, head.plan);
+    const instances = namesOf(members);
+    const all = await read(metric, { instances, others });
+    // If the service had data before, the candidate may be the reason why it has none now. Prometheus knows that past, also for a new leader.
+    const whole = { instances: [...instances, ...others], others: null };
+    const isUnseen = before?.hasHadValue !== true && isAbsent(all) && isAbsent(await read(metric, whole, head.startedMs));
+    const old = namesOf(settledMembers(members, nowMs - settleMs));
+    // Otherwise a stage that keeps gaining instances could never fail.
+    const asksAgain = old.length > 0 && isFailing(metric, all.value) && usesInstances(metric.query);
+    const settled = old.length === members.length ? all : asksAgain ? await read(metric, { instances: old, others }) : null;
+    const startMs = members.reduce((latest, { sinceMs }) => Math.max(latest, sinceMs), watchedMs);
+    const [evidence, judgement] = judge(metric, before, { all, settled, isUnseen, nowMs, startMs, windowMs });
+    this.#evidence.set(key, evidence);
+    return { ...judgement, service, isUnseen };
   }
 }

@@ -1,4 +1,5 @@
 /** Fills in `$instances` and `$others` of a PromQL query. Pure. */
+import { COMMENT_OR_STRING } from '../../../../lib/contract/query-window.ts';
 
 /** The names for each placeholder; null matches every name. */
 export type Fleet = Readonly<Record<'instances' | 'others', readonly string[] | null>>;
@@ -7,7 +8,6 @@ export type Fleet = Readonly<Record<'instances' | 'others', readonly string[] | 
 export const NOBODY: Fleet = { instances: [], others: null };
 
 const QUERY_CHARS_MAX = 1024 * 1024;
-const COMMENT_OR_STRING = /#.*|"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|`[^`]*`/g;
 const PLACEHOLDER = /\$(instances|others)\b/g;
 
 /** A client's default name is `host/pid`, and labels usually have only the host. */

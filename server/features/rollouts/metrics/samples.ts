@@ -16,7 +16,7 @@ export type Summary = Reading & {
   readonly isSkipped?: boolean;
 };
 
-/** `isEarly`: the window of the query reaches back before the candidate, so a passing value cannot end the stage. */
+/** `isEarly`: the value is of part of a window, so it cannot end the stage. */
 type Sample = Summary & { readonly requestedMs: MonotonicMs; readonly wallMs: WallMs; readonly isEarly?: boolean };
 
 export interface MetricState extends Metric {
@@ -36,6 +36,11 @@ export function verdictOf(state: MetricState, bakeEndMs: number): 'pending' | 'p
   if (last === undefined || last.requestedMs < bakeEndMs) return 'pending';
   if (last.value === null && last.isSkipped !== true) return 'no-data';
   return isFailing(state, last.value) ? 'exceeded' : last.isEarly === true ? 'pending' : 'passed';
+}
+
+/** Whether the last value before the missing data has failed, also if that did not count yet. */
+export function hasFailedLast(state: MetricState): boolean {
+  return state.failures > 0 || isFailing(state, state.samples.findLast(({ value }) => value !== null)?.value ?? null);
 }
 
 export function latestText(state: MetricState): string {

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { PermitAgent } from './agent.ts';
 import type { SwitchRequest, Batch, BatchResponse } from './messages.ts';
 
@@ -68,4 +68,31 @@ test('names the namespaces of an instance that begins and stops to wait', async 
   });
   stopping.abort();
   expect(changed).toEqual([layers, layers]);
+});
+
+test('an instance is listed between two requests for its permit, until the next one is overdue', async () => {
+  vi.useFakeTimers();
+  const stopping = new AbortController();
+  onTestFinished(() => {
+    stopping.abort();
+    vi.useRealTimers();
+  });
+  const agent = new PermitAgent({
+    id: 'n1',
+    hasLeader: () => true,
+    isHeld: () => false,
+    monotonicMs: () => 0,
+    openMax: 10,
+    stopping: stopping.signal,
+    send: ({ asks }) => Promise.resolve({ epoch: 'e', verdicts: asks.map(([id]) => [id, 'waiting']) }),
+    onChange: () => undefined,
+  });
+  const instance = { instance: 'i', name: 'web-1', callerId: 'k', service: 'web' };
+  const switchRequest = { ...instance, values: 'new', claims: [], status: 'waiting', sequence: 1 } as const;
+  const claims = () => Promise.resolve([]);
+  const state = agent.request({ switchRequest, waitMs: 300, signal: stopping.signal, returning: [], subject: '', claims });
+  await vi.advanceTimersByTimeAsync(300);
+  expect([await state, agent.waiting.length]).toEqual(['waiting', 1]);
+  await vi.advanceTimersByTimeAsync(1000);
+  expect(agent.waiting).toEqual([]);
 });

@@ -342,3 +342,49 @@ test.each([
   fleet.say([0], 'proven', { healthyMs: 400_000 });
   expect(fleet.coordinator.holds).toMatchObject([{ isProven }]);
 });
+
+test('a hold outlasts a candidate that overrides its key', () => {
+  const fleet = new Fleet('write', 2);
+  fleet.say([0], 'failed');
+  fleet.say([0], 'proven', { values: 'candidate', healthyMs: 400_000, ...mode('candidate') });
+  expect(fleet.coordinator.holds).toMatchObject([{ isProven: false }]);
+});
+
+test('a write to another key uncovers no held values', () => {
+  const fleet = new Fleet('write', 2);
+  for (const status of ['failed', 'stopped'] as const) fleet.say([0], status);
+  fleet.say([1], 'requested', { values: 'newer', revisions: [change('mode'), change('banner')] });
+  expect(fleet.in('held')).toEqual([1]);
+});
+
+test('a rollback that has worked on one host is not held by a sick one', () => {
+  const fleet = new Fleet('rollback', 8);
+  fleet.say([1], 'healthy', { values: 'of-another-host' });
+  fleet.say([0], 'failed');
+  expect(fleet.causes).toEqual([]);
+});
+
+test('a candidate on one instance does not cancel the healthy return of another', () => {
+  const fleet = new Fleet('rollback', 8);
+  fleet.say([5], 'switching', { values: 'candidate', claims: [claim('candidate')] });
+  fleet.say([1], 'healthy');
+  fleet.say([5], 'switching');
+  fleet.say([0], 'failed');
+  expect(fleet.causes).toEqual([]);
+});
+
+test('until a service is counted, the tickets of its killed processes raise no limit', () => {
+  const fleet = new Fleet('rollback', 0);
+  fleet.say(range(8), 'requested', { claims: [claim('rollback', 'uncounted')] });
+  expect(fleet.in('granted')).toEqual([0]);
+});
+
+test('a restarted process that dies silently is not down beside its successor', () => {
+  const fleet = new Fleet('rollback', 0);
+  const down = () => fleet.coordinator.conditions(() => true).map(({ process }) => process);
+  fleet.say([0], 'stopped', DOWN);
+  for (const status of ['unready', 'ready'] as const) fleet.say([1], status, { ...DOWN, name: 'web-0' });
+  expect(down()).toEqual(['i1']);
+  fleet.say([2], 'unready', { ...DOWN, name: 'web-0' });
+  expect(down()).toEqual(['i2']);
+});

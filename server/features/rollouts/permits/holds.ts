@@ -1,7 +1,7 @@
 /** What a hold stops and what proves it wrong, and the holds that a coordinator knows. Pure. */
 import {
-  RELEASED_HELD_KEYS_MAX,
-  RELEASED_REVISIONS_MAX,
+  HELD_KEYS_MAX_V06,
+  REVISIONS_MAX_V06,
   BLAME_MS,
   HELD_KEYS_MAX,
   type HoldCause,
@@ -38,8 +38,8 @@ export function concerns(hold: Hold, { service, layers, claims }: SwitchRequest)
 
 /** Whether a request has as many revisions as its client can name. */
 function isFull(revisions: SwitchRequest['revisions'] = []): boolean {
-  if (revisions.length !== RELEASED_REVISIONS_MAX) return revisions.length === REVISIONS_MAX;
-  return revisions.filter(({ previous }) => previous !== undefined).length <= RELEASED_HELD_KEYS_MAX;
+  if (revisions.length !== REVISIONS_MAX_V06) return revisions.length === REVISIONS_MAX;
+  return revisions.filter(({ previous }) => previous !== undefined).length <= HELD_KEYS_MAX_V06;
 }
 
 /** Every decision compares the waiting requests with the holds again, and both may have thousands of keys. */
@@ -92,7 +92,7 @@ export function isContained(hold: Hold, request: SwitchRequest): boolean {
 /** Whether a client may have left out changes. It gives each namespace an equal share of its limit. */
 function mayBeTruncated(changed: NonNullable<SwitchRequest['revisions']>): boolean {
   const layers = [...groupBy(changed, ({ namespace }) => namespace).values()];
-  const shares = new Set([RELEASED_HELD_KEYS_MAX, HELD_KEYS_MAX].map((max) => Math.max(1, Math.floor(max / layers.length))));
+  const shares = new Set([HELD_KEYS_MAX_V06, HELD_KEYS_MAX].map((max) => Math.max(1, Math.floor(max / layers.length))));
   return layers.some(({ length }) => shares.has(length));
 }
 

@@ -66,7 +66,11 @@ export class RestartNode {
   readonly #callNode: <T>(node: string, method: keyof RestartNode['methods'], payload: object, timeoutMs: number) => Promise<T | null>;
   readonly #onChange: (namespace: string) => void;
   #applied: { readonly commonIndex: number; readonly holds: readonly HoldRow[] } = { commonIndex: -1, holds: [] };
-  #obstacles: { readonly untilMs: number; readonly response: Promise<readonly Obstacle[] | null> } | null = null;
+  #obstacles: {
+    readonly holds: readonly HoldRow[];
+    readonly untilMs: number;
+    readonly response: Promise<readonly Obstacle[] | null>;
+  } | null = null;
 
   /** @param onChange called with the namespaces and sources of an instance whose condition has changed */
   constructor(
@@ -125,12 +129,12 @@ export class RestartNode {
     const holds = this.#allHolds();
     if (holds.length === 0 && rules.pacing(write.namespace, write.keys) === null) return [];
     const { leader, level } = this.#engine.view(CLUSTER_GROUP);
-    if (leader === null || level < HELD_KEYS_LEVEL) return warningsOf(rules, write, holds, []);
-    if (this.#obstacles === null || this.#obstacles.untilMs <= sources.monotonicMs()) {
+    if (leader === null || level < HELD_KEYS_LEVEL) return warningsOf(rules, write, holds, null);
+    if (this.#obstacles?.holds !== holds || this.#obstacles.untilMs <= sources.monotonicMs()) {
       const response = this.#callNode<Obstacle[]>(leader.node, 'OBSTACLES', {}, OBSTACLES_MS.timeout);
-      this.#obstacles = { untilMs: sources.monotonicMs() + OBSTACLES_MS.shared, response };
+      this.#obstacles = { holds, untilMs: sources.monotonicMs() + OBSTACLES_MS.shared, response };
     }
-    return warningsOf(rules, write, holds, (await this.#obstacles.response) ?? []);
+    return warningsOf(rules, write, holds, await this.#obstacles.response);
   }
 
   /** For metrics. */

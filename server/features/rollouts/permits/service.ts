@@ -1,11 +1,11 @@
 /** Takes the requests of instances for permits, describes restarts to users, and releases holds. */
 import { CHANGES_LEVEL, SERVICES_LEVEL } from '../../../../lib/contract/command-levels.ts';
-import { RELEASED_REVISIONS_MAX, CONTAINS_MAX, DIGEST, PERMIT_POLL_MS, holdStatus } from '../../../../lib/contract/restarts.ts';
+import { REVISIONS_MAX_V06, CONTAINS_MAX, DIGEST, PERMIT_POLL_MS, holdStatus } from '../../../../lib/contract/restarts.ts';
 import type { Permit, PermitRequest, Released, RestartHold, Restarts, SourceRestarts } from '../../../../lib/contract/schemas/restarts.ts';
 import type { Call, WriteCall, WriteResult } from '../../../services/call.ts';
 import { ServiceError } from '../../../services/errors.ts';
 import { requireNamespace, requireRight } from '../../../services/guards.ts';
-import { waitForLevel } from '../../../services/levels.ts';
+import { waitForLevel, whenLevelRises } from '../../../services/levels.ts';
 import { CLUSTER_GROUP } from '../../../services/routing/placement.ts';
 import { requireSubscriber } from '../../../services/rules/links.ts';
 import { timeOf } from '../../../services/rows.ts';
@@ -50,8 +50,8 @@ export async function requestPermit(
   const { status } = request;
   for (const { namespace } of namespaces) requireSubscriber(services, call, namespace);
   // The coordinator may still be a node of 0.6.0. Clients then name fewer.
-  if ((request.revisions?.length ?? 0) > RELEASED_REVISIONS_MAX && services.engine.view(CLUSTER_GROUP).level < CHANGES_LEVEL)
-    throw new ServiceError('invalid-body', `a request has at most ${RELEASED_REVISIONS_MAX} revisions until every node is upgraded`);
+  if ((request.revisions?.length ?? 0) > REVISIONS_MAX_V06 && services.engine.view(CLUSTER_GROUP).level < CHANGES_LEVEL)
+    throw new ServiceError('invalid-body', `a request has at most ${REVISIONS_MAX_V06} revisions until every node is upgraded`);
   if (status === 'stopped' && request.failure === undefined)
     for (const { namespace } of namespaces) services.instances.recordStop([namespace, ...services.rules.sources(namespace)], instance);
   const layers = [...new Set(namespaces.flatMap(({ namespace }) => [namespace, ...services.rules.sources(namespace)]))];
@@ -78,11 +78,34 @@ export async function requestPermit(
   return { state, ...details };
 }
 
-async function describeHolds(services: RolloutServices, call: Call, rows: readonly HoldRow[]): Promise<RestartHold[]> {
-  const undos = await Promise.all(rows.slice(0, UNDOS_MAX).map(async (row) => undoCommand(services, call, row.namespace, row.keys)));
+type Conditions = Omit<Restarts, 'holds'>;
+
+/** Whether a hold stops nobody, and nothing speaks against its values at present. */
+async function isIdle(services: RolloutServices, call: Call, { namespace, service }: HoldRow, conditions: Conditions): Promise<boolean> {
+  const { instances, unavailable = [], missing } = conditions;
+  const affected = [...instances, ...unavailable.filter(({ state }) => state !== 'switching')];
+  const isTruncated = Math.max(instances.length, unavailable.length) >= LISTED_MAX;
+  if (missing.length > 0 || isTruncated || affected.some((one) => one.namespace === namespace)) return false;
+  // The values may have ended all instances. Those of a consumer have services such as `web@shop/prod`.
+  const { connected } = await services.instances.census(call, { namespace, id: null });
+  return connected.some((one) => one.service === service || one.service.startsWith(`${service}@`));
+}
+
+async function describeHolds(
+  services: RolloutServices,
+  call: Call,
+  rows: readonly HoldRow[],
+  conditions: Conditions,
+): Promise<RestartHold[]> {
+  const advice = await Promise.all(
+    rows.slice(0, UNDOS_MAX).map(async (row) => ({
+      undo: await undoCommand(services, call, row.namespace, row.keys),
+      idle: (await isIdle(services, call, row, conditions)) || undefined,
+    })),
+  );
   return rows.slice(0, LISTED_MAX).map((row, at) => {
     const { namespace, service, kind, name: instance, cause, failure, keys, sinceMs } = row;
-    const texts = { undo: undos[at], status: holdStatus(row), since: timeOf(sinceMs) };
+    const texts = { ...advice[at], status: holdStatus(row), since: timeOf(sinceMs) };
     return { namespace, service, kind, instance, cause, failure: failure ?? undefined, keys, ...texts };
   });
 }
@@ -98,7 +121,7 @@ export async function getRestarts(services: RolloutServices, call: Call, namespa
     namespace === null ? [] : restartsOfSources(services, call, namespace),
   ]);
   return {
-    holds: await describeHolds(services, call, restarts.holds(selector)),
+    holds: await describeHolds(services, call, restarts.holds(selector), conditions),
     ...conditions,
     sources: sources.length === 0 ? undefined : sources,
   };
@@ -112,7 +135,7 @@ export async function releaseHolds(
 ): Promise<WriteResult<Released>> {
   requireNamespace(call.principal, 'write', namespace);
   if (!(await waitForLevel(services, call, CLUSTER_GROUP, SERVICES_LEVEL)))
-    throw new ServiceError('level-too-low', 'restarts are paced and held only once every member runs this version');
+    throw new ServiceError('level-too-low', `restarts are paced and held only ${await whenLevelRises(services)}`);
   const body = {
     type: 'release-restarts',
     holds: { namespace, service, values: null },
@@ -139,7 +162,7 @@ async function restartsOfSources(services: RolloutServices, call: Call, consumer
     ...sources.map(async (namespace) => {
       const selector = { namespace, scope: null };
       const [selection, conditions] = await Promise.all([selections.current(namespace).catch(() => null), restarts.gather(selector)]);
-      const holds = await describeHolds(services, call, restarts.holds(selector));
+      const holds = await describeHolds(services, call, restarts.holds(selector), conditions);
       return { namespace, rollout: selection?.rollout, holds, conditions: conditions.instances };
     }),
   ]);
@@ -153,7 +176,7 @@ async function restartsOfSources(services: RolloutServices, call: Call, consumer
         namespace,
         rollout: isActive(rollout?.head.state) ? (rollout?.number ?? null) : null,
         heldServices: [...new Set(consumerHolds.map(({ service }) => service))],
-        holds: consumerHolds.map(({ service, keys, undo }) => ({ service, keys, undo })),
+        holds: consumerHolds.map(({ service, keys, undo, idle }) => ({ service, keys, undo, idle })),
         failed: [...new Set(consumerHolds.map(({ instance }) => instance))].filter((name) => names.has(name)),
         instances: conditions.filter(({ name }) => names.has(name)),
       };

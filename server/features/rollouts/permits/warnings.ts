@@ -9,13 +9,22 @@ import type { Hold } from '../../../state/types.ts';
 import { holdId } from './holds.ts';
 import type { Obstacle } from './messages.ts';
 
-export function warningsOf(rules: Services['rules'], write: DirectWrite, holds: readonly Hold[], obstacles: readonly Obstacle[]): string[] {
+/** @param known null if the coordinator has not responded, so that any hold may stop an instance */
+export function warningsOf(
+  rules: Services['rules'],
+  write: DirectWrite,
+  holds: readonly Hold[],
+  known: readonly Obstacle[] | null,
+): string[] {
+  const obstacles = known ?? [];
   const { namespace, keys, scope } = write;
   const reached = [namespace, ...rules.consumers(namespace)];
   const stopping = new Set(obstacles.flatMap((one) => (reached.includes(one.namespace) ? one.holds : [])));
+  const inUse = new Set(obstacles.flatMap((one) => one.holds));
   const written = new Set(keys);
   const fixed = holds.filter((hold) => hold.namespace === namespace && hold.keys?.some(({ key }) => written.has(key)) === true);
   const lasting = holds
+    .filter((hold) => known === null || inUse.has(holdId(hold)))
     .filter((hold) => reached.includes(hold.namespace) || stopping.has(holdId(hold)))
     .filter((hold) => !fixed.some(({ service, values }) => service === hold.service && values === hold.values));
   const max = rules.pacing(namespace, keys);

@@ -1,11 +1,11 @@
 /** A test cluster that drives rollouts, with instances that speak the protocol directly. */
 import { afterEach, expect, vi } from 'vitest';
 import type { Rollout } from '../../../../lib/contract/schemas/rollouts.ts';
-import { SYSTEM_SOURCES } from '../../../services/settings.ts';
 import { type TestNamespace, put, reviewFixture } from '../../change-requests/testing/review-fixture.ts';
 import { EventReader } from '../../../http/testing/sse.ts';
 import { uniqueName } from '../../../http/testing/suite-api.ts';
 import type { TestApiOptions } from '../../testing/test-api.ts';
+import { TestClock } from '../../testing/test-clock.ts';
 
 /** A namespace with the entry `a=0`, and request 1, which sets it to 1. */
 export class RolloutFixture {
@@ -31,6 +31,20 @@ export class RolloutFixture {
     this.streams.set(id, await EventReader.open(url, { ...this.headers(id, who), ...declared }));
     expect(await this.next(id)).toEqual({ id: null });
     return id;
+  }
+
+  /** Connects an instance of a consumer, which resolves inherited values. */
+  async connectThrough(consumer: RolloutFixture): Promise<string> {
+    const id = uniqueName('instance');
+    const url = `${this.ns.fixture.urls[1]}/api/v1/watch?namespace=${this.ns.name}&via=${consumer.ns.name}&subtree=false&values=true`;
+    this.streams.set(id, await EventReader.open(url, this.headers(id)));
+    await this.next(id);
+    return id;
+  }
+
+  disconnect(instance: string): void {
+    this.streams.get(instance)?.close();
+    this.streams.delete(instance);
   }
 
   /** Data of the next event other than a bookmark. */
@@ -67,23 +81,20 @@ export class RolloutFixture {
       expect(rollout).toMatchObject(expected);
       return rollout;
     };
-    return vi.waitFor(check, { timeout: 30_000, interval: 100 });
+    // Real clients report on their own clock, and must not seem silent.
+    return vi.waitFor(check, { timeout: 30_000, interval: this.streams.size > 0 ? 5 : 100 });
   }
 }
 
 /** Call at the top of a test file. */
-export function rolloutFixture(options: TestApiOptions = {}): (policy?: object) => Promise<RolloutFixture> {
-  let skippedMs = 0;
-  const reviewed = reviewFixture({
-    ...options,
-    runsJobs: true,
-    sources: { ...SYSTEM_SOURCES, monotonicMs: () => performance.now() + skippedMs },
-  });
+export function rolloutFixture(options: TestApiOptions = {}, level?: number): (policy?: object) => Promise<RolloutFixture> {
+  const clock = new TestClock();
+  const reviewed = reviewFixture({ ...options, runsJobs: true, sources: clock }, level);
   const fixtures: RolloutFixture[] = [];
   afterEach(async () => {
     for (const { streams, ns } of fixtures.splice(0)) {
       for (const stream of streams.values()) stream.close();
-      await ns.act('root', '1/close');
+      for (const number of await ns.listed('root', '?state=open')) await ns.act('root', `${number}/close`);
     }
   });
   return async (policy = {}) => {
@@ -91,7 +102,7 @@ export function rolloutFixture(options: TestApiOptions = {}): (policy?: object) 
     await ns.fixture.api.put(`${ns.path}/config/a`, { value: '0' });
     await ns.setPolicy(policy);
     await ns.propose('ann', [put('a', '1')]);
-    const fixture = new RolloutFixture(ns, (ms) => void (skippedMs += ms));
+    const fixture = new RolloutFixture(ns, (ms) => clock.skip(ms));
     fixtures.push(fixture);
     return fixture;
   };

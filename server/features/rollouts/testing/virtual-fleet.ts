@@ -3,7 +3,7 @@ import { type Plan, completePlan } from '../../../../lib/contract/rollouts.ts';
 import { must } from '../../../../lib/kernel/assert.ts';
 import type { InstanceRow, RolloutHead } from '../../../state/types.ts';
 import { decide } from '../decide.ts';
-import type { Condition, ConnectedInstance, Decision, Observation, Report, Timers } from '../observation.ts';
+import type { Condition, ConnectedInstance, Control, Decision, Observation, Report, Timers } from '../observation.ts';
 
 export const connect = (name: string, caller = 'key'): ConnectedInstance => ({
   instance: name,
@@ -65,7 +65,7 @@ export class Fleet {
     this.#finish(id, { status: 'left', healthy, failure });
   }
 
-  /** Returns the first decision other than a selection, or null if there is none within `seconds`. */
+  /** Returns the first decision other than a selection, or null if there is none within `seconds`. With `canResume`, a pause takes effect. */
   run(seconds: number, more: Partial<Observation> = {}): string | null {
     for (let second = 0; second < seconds; second++) {
       const nowMs = (this.nowMs += 1000);
@@ -78,10 +78,19 @@ export class Fleet {
       if (decision?.kind === 'rollout-stage') this.#select(decision);
       else if (decision !== null) {
         this.text = decision.text;
+        if (more.canResume !== undefined) this.#control(decision);
         return `${decision.action} ${decision.cause}`;
       }
     }
     return null;
+  }
+
+  #control({ action, cause: code, text, automatic }: Control): void {
+    const { sequence: last, resumeCount = 0 } = this.head;
+    const sequence = last + 1;
+    const resumed = { state: 'running', cause: null, quota: null, stageSequence: sequence, resumeCount: resumeCount + 1 } as const;
+    if (action === 'pause') this.head = { ...this.head, sequence, state: 'paused', cause: { code, text, blamed: [], automatic } };
+    if (action === 'resume') this.head = { ...this.head, sequence, ...resumed };
   }
 
   #report({ instance, service = '' }: InstanceRow): void {

@@ -1,4 +1,7 @@
-/** `npm run check:schemas -- DIR` runs the validator on a checkout of the JSON Schema Test Suite, or of SchemaStore. */
+/**
+ * `npx tsx server/features/schemas/testing/conformance.ts DIR` runs the validator on a checkout of the JSON Schema Test Suite, or of
+ * SchemaStore.
+ */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { compileSchema, lintSchema } from '../../../../lib/values/schema/compile.ts';
@@ -64,6 +67,8 @@ for (const file of filesOf('src/schemas/json')) {
 
 for (const [outcome, number] of counts) process.stdout.write(`${number} ${outcome}\n`);
 if (counts.size === 0) {
-  process.stderr.write('usage: npm run check:schemas -- DIR, a checkout of JSON-Schema-Test-Suite or schemastore\n');
+  process.stderr.write(
+    'usage: npx tsx server/features/schemas/testing/conformance.ts DIR, a checkout of JSON-Schema-Test-Suite or schemastore\n',
+  );
   process.exitCode = 2;
 }

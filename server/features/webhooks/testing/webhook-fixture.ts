@@ -2,8 +2,8 @@
 import { expect, onTestFinished } from 'vitest';
 import { until } from '../../../../testing/harness/until.ts';
 import type { PutWebhookRequest, Webhook } from '../../../../lib/contract/schemas/webhooks.ts';
-import { SYSTEM_SOURCES } from '../../../services/settings.ts';
 import { entry, shardsFixture } from '../../shards/testing/shards-fixture.ts';
+import { TestClock } from '../../testing/test-clock.ts';
 import { WebhookReceiver } from './webhook-receiver.ts';
 
 export const HOOKS = '/api/v1/webhooks';
@@ -11,16 +11,10 @@ export const HOOK = `${HOOKS}/hook`;
 
 /** Call at the top of a test file. */
 export function webhookFixture() {
-  /** How far the clocks of the nodes are ahead. */
-  const ahead = { wallMs: 0, monotonicMs: 0 };
+  const clock = new TestClock();
   const fixture = shardsFixture(() => {
-    ahead.wallMs = 0;
-    const sources = {
-      ...SYSTEM_SOURCES,
-      wallMs: () => Date.now() + ahead.wallMs,
-      monotonicMs: () => performance.now() + ahead.monotonicMs,
-    };
-    return { runsJobs: true, sources, settings: { webhookAllow: ['127.0.0.1'] } };
+    clock.wallAheadMs = 0;
+    return { nodes: ['n1', 'n2'], runsJobs: true, sources: clock, settings: { webhookAllow: ['127.0.0.1'] } };
   });
 
   async function subscribe(body: PutWebhookRequest = {}, path = HOOK) {
@@ -42,7 +36,7 @@ export function webhookFixture() {
     return until(
       'the progress is recorded',
       async () => {
-        ahead.monotonicMs += 1_000;
+        clock.skip(1_000);
         const hook = (await fixture().api.get(HOOK)).json as Webhook;
         return matches(hook) && hook;
       },
@@ -50,5 +44,5 @@ export function webhookFixture() {
     );
   }
 
-  return { fixture, ahead, subscribe, write, recorded };
+  return { fixture, clock, subscribe, write, recorded };
 }

@@ -2,8 +2,8 @@
  * Joins writes without a change id, as 0.6.0 did: by author, text and time. They come from its history, its clients, or plain HTTP.
  * No write with an id gets here.
  */
-import { RELEASED_BATCH_OPERATIONS_MAX } from '../../../../lib/contract/batch-limits.ts';
-import { dependenciesOf, parsePublishedMessage } from '../../../../lib/contract/released-text.ts';
+import { BATCH_OPERATIONS_MAX_V06 } from '../../../../lib/contract/batch-limits.ts';
+import { dependenciesOf, parsePublishedMessage } from '../../../../lib/contract/text-v06.ts';
 import { mapConcurrently } from '../../../../lib/kernel/concurrently.ts';
 import type { RequestHead } from '../../../state/types.ts';
 import { shownOf } from './inherited.ts';
@@ -16,7 +16,7 @@ const REQUEST_MS = 24 * 3_600_000;
 /** Number of other changes that may lie between the writes of one. */
 const BETWEEN_MAX = 50;
 
-interface ReleasedWrite extends Write {
+interface WriteV06 extends Write {
   /** The change request that it published. */
   readonly head: RequestHead | null;
   /** The numbers in that request's title. */
@@ -25,17 +25,17 @@ interface ReleasedWrite extends Write {
 
 interface Joined {
   /** Newest first. */
-  readonly writes: [ReleasedWrite, ...ReleasedWrite[]];
+  readonly writes: [WriteV06, ...WriteV06[]];
   /** By key, the namespaces in which it was written. */
   readonly written: Map<string, Set<string>>;
 }
 
-const authorOf = ({ head, event }: ReleasedWrite): unknown => head?.author.id ?? event.actorId;
-const submittedMs = ({ head, event }: ReleasedWrite): number => head?.createdMs ?? Date.parse(event.time);
-const pauseBetween = (a: ReleasedWrite, b: ReleasedWrite): number => Math.abs(submittedMs(a) - submittedMs(b));
+const authorOf = ({ head, event }: WriteV06): unknown => head?.author.id ?? event.actorId;
+const submittedMs = ({ head, event }: WriteV06): number => head?.createdMs ?? Date.parse(event.time);
+const pauseBetween = (a: WriteV06, b: WriteV06): number => Math.abs(submittedMs(a) - submittedMs(b));
 
 /** Whether the request of a write had to wait for that of `older`. */
-function follows(write: ReleasedWrite, older: ReleasedWrite): boolean {
+function follows(write: WriteV06, older: WriteV06): boolean {
   const { head, part, label } = write;
   const { namespace, request } = older.part;
   if (request === null) return false;
@@ -48,7 +48,7 @@ function follows(write: ReleasedWrite, older: ReleasedWrite): boolean {
   return label.index === older.label.index + 1 && label.count === older.label.count && pauseBetween(write, older) <= REQUEST_MS;
 }
 
-function belongsTo(older: ReleasedWrite, { writes, written }: Joined): boolean {
+function belongsTo(older: WriteV06, { writes, written }: Joined): boolean {
   const { kind, namespace, keys, request } = older.part;
   const newer = writes.at(-1) ?? writes[0];
   if (kind !== 'entries' || newer.part.kind !== 'entries' || authorOf(older) !== authorOf(newer)) return false;
@@ -59,7 +59,7 @@ function belongsTo(older: ReleasedWrite, { writes, written }: Joined): boolean {
   const isDirect = request === null && newer.part.request === null;
   if (isDirect && older.event.requestId === newer.event.requestId) return true;
   // Clients up to 0.5.0 send each batch of an import with its own request id.
-  const isContinued = keys.length === RELEASED_BATCH_OPERATIONS_MAX && newer.part.keys.length > 1 && newer.part.namespace === namespace;
+  const isContinued = keys.length === BATCH_OPERATIONS_MAX_V06 && newer.part.keys.length > 1 && newer.part.namespace === namespace;
   if (isDirect && isContinued) return pauseMs <= SIMILAR_MS;
   if (older.message === '' || pauseMs > SIMILAR_MS || writes.some(({ part }) => part.namespace === namespace)) return false;
   return !isDirect || keys.some(({ key }) => written.has(key));
@@ -71,14 +71,14 @@ function messageOf(writes: Joined['writes']): string {
   return writes.filter((one) => one.part.namespace === part.namespace).length < (label?.count ?? 0) ? event.message : message;
 }
 
-async function withRequest(subject: Subject, write: Write): Promise<ReleasedWrite> {
+async function withRequest(subject: Subject, write: Write): Promise<WriteV06> {
   if (write.part.request === null || write.part.kind === 'rollout') return { ...write, head: null, label: undefined };
   const { title, part } = parsePublishedMessage(write.message);
   return { ...write, message: title, label: part, head: await readRequest(subject, write.part) };
 }
 
 /** @param unrecorded newest first */
-export async function releasedChangesOf(subject: Subject, unrecorded: readonly Write[]): Promise<readonly Change[]> {
+export async function changesV06Of(subject: Subject, unrecorded: readonly Write[]): Promise<readonly Change[]> {
   const changes: Joined[] = [];
   for (const write of await mapConcurrently(unrecorded, 16, async (one) => withRequest(subject, one))) {
     const joined = changes.slice(-BETWEEN_MAX - 1).findLast((change) => belongsTo(write, change));

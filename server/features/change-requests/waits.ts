@@ -1,0 +1,60 @@
+/** Says what a rollout waits for, and what a published one has not tested. A caller learns only the names of namespaces that they may read. */
+import type { ProblemCode } from '../../../lib/contract/problems.ts';
+import { ACTIVE_MAX, type Wait } from '../../../lib/contract/rollouts.ts';
+import type { RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
+import { countOf } from '../../../lib/kernel/count-of.ts';
+import { type Principal, hasRightIn } from '../../auth/principal.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { timeOf } from '../../services/rows.ts';
+import type { RequestHead, RolloutHead } from '../../state/types.ts';
+
+/** A refusal to start a rollout now. One that was set to start when approved waits instead. */
+export class WaitError extends ServiceError {
+  readonly wait: Wait;
+
+  constructor(code: ProblemCode, detail: string, wait: Wait) {
+    super(code, detail);
+    this.wait = wait;
+  }
+}
+
+const mayRead = ({ grants }: Principal, namespace: string): boolean => hasRightIn(grants, 'read', namespace);
+
+/** Whether a wait ends with other rollouts. Any other may need a user. */
+export function isForTurn({ cause }: Pick<Wait, 'cause'>): boolean {
+  return cause === 'rollout' || cause === 'queue' || cause === 'limit';
+}
+
+/** @param own the namespace of the request that waits */
+export function waitText(principal: Principal, own: string, { cause, namespace, number }: Wait): string {
+  const isVisible = mayRead(principal, namespace);
+  const place = isVisible ? namespace : 'a linked namespace that you cannot read';
+  const request = isVisible && number !== null ? `${namespace === own ? '' : `${namespace} `}#${number}` : place;
+  return {
+    rollout: `the rollout of ${request}`,
+    queue: `the older request ${isVisible ? '' : 'of '}${request}`,
+    limit: `one of the ${ACTIVE_MAX} rollouts in its group to end`,
+    'no-instances': `${countOf(number ?? 1, 'connected instance')} of ${place}`,
+    'health-check-required': 'a health check in every instance',
+    unhealthy: 'the health URL to pass',
+    'storage-full': 'free storage',
+  }[cause];
+}
+
+export function describeWait(principal: Principal, head: RequestHead): RequestSummary['waiting'] {
+  if (head.waiting === undefined) return undefined;
+  const { cause, namespace, number, sinceMs } = head.waiting;
+  const isBehind = (cause === 'rollout' || cause === 'queue') && number !== null && mayRead(principal, namespace);
+  const text = waitText(principal, head.namespace, head.waiting);
+  return { cause, since: timeOf(sinceMs), text, ...(isBehind ? { behind: { namespace, number } } : {}) };
+}
+
+/** What a published rollout has not tested; undefined if nothing is known. */
+export function gapsOf(principal: Principal, { untested, metricWarning }: RolloutHead): string[] | undefined {
+  const gaps = metricWarning === undefined ? [] : [metricWarning];
+  if (untested === undefined) return gaps.length === 0 ? undefined : gaps;
+  const names = untested.names.filter((one) => mayRead(principal, one));
+  const others = countOf(untested.count - names.length, names.length === 0 ? 'consumer' : 'more consumer');
+  const consumers = names.length === 0 ? others : names.join(', ') + (untested.count > names.length ? ` and ${others}` : '');
+  return [`untested in ${consumers}, which had no instances`, ...gaps];
+}
