@@ -69,7 +69,7 @@ export function confirmOption(run: Run, namespace: string): string | undefined {
 }
 
 /** Returns the flag of an option: `--dry-run` for `dryRun`. */
-function flagOf(name: string): string {
+export function flagOf(name: string): string {
   return `--${name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 }
 

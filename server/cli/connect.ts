@@ -3,6 +3,7 @@ import { hash } from 'node:crypto';
 import { join } from 'node:path';
 import { type Capabilities, capabilitiesOf } from '../../lib/changes/capabilities.ts';
 import { type ConfmanClient, createClient } from '../../lib/client/create-client.ts';
+import { orderEndpoints } from '../../lib/client/endpoint-order.ts';
 import { parseObject } from '../../lib/client/errors.ts';
 import { readFileIfAny } from '../../lib/client/node/atomic-file.ts';
 import { followAuthorities } from '../../lib/client/node/certificate-authorities.ts';
@@ -84,7 +85,9 @@ type Caller = Pick<Run, 'flags' | 'io' | 'kind'> & Partial<Pick<Run, 'options'>>
 export async function connect(run: Caller, subscriber: Subscriber | null = null): Promise<Connection> {
   const { flags, io, kind } = run;
   const { values, files, origins } = await resolveClientSettings(flags, io);
-  const endpoints = values.endpoint.length > 0 ? values.endpoint : localEndpoints(io.cwd);
+  const listed = values.endpoint.length > 0 ? values.endpoint : localEndpoints(io.cwd);
+  // The client gets them in order, so that a prompt can name the one that it uses.
+  const endpoints = orderEndpoints(listed, values['endpoint-order'], Math.random);
   const tokenFile = values['token-file'];
   const jar = new CookieJar(values.key === null && tokenFile === null ? savedLogin(io.env, endpoints) : null);
   // A session that has ended does not give way to the local admin key: the user would not notice who they act as.
@@ -124,10 +127,12 @@ export async function connect(run: Caller, subscriber: Subscriber | null = null)
     timeouts: { totalMs: values.timeout },
   };
   const client = createClient(options).withChange();
+  const reads = readOptions(values, run);
+  const capabilityOptions = { ...(kind === 'read' ? reads.read : callOptions(values, io)), session: false };
   let capabilities: Promise<Capabilities> | undefined;
   return {
     client,
-    capabilities: async () => (capabilities ??= capabilitiesOf(client, { ...callOptions(values, io), session: false })),
+    capabilities: async () => (capabilities ??= capabilitiesOf(client, capabilityOptions)),
     clientAt: (endpoint) => createClient({ ...options, endpoints: [endpoint] }),
     endpoints,
     key: typeof key === 'function' ? tokenFile : (key ?? jar.cookie),
@@ -137,7 +142,7 @@ export async function connect(run: Caller, subscriber: Subscriber | null = null)
     jar,
     output: values.output,
     print: (data, table) => print(io, values.output, data, table),
-    ...readOptions(values, run),
+    ...reads,
     write: callOptions(values, io),
     slowWrite: {
       ...callOptions(values, io),

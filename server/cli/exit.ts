@@ -1,12 +1,27 @@
 /** Exit codes of commands (docs/reference/cli.md), and the errors that lead to them. */
-import { type ConfmanError, isConfmanError } from '../../lib/client/errors.ts';
-import { confirmationIn } from '../../lib/contract/released-text.ts';
+import { refusalsIn } from '../../lib/changes/validate-batches.ts';
+import { type ConfmanError, isConfmanError, socketErrorOf } from '../../lib/client/errors.ts';
+import { confirmationIn } from '../../lib/contract/text-v06.ts';
+import { truncateList } from '../../lib/kernel/truncate.ts';
 import { SettingsError } from '../libraries/config/sources.ts';
 
-export const EXIT = { ok: 0, other: 1, usage: 2, notFound: 3, conflict: 4, unavailable: 5, denied: 6, rolledBack: 7, drift: 8 } as const;
+export const EXIT = {
+  ok: 0,
+  other: 1,
+  usage: 2,
+  notFound: 3,
+  conflict: 4,
+  unavailable: 5,
+  denied: 6,
+  rolledBack: 7,
+  drift: 8,
+  unfinished: 9,
+} as const;
 /** Exit code of `run` if it fails before its program has started; `env` uses the same one. */
 export const NOT_STARTED = 125;
 export type ExitCode = (typeof EXIT)[keyof typeof EXIT];
+
+const REFUSALS_SHOWN_MAX = 10;
 
 /** The command line is invalid. */
 export class UsageError extends Error {
@@ -30,6 +45,7 @@ export function exitCodeOf(error: unknown): number {
   switch (error.code) {
     case 'unreachable':
     case 'deadline':
+    case 'write-outcome-unknown':
       return EXIT.unavailable;
     case 'invalid-answer':
       return error.retryable ? EXIT.unavailable : exitCodeOfStatus(error.status);
@@ -62,10 +78,15 @@ function exitCodeOfStatus(status: number): ExitCode {
   }
 }
 
+/** Returns the message and code of an error, without details and hints. */
+export function headlineOf(error: ConfmanError): string {
+  return error.code === 'aborted' ? 'interrupted' : `${withFlagNames(error)} (${error.code})`;
+}
+
 /** Returns the message of an error for people, in one or more lines and without the name of the program. */
 export function explain(error: unknown): string {
   if (!isConfmanError(error)) return error instanceof Error ? error.message : String(error);
-  const lines = [error.code === 'aborted' ? 'interrupted' : `${withFlagNames(error)} (${error.code})`];
+  const lines = [headlineOf(error)];
   for (const detail of error.problem?.errors ?? []) {
     const location =
       detail.line === undefined ? (detail.pointer ?? detail.parameter ?? '') : `line ${detail.line}, column ${detail.column ?? 1}`;
@@ -78,12 +99,18 @@ export function explain(error: unknown): string {
       `  ${group.group}: ${group.required} was required, ${group.node} has applied ${group.applied}${group.reason === undefined ? '' : `; ${group.reason}`}`,
     );
   }
+  lines.push(
+    ...truncateList(
+      otherRefusals(error).map((other) => `also refused: ${explain(other)}`),
+      REFUSALS_SHOWN_MAX,
+    ),
+  );
   if (error.outcomeUnknown) lines.push('  read before you retry');
   if (error.code === 'read-index-timeout')
     lines.push(
       '  a command that only reads, such as plan --read-only, can use --consistency eventual, and may then miss the newest writes',
     );
-  if (error.code === 'unreachable') lines.push(...tlsHints(error.message));
+  if (error.code === 'unreachable') lines.push(...tlsHints(error));
   if (error.code === 'unauthenticated')
     lines.push(
       '  give an API key with --key, CONFMAN_KEY or CONFMAN_KEY_FILE, or a valid token with --token-file; local users run confman login USERNAME',
@@ -91,14 +118,24 @@ export function explain(error: unknown): string {
   return lines.join('\n');
 }
 
+/** The further reasons that a dry run has found. */
+function otherRefusals(error: ConfmanError): readonly ConfmanError[] {
+  const all = refusalsIn(error, []).map((refusal) => refusal.error);
+  const main = all.find(({ message }) => message === error.message) ?? all.find(({ code }) => code === error.code);
+  return all.filter((one) => one !== main);
+}
+
 /** Adds a line to the message of an error, and keeps its exit code. */
 export function withHint(error: unknown, hint: string): CommandError {
   return new CommandError(`${explain(error)}\n  ${hint}`, exitCodeOf(error), { cause: error });
 }
 
-function tlsHints(message: string): readonly string[] {
-  if (/self.signed|unable to (?:verify|get)/i.test(message)) return ['  name the CA of the certificate with --ca FILE or CONFMAN_CA'];
-  return /^http:.*socket hang up/.test(message) ? ['  if the node uses TLS, the endpoint has to begin with https://'] : [];
+function tlsHints(error: ConfmanError): readonly string[] {
+  const { code, syscall } = socketErrorOf(error);
+  if (/SELF_SIGNED|^UNABLE_TO_(?:VERIFY|GET)/.test(String(code))) return ['  name the CA of the certificate with --ca FILE or CONFMAN_CA'];
+  // A server with TLS closes the connection without a response.
+  const isHangUp = code === 'ECONNRESET' && syscall === undefined && error.endpoint?.startsWith('http:') === true;
+  return isHangUp ? ['  if the node uses TLS, the endpoint has to begin with https://'] : [];
 }
 
 /** Names the flag where the API's message names its query parameter. */

@@ -30,8 +30,9 @@ test('every kind of command that writes succeeds, and one that only reads still 
   expect(cli.api.entry('prod', 'SIZE')?.value).toBe('50');
 
   const failing = ['get prod SIZE', 'promote staging prod --yes --on-timeout fail', 'put prod SIZE 1 --node n2'];
-  for (const line of failing) {
+  const failures = failing.map(async (line) => {
     const { code, stderr } = await cli.confman(`${line} --max-wait 20ms`, { env });
     expect([code, stderr], line).toEqual([5, expect.stringMatching('n2 (has applied|is behind)')]);
-  }
+  });
+  await Promise.all(failures);
 });

@@ -14,6 +14,8 @@ interface ValueItem {
   readonly namespace: string;
   readonly key: string;
   readonly value?: string | null | undefined;
+  /** Whether the node says that a revision is to be masked. */
+  readonly secret?: boolean | undefined;
 }
 
 /** A masked item has no value. */
@@ -40,9 +42,9 @@ export async function maskSecrets<T extends ValueItem>(
     masks.set(namespace, masksAmong(policyInForce(namespace, policyOf), known));
   }
   const secrets = new Set(
-    itemsWithValue.filter(({ namespace, key, value }) => {
+    itemsWithValue.filter(({ namespace, key, value, secret }) => {
       const inForce = masks.get(namespace);
-      return inForce !== undefined && isSecretKey(inForce, key, value);
+      return secret === true || (inForce !== undefined && isSecretKey(inForce, key, value));
     }),
   );
   if (secrets.size === 0) return items;

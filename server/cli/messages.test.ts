@@ -55,13 +55,13 @@ test.each([
   expect(stderr.replaceAll('./confman', 'confman')).toContain(`\nUsage: confman ${name} [options] ${args}\nSee confman ${name} --help\n`);
 });
 
-test.each(['--when-approved', '--propose'])('apply %s does not advise --propose', async (option) => {
+test.each(['--when-approved', '--propose'])('apply %s does not advise a request', async (option) => {
   expect(await outputOf('policy set app review.approvals=1 --yes')).toContain('saved');
   cli.write({ 'app.env': 'A=1\n' });
-  expect(await outputOf('plan app.env -n app')).toContain('with --propose');
+  expect(await outputOf('plan app.env -n app')).toContain('with --when-approved');
   const applied = await outputOf(`apply app.env -n app --yes -m why ${option}`);
   expect(applied).toContain('change request');
-  expect(applied).not.toContain('with --propose');
+  expect(applied).not.toContain('with --when-approved');
 });
 
 test.each(['rm app K', 'rm app OWN K', 'history app K'])('%s names the source of an inherited key', async (line) => {

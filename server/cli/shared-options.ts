@@ -1,6 +1,7 @@
 /** Options that many commands have. */
-import { Option } from 'commander';
+import { InvalidArgumentError, Option } from 'commander';
 import type { Setting } from '../libraries/config/setting.ts';
+import { parseDurationMs } from '../libraries/config/units.ts';
 import type { CommandDeclaration } from './declaration.ts';
 
 /** Title of the options that plan a rollout. Only the help of `rollout start` describes them. */
@@ -22,6 +23,24 @@ export const confirmOption = repeatedOption(
   '--confirm <namespace>',
   'confirm a mass deletion in this protected namespace; may be given several times',
 );
+
+const WAIT_MAX_MS = 7 * 86_400_000;
+
+function isWaitTime(text: string): boolean {
+  try {
+    return parseDurationMs(text) <= WAIT_MAX_MS;
+  } catch {
+    return false;
+  }
+}
+
+/** Returns the option that limits how long a command follows change requests. The parser checks it, before anything is written. */
+export function waitOption(description: string): Option {
+  return new Option('--wait <duration>', description).argParser((text: string) => {
+    if (!isWaitTime(text)) throw new InvalidArgumentError('It is a duration of up to 7d, such as 90s or 30m.');
+    return text;
+  });
+}
 
 /** Returns options that several commands share. The help lists them under their title, and the reference prints them once. */
 export function optionSet(title: string, options: NonNullable<CommandDeclaration['options']>): readonly Option[] {

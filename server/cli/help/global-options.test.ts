@@ -1,6 +1,6 @@
 /** Runs every command with every global option, and checks that the option either has its effect or is reported. */
 import { rmSync } from 'node:fs';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { type RecordedRequest, ScriptedServer, problem } from '../../../lib/client/testing/scripted-server.ts';
 import { freePorts } from '../../../testing/harness/ports.ts';
 import { COMMANDS, createProgram } from '../program.ts';
@@ -41,6 +41,7 @@ const OPTIONS: Readonly<Record<string, readonly [value: string, effect: Effect]>
   version: ['', () => false],
   config: ['absent.yaml', (_, { stderr }) => stderr.includes('absent.yaml')],
   endpoint: ['nowhere', (_, { stderr }) => stderr.includes('endpoint')],
+  'endpoint-order': ['nowhere', (_, { stderr }) => stderr.includes('expected one of listed, random')],
   ca: ['absent.pem', (_, { stderr }) => stderr.includes('absent.pem')],
   key: ['other', sends('authorization', 'other')],
   'key-file': ['FILE', sends('authorization', 'from-a-file')],
@@ -102,6 +103,19 @@ test.each(COMMANDS.filter(({ kind }) => kind !== 'settings'))(
     expect(silent).toEqual([]);
   },
 );
+
+test.each([
+  ['', {}, 0],
+  ['--endpoint-order random', {}, 1],
+  ['', { CONFMAN_ENDPOINT_ORDER: 'random' }, 1],
+])('a command with "%s" and %o uses endpoint %i', async (flag, variables, used) => {
+  cli.api.put('a', 'k', '1');
+  const proxies = await Promise.all([0, 1].map(async () => ScriptedServer.start((request) => cli.api.pass(request))));
+  for (const proxy of proxies) onTestFinished(() => proxy.stop());
+  vi.spyOn(Math, 'random').mockReturnValue(0.9);
+  await cli.confman(`get a k ${flag}`.trim(), { env: { ...variables, CONFMAN_ENDPOINT: proxies.map(({ url }) => url).join() } });
+  expect(proxies[used]?.requests.length).toBeGreaterThan(0);
+});
 
 test.each<[string, number, string]>([
   ['put a k 2 --min-version bbbbbbbb.00000001/1:1', 4, 'version-of-another-cluster'],

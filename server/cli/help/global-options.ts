@@ -8,7 +8,8 @@ interface Usage {
   readonly reason: string;
 }
 
-const REQUEST_OPTIONS = ['key', 'key-file', 'token-file', 'ca', 'timeout', 'node', 'max-wait', 'on-timeout', 'min-version', 'consistency'];
+const CONNECTION_OPTIONS = ['endpoint-order', 'key', 'key-file', 'token-file', 'ca'];
+const REQUEST_OPTIONS = [...CONNECTION_OPTIONS, 'timeout', 'node', 'max-wait', 'on-timeout', 'min-version', 'consistency'];
 
 /** How each kind of command treats the global options. It obeys all that are not listed. */
 const USAGES = {

@@ -24,7 +24,7 @@ export const DAILY_COMMANDS = [
   ['put <namespace> <key> [value]', 'store a value'],
   ['ls [namespace]', 'list namespaces, or the entries of one'],
   ['history <namespace> [key]', 'list what has changed'],
-  ['revert <namespace> [version]', 'undo a change'],
+  ['revert <namespace> [change]', 'undo a change'],
   ['promote <from> <to> [keys...]', 'copy differences to another namespace'],
   ['plan <path>', 'show what files would change'],
   ['apply <path>', 'write those changes'],

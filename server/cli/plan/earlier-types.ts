@@ -4,7 +4,7 @@ import type { ConfmanClient } from '../../../lib/client/create-client.ts';
 import { isConfmanError } from '../../../lib/client/errors.ts';
 import type { ReadOptions } from '../../../lib/client/types.ts';
 import type { Entry } from '../../../lib/contract/model.ts';
-import { isTypeFromFile } from '../../../lib/contract/released-text.ts';
+import { isTypeFromFile } from '../../../lib/contract/text-v06.ts';
 import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
 import type { Connection } from '../connect.ts';
 import { type SourceEntry, readValue } from './source.ts';
@@ -29,7 +29,7 @@ export async function withEarlierTypes(
   const deletedKeys = new Set(deleted?.map(({ key }) => key));
   return mapConcurrently(entries, KEYS_AT_ONCE, async (entry) => {
     const now = current.get(entry.key);
-    if (now === undefined ? !deletedKeys.has(entry.key) : now.revision === 1) return entry;
+    if (entry.isEncrypted === true || (now === undefined ? !deletedKeys.has(entry.key) : now.revision === 1)) return entry;
     const value = readValue(entry, trimNewline);
     if (typeof value !== 'string' || (now !== undefined && !(await needsHistory({ ...entry, value }, now)))) return entry;
     const history = async (restricted?: 'omit') => {

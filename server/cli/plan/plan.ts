@@ -20,7 +20,7 @@ import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
 import { Coverage } from './coverage.ts';
 import { withEarlierTypes } from './earlier-types.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
-import { type PruneOptions, Pruner, pruneOptions } from './prune.ts';
+import { type PruneOptions, Pruner, outOfScopeNotes, pruneOptions } from './prune.ts';
 import { type Note, type Origin, type Refused, type SourceEntry, type SourceReader, locationOf, originOf, readValue } from './source.ts';
 import type { ReadOptions } from '../../../lib/client/types.ts';
 import type { Revision } from '../../../lib/contract/model.ts';
@@ -44,6 +44,12 @@ export interface Change extends Origin {
   /** What changes the key's type, if it is an option, or an annotation or export. */
   readonly retypedBy?: 'file' | 'option' | undefined;
   readonly isRestricted?: boolean | undefined;
+  /** Whether an undo returns a secret whose key is no longer restricted. */
+  readonly wasRestricted?: boolean | undefined;
+  /** Whether its file is still encrypted. The operation then has neither value nor type, and is never sent or saved. */
+  readonly isEncrypted?: boolean | undefined;
+  /** Whether its file is encrypted, but its value is not. */
+  readonly isReadable?: boolean | undefined;
   /** What kind of change it is, if its value is masked. */
   readonly hints?: readonly string[] | undefined;
 }
@@ -73,6 +79,8 @@ export interface Plan {
   equal: number;
   readonly refused: Refused[];
   readonly notes: Note[];
+  /** Entries that the caller would keep, and that somebody with the reveal permission would delete. */
+  readonly mayDelete?: readonly Entry[] | undefined;
   /** The changes that involve inherited values, as consumers get them. */
   readonly resolved?: readonly ResolvedRow[] | undefined;
   /** Namespace and key of the puts whose values a consumer masks. */
@@ -96,7 +104,7 @@ export interface PlanOptions extends TypeOptions, PruneOptions {
 
 export const NAMESPACES_AT_ONCE = 16;
 
-export function valueOptions(run: Run): Omit<PlanOptions, 'deletes' | 'strict'> {
+export function valueOptions(run: Run): Omit<PlanOptions, 'deletes' | 'strict' | 'isPreview'> {
   return {
     ...pruneOptions(run),
     inferTypes: flagOption(run, 'inferTypes'),
@@ -131,6 +139,7 @@ export async function makePlan(connection: Connection, readSource: SourceReader,
   const plan: Plan = { namespaces: new Map(), changes: [], equal: 0, refused: [...source.refused], notes: [...source.notes] };
   const pruner = new Pruner(source, options);
   const spared: Coverage['saved']['spared'] = [];
+  const mayDelete: Entry[] = [];
   const typedEntries = new Map<string, readonly SourceEntry[]>();
   // An import that is repeated with --infer-types is meant to replace the types of the deleted one.
   const lookup = { ...options, read: planReads(connection), skipDeleted: !options.strict && options.inferTypes === true };
@@ -150,18 +159,24 @@ export async function makePlan(connection: Connection, readSource: SourceReader,
     for (const entry of typedEntries.get(namespace) ?? []) {
       const duplicate = desired.get(entry.key);
       desired.set(entry.key, duplicate ?? entry);
-      if (duplicate === undefined) await planPut(entry, current.get(entry.key) ?? null, plan, options, replacedBy);
-      else plan.refused.push({ ...originOf(entry), reason: `${locationOf(duplicate)} is the same entry, ${namespace} ${entry.key}` });
+      const now = current.get(entry.key) ?? null;
+      if (duplicate !== undefined)
+        plan.refused.push({ ...originOf(entry), reason: `${locationOf(duplicate)} is the same entry, ${namespace} ${entry.key}` });
+      else if (entry.isEncrypted === true) planEncrypted(entry, now, plan);
+      else await planPut(entry, now, plan, options, replacedBy);
     }
     if (deletes === 'none') return;
-    const { deleted, notes, refused } = pruner.prune(namespace, current.values(), (key) => desired.has(key));
+    const { deleted, unreadable, notes, refused } = pruner.prune(namespace, current.values(), (key) => desired.has(key));
     const surplus = deleted.map(deletionOf);
     const accounted = new Set([...desired.keys(), ...deleted.map(({ key }) => key)]);
     spared.push({ namespace, keys: [...current.keys()].filter((key) => !accounted.has(key)) });
     plan.notes.push(...notes);
-    plan.refused.push(...refused);
-    if (deletes === 'prefix' || covered.has(namespace)) for (const change of surplus) plan.changes.push(change);
-    else if (surplus.length > 0)
+    plan.refused.push(...refused, ...enclosedDeletions([...desired.values()], deleted));
+    if (deletes === 'prefix' || covered.has(namespace)) {
+      for (const change of surplus) plan.changes.push(change);
+      if (options.isPreview) for (const entry of unreadable) mayDelete.push(entry);
+      plan.notes.push(...pruner.unreadableNotes(namespace, unreadable));
+    } else if (surplus.length + unreadable.length > 0)
       plan.notes.push({
         path: namespace,
         text: `this namespace has no files, so it is kept; ${COMMAND} apply --prefix ${source.prefix} --prune deletes its entries`,
@@ -173,12 +188,15 @@ export async function makePlan(connection: Connection, readSource: SourceReader,
     for (const one of plan.namespaces) if (linked.links.has(one[0]) === isConsumer) await planNamespace(one, replacedBy);
   }
   if (deletes !== 'none') for (const note of pruner.unmatchedNotes()) plan.notes.push(note);
-  plan.changes.sort((a, b) => Number(a.namespace > b.namespace) - Number(a.namespace < b.namespace));
+  if (deletes !== 'none' && options.isPreview)
+    plan.notes.push(...(await outOfScopeNotes(connection, covered, deletes === 'prefix' ? source.prefix : null)));
+  for (const list of [plan.changes, mayDelete]) list.sort((a, b) => Number(a.namespace > b.namespace) - Number(a.namespace < b.namespace));
   const files = [...covered].map((namespace) => ({ namespace, keys: entriesByNamespace.get(namespace)?.map(({ key }) => key) ?? [] }));
   const saved = { files, prunes: deletes !== 'none', prefix: deletes === 'prefix' ? source.prefix : null, spared };
   return {
     ...plan,
     changes: await withIfChanged(connection, plan.changes),
+    mayDelete,
     linked,
     coverage: new Coverage(saved, (namespace, key) => pruner.spares(namespace, key)),
   };
@@ -195,7 +213,8 @@ function mayBeEqual({ operation, now }: Change): boolean {
 }
 
 /** Whether only the write will show if this changes anything. */
-export function isUncompared({ operation }: Change): boolean {
+export function isUncompared({ operation, now, isEncrypted }: Change): boolean {
+  if (isEncrypted === true) return now !== null;
   return operation.op === 'put' && operation.ifChanged === true && operation.description === undefined;
 }
 
@@ -228,6 +247,16 @@ function replacedEntryFinder(linked: LinkedNamespaces, changes: readonly Change[
   };
 }
 
+/** SOPS reads each line of dotenv as a name, so the plan of the encrypted file has not shown these deletions. */
+function enclosedDeletions(entries: readonly SourceEntry[], deleted: readonly Entry[]): readonly Refused[] {
+  return entries.flatMap((entry) => {
+    const lost = entry.isSecret === true ? entry.enclosedNames?.find((name) => deleted.some(({ key }) => key === name)) : undefined;
+    if (lost === undefined) return [];
+    const reason = `its quotes enclose the line of ${lost}, so that entry would be deleted: close each quote on its own line`;
+    return { ...originOf(entry), reason, isHazard: true };
+  });
+}
+
 function deletionOf(now: Entry): Change {
   const { namespace, key } = now;
   return { path: `${namespace} ${key}`, namespace, now, operation: operationOf({ key, before: now, after: null }) };
@@ -244,6 +273,13 @@ export async function readNamespace(connection: Connection, namespace: string, r
     if (isConfmanError(error, 'namespace-not-found')) return new Map();
     throw error;
   }
+}
+
+function planEncrypted(entry: SourceEntry, now: Entry | null, plan: Plan): void {
+  const { namespace, key } = entry;
+  const operation: BatchOperation = { op: 'put', key, value: '', ifRestricted: true };
+  plan.namespaces.get(namespace)?.desired.set(key, { key, isSecret: true });
+  plan.changes.push({ ...originOf(entry), namespace, now, operation, isEncrypted: true, isReadable: entry.isReadable });
 }
 
 async function planPut(entry: SourceEntry, now: Entry | null, plan: Plan, options: PlanOptions, replacedBy: ReplacedBy): Promise<void> {

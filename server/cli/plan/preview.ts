@@ -26,6 +26,8 @@ export interface PlannedWrite {
     /** Masks the new value whatever the policies say. */
     readonly secret?: boolean | undefined;
   };
+  /** Whether the operation's value is not known. */
+  readonly isEncrypted?: boolean | undefined;
 }
 
 export type EntryChange = Exclude<LayerChange<LinkedEntry>, { readonly op: 'link' }>;
@@ -47,11 +49,12 @@ export function layerChanges(linked: LinkedNamespaces, writes: readonly PlannedW
   const linkedWrites = writes.filter(({ namespace, operation: { op } }) => linked.concerns(namespace) && (op === 'put' || op === 'delete'));
   const hasUntypedPut = linkedWrites.some(({ operation: { op, type } }) => op === 'put' && (type ?? null) === null);
   const current = hasUntypedPut ? resolveChanges(linked.layers, []) : null;
-  return linkedWrites.map(({ namespace, operation: { op, key, type, value, secret } }) => {
+  return linkedWrites.map(({ namespace, operation: { op, key, type, value, secret }, isEncrypted }) => {
     if (op === 'delete') return { op, namespace, key };
     const currentType = (): EntryType | undefined =>
       (current?.get(namespace)?.at(key).before ?? linked.entriesOf(namespace).find((one) => one.key === key))?.type;
-    return { op: 'put', entry: { namespace, key, type: type ?? currentType() ?? 'text', value: value ?? undefined, secret } };
+    const known = isEncrypted === true ? undefined : (value ?? undefined);
+    return { op: 'put', entry: { namespace, key, type: type ?? currentType() ?? 'text', value: known, secret } };
   });
 }
 

@@ -1,7 +1,8 @@
 /** Keeps the values of the files that `--secrets` names in restricted keys, and out of all output. */
 import { isCommonValue } from '../../../lib/changes/hazards.ts';
-import { type PolicyOf, isRestrictedKey } from '../../../lib/contract/policy.ts';
+import { type PolicyOf, isRestrictedKey, policyPaths } from '../../../lib/contract/policy.ts';
 import { PATTERNS_MAX } from '../../../lib/contract/schemas/policies.ts';
+import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { shellWord } from '../../../lib/kernel/shell-word.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import { leavesOf } from '../../../lib/values/leaves.ts';
@@ -19,6 +20,11 @@ function secretsIn({ desired }: PlannedNamespace): readonly DesiredEntry[] {
 
 export function hasSecrets({ namespaces }: Plan): boolean {
   return [...namespaces.values()].some((one) => secretsIn(one).length > 0);
+}
+
+/** Returns the nearest policy that already has a list, other than that of the whole cluster. */
+function listOwner(namespace: string, policyOf: PolicyOf): string {
+  return policyPaths(namespace).find((path) => path !== '' && (policyOf(path)?.restricted?.length ?? 0) > 0) ?? namespace;
 }
 
 /** `restricted=` replaces a policy's list, so the command repeats the existing patterns. */
@@ -43,12 +49,22 @@ export async function withoutExposedSecrets({ capabilities }: Connection, plan: 
     throw new CommandError('--secrets needs a cluster whose nodes are all newer than 0.6.0: finish the upgrade first');
   const isExposed = (namespace: string, key: string): boolean =>
     plan.namespaces.get(namespace)?.desired.get(key)?.isSecret === true && !isRestrictedKey({ origin: { namespace, policyOf } }, key);
-  const refused = [...plan.namespaces].flatMap(([namespace, { desired, current }]): Refused[] => {
+  const exposed = [...plan.namespaces].flatMap(([namespace, { desired, current }]) => {
     const keys = [...desired.keys()].filter((key) => isExposed(namespace, key));
-    if (keys.length === 0) return [];
+    return keys.length === 0 ? [] : { namespace, current, keys, owner: listOwner(namespace, policyOf) };
+  });
+  const byOwner = groupBy(
+    exposed.toSorted((a, b) => (a.namespace < b.namespace ? -1 : 1)),
+    ({ owner }) => owner,
+  );
+  const refused = exposed.map(({ namespace, current, keys, owner }): Refused => {
+    // Namespaces that share a list get the same command, because a second one would undo the first.
+    const shared = [...new Set(byOwner.get(owner)?.flatMap((one) => one.keys))];
+    const fits = (policyOf(owner)?.restricted?.length ?? 0) + shared.length <= PATTERNS_MAX;
+    const advice = fits ? restrictAdvice(owner, shared, policyOf) : restrictAdvice(namespace, keys, policyOf);
     const stored = keys.some((key) => current.has(key)) ? '; viewers can read what is already stored there, so rotate that' : '';
     const problem = `declared as secret, but not restricted: ${joinTruncated(keys, KEYS_NAMED_MAX)} (not-restricted)${stored}`;
-    return [{ path: namespace, reason: `${problem}; ${restrictAdvice(namespace, keys, policyOf)}`, isHazard: true }];
+    return { path: namespace, reason: `${problem}; ${advice}`, isHazard: true };
   });
   const changes = plan.changes.filter(({ namespace, operation }) => !isExposed(namespace, operation.key));
   return { ...plan, changes, refused: [...plan.refused, ...refused] };

@@ -14,6 +14,7 @@ import type { Connection } from '../connect.ts';
 type SecrecyOf = (change: Change) => Secrecy;
 
 const SIGNS = { add: '+', change: '~', delete: '-' } as const;
+const IF_REVEALED = 'if applied with the reveal permission';
 
 /** Decides which changes are masked, by the policies and by the secrets that are stored or in the files. */
 export async function readSecrecy(connection: Connection, plan: Plan): Promise<SecrecyOf> {
@@ -39,7 +40,8 @@ export function secrecyIn(policyOf: PolicyOf, { namespaces, masked }: Plan): Sec
   };
 }
 
-function sidesOf({ now, operation }: Change): readonly [before: Side, after: Side] {
+function sidesOf({ now, operation, isEncrypted }: Change): readonly [before: Side, after: Side] {
+  if (isEncrypted === true) return [now, {}];
   return [now, operation.op === 'put' ? operation : null];
 }
 
@@ -49,8 +51,13 @@ export function countsOf(changes: readonly Change[]): Readonly<Record<'added' | 
 }
 
 export function typeText(change: Change): string {
-  const marks = [...(change.isRestricted === true ? ['restricted'] : []), ...(isUncompared(change) ? ['if it differs'] : [])];
-  return [typesText(...sidesOf(change)), ...marks, ...(change.hints ?? [])].join(', ');
+  const marks = [
+    typesText(...sidesOf(change)),
+    change.isRestricted === true ? 'restricted' : '',
+    change.isReadable === true ? 'not encrypted' : change.isEncrypted === true ? 'encrypted' : '',
+    isUncompared(change) ? 'if it differs' : '',
+  ];
+  return [...marks.filter((mark) => mark !== ''), ...(change.hints ?? [])].join(', ');
 }
 
 /** Returns the exit code of a plan with errors: their common one, or 1. */
@@ -66,12 +73,12 @@ export function errorLines({ refused }: Plan): readonly string[] {
 }
 
 /** Returns a plan for `--output json` and `yaml`. Secret values are left out. */
-export function planData({ changes, equal, refused, notes, resolved }: Plan, secrecyOfChange: SecrecyOf): object {
+export function planData({ changes, mayDelete = [], equal, refused, notes, resolved }: Plan, secrecyOfChange: SecrecyOf): object {
   const shown = changes.map((change) => {
     const { namespace, operation, now, file, line } = change;
     const secrecy = secrecyOfChange(change);
     const [secret, values] = [secrecy !== 'none', shownValues(...sidesOf(change), secrecy)];
-    const types = { type: operation.op === 'put' ? operation.type : null, previousType: now?.type ?? null };
+    const types = { type: operation.op === 'put' ? (operation.type ?? null) : null, previousType: now?.type ?? null };
     return {
       action: actionOf(change),
       namespace,
@@ -80,6 +87,7 @@ export function planData({ changes, equal, refused, notes, resolved }: Plan, sec
       description: operation.op === 'delete' ? undefined : operation.description,
       secret,
       restricted: change.isRestricted,
+      encrypted: change.isReadable === true ? false : change.isEncrypted,
       ifChanged: isUncompared(change) || undefined,
       hints: change.hints,
       ...(secret ? { masked: values ?? undefined } : values),
@@ -87,30 +95,41 @@ export function planData({ changes, equal, refused, notes, resolved }: Plan, sec
       line,
     };
   });
-  return { changes: shown, resolved: resolvedData(resolved), unchanged: equal, errors: refused, notes };
+  const possible =
+    mayDelete.length === 0 ? undefined : mayDelete.map(({ namespace, key, type }) => ({ namespace, key, previousType: type }));
+  return { changes: shown, mayDelete: possible, resolved: resolvedData(resolved), unchanged: equal, errors: refused, notes };
 }
 
 export function planText(plan: Plan, secrecyOfChange: SecrecyOf): string {
-  const diffs = [...groupBy(plan.changes, ({ namespace }) => namespace)].flatMap(([namespace, changes]) => [
+  const { mayDelete = [] } = plan;
+  const rows = [
+    ...plan.changes.map((one) => ({
+      namespace: one.namespace,
+      lines: [...changeLines(one, secrecyOfChange(one)), ...descriptionLines(one)],
+    })),
+    ...mayDelete.map(({ namespace, key, type }) => ({ namespace, lines: [`  - ${key} (${type}, restricted, ${IF_REVEALED}): ********`] })),
+  ];
+  const diffs = [...groupBy(rows, ({ namespace }) => namespace)].flatMap(([namespace, own]) => [
     namespace,
-    ...changes.flatMap((change) => [...changeLines(change, secrecyOfChange(change)), ...descriptionLines(change)]),
+    ...own.flatMap(({ lines }) => lines),
     '',
   ]);
   const resolved = resolvedBlocks(plan.resolved ?? []).flatMap((block) => [...block, '']);
   const { added, changed, deleted } = countsOf(plan.changes);
   const { length: uncompared } = plan.changes.filter(isUncompared);
   const toChange = `${changed - uncompared} to change${uncompared === 0 ? '' : `, ${uncompared} to compare when written`}`;
+  const toDelete = `${deleted} to delete${mayDelete.length === 0 ? '' : `, ${mayDelete.length} to delete ${IF_REVEALED}`}`;
   const summary =
-    plan.changes.length + plan.refused.length === 0
+    rows.length + plan.refused.length === 0
       ? `No changes: ${plan.equal} unchanged.`
-      : `Plan: ${added} to add, ${toChange}, ${deleted} to delete, ${plan.equal} unchanged${plan.refused.length === 0 ? '' : `, ${plan.refused.length} refused`}.`;
+      : `Plan: ${added} to add, ${toChange}, ${toDelete}, ${plan.equal} unchanged${plan.refused.length === 0 ? '' : `, ${plan.refused.length} refused`}.`;
   return `${[...diffs, ...resolved, ...plan.notes.map((note) => `note: ${locationOf(note)}: ${note.text}`), summary].map(printable).join('\n')}\n`;
 }
 
 function changeLines(change: Change, secrecy: Secrecy): readonly string[] {
   const head = `  ${SIGNS[actionOf(change)]} ${change.operation.key} (${typeText(change)})`;
   const [before, after] = sidesOf(change);
-  return before?.value === after?.value ? [head] : valueLines(head, before, after, secrecy);
+  return change.isEncrypted !== true && before?.value === after?.value ? [head] : valueLines(head, before, after, secrecy);
 }
 
 function descriptionLines({ operation }: Change): readonly string[] {

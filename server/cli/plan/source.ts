@@ -20,6 +20,10 @@ export interface SourceEntry extends Origin, Partial<Omit<ParsedEntry, 'value'>>
   readonly isExported?: boolean | undefined;
   /** Whether the document has only its name, or nothing but the padding of Base64 after it. */
   readonly isBareName?: boolean | undefined;
+  /** Whether its file is still encrypted, so that only its key is known. */
+  readonly isEncrypted?: boolean | undefined;
+  /** Whether its file is encrypted, but its value is not. */
+  readonly isReadable?: boolean | undefined;
   /** The key's newest revision, which may be a deletion. */
   readonly lastRevision?: Revision | undefined;
   /** Reads the value. @throws Error if it cannot be read, is larger than any value may be, or is not UTF-8 */

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { type ConfmanClient, createClient } from '../../../../lib/client/create-client.ts';
 import { BreakableConnection } from '../../../../lib/client/testing/breakable-connection.ts';
+import { formatBareToken, parseToken } from '../../../../lib/contract/token.ts';
 import { shardsFixture } from '../../../features/shards/testing/shards-fixture.ts';
 import { runBuiltCli } from '../../testing/built-cli.ts';
 import { type CliResult, TestWorkspace, captureIo } from '../../testing/test-io.ts';
@@ -112,6 +113,31 @@ test('--signal spares workers, and readers confirm only what they use', async ()
   write('stop', '');
   await signalled.ended;
   expect(read('hit')).toBeNull();
+});
+
+test('clients shows which values an instance has rejected and why, until it takes others', async () => {
+  nodes().apis.cluster.raiseLevel();
+  await client.config.put('b', 'x', { value: '1' });
+  const statusIn = async (words: string): Promise<unknown> => /^web +(.*?) {2}/m.exec((await cli(`clients ${words}`)).stdout)?.[1];
+  const validate = 'cat {} >&2; ! grep -q hunter2 {}';
+  start(
+    'run -n a -n b --name web --min-uptime 0s --template t:f --signal HUP --validate',
+    validate,
+    '--',
+    'sh',
+    '-c',
+    `trap : HUP; ${idle}`,
+  );
+  await expect.poll(async () => statusIn('a'), POLL).toBe('up to date');
+  const bad = formatBareToken(parseToken(await put('v', 'hunter2')));
+  await expect.poll(async () => statusIn('a'), POLL).toBe(`rejected ${bad}: the validation exited with code 1`);
+  expect(await statusIn('b')).toBe('up to date');
+  const later = formatBareToken(parseToken(await put('w', 'good')));
+  await expect.poll(async () => statusIn('a'), POLL).toBe(`rejected ${bad} to ${later}: the validation exited with code 1`);
+  expect((await cli('clients a -o json')).stdout).not.toContain('hunter2');
+  await put('v', '2');
+  await expect.poll(async () => statusIn('a v'), POLL).toBe('up to date');
+  expect(await statusIn('a')).not.toContain('rejected');
 });
 
 test('an environment that is too large leaves the program running', async () => {

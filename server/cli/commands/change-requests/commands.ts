@@ -1,19 +1,30 @@
 import { Option } from 'commander';
 import { REQUEST_STATES } from '../../../../lib/contract/change-requests.ts';
 import { ENTRY_TYPES } from '../../../../lib/contract/model.ts';
-import { confirmOption, iterationOption, limitOption, optionSet, yesOption } from '../../shared-options.ts';
+import { confirmOption, iterationOption, limitOption, optionSet, waitOption, yesOption } from '../../shared-options.ts';
 import { rolloutOptions } from '../rollouts/commands.ts';
 import type { Declaration } from '../../declaration.ts';
 
-const emergencyOption = new Option('--emergency <reason>', 'publish without approvals; for administrators').conflicts('whenApproved');
+const emergencyOption = new Option('--emergency <reason>', 'publish without approvals; for administrators').conflicts([
+  'wait',
+  'whenApproved',
+]);
+const whenApprovedOption = new Option(
+  '--when-approved',
+  'publish through a change request, with the approvals and rollout that the policy requires',
+);
+const followOption = waitOption('like --when-approved, and wait this long: exit code 7 if rolled back, 9 if not finished')
+  .implies({ whenApproved: true })
+  .conflicts('detach');
 const ifIterationOption = ['--iteration <n>', 'only if the request is still at this iteration'] as const;
 const reviewOptions = [iterationOption, ['-m, --message <text>', 'a comment on the review']] as const;
 
 /** The options by which a writing command goes through a change request. */
 export const proposeOptions: readonly Option[] = [
   ...optionSet('Publishing options', [
-    new Option('--propose', 'open a change request instead of writing; --message is its title').conflicts('emergency'),
-    new Option('--when-approved', 'like --propose, and publish the request as soon as it is approved'),
+    whenApprovedOption,
+    followOption,
+    new Option('--propose', 'only open a change request; --message is its title').conflicts('emergency'),
     emergencyOption,
   ]),
   ...rolloutOptions,
@@ -117,11 +128,18 @@ export const changeRequestCommands: readonly Declaration[] = [
       },
       {
         usage: 'publish <namespace> <number>',
-        description: 'write all changes of an approved request at once',
+        description: 'publish an approved request; if the policy requires a rollout, start it and wait',
         kind: 'write',
-        options: [['--when-approved', 'publish as soon as it is approved'], emergencyOption, iterationOption, confirmOption],
+        options: [
+          ['--when-approved', 'publish as soon as it is approved, and do not wait'],
+          followOption,
+          ['--detach', 'do not wait for the end of a required rollout'],
+          emergencyOption,
+          iterationOption,
+          confirmOption,
+        ],
         examples: ['requests publish shop/prod 1', 'requests publish shop/prod 1 --when-approved'],
-        load: async () => (await import('./requests.ts')).publish,
+        load: async () => (await import('./publish.ts')).publish,
       },
       {
         usage: 'close <namespace> <number>',
@@ -141,8 +159,9 @@ export const changeRequestCommands: readonly Declaration[] = [
         usage: 'revert <namespace> <number>',
         description: 'open a request that rolls back a published one',
         kind: 'write',
-        examples: ['requests revert shop/prod 1'],
-        load: async () => (await import('./requests.ts')).revert,
+        options: [whenApprovedOption, followOption, emergencyOption, confirmOption],
+        examples: ['requests revert shop/prod 1', 'requests revert shop/prod 1 --when-approved'],
+        load: async () => (await import('./publish.ts')).revert,
       },
       {
         usage: 'acknowledge <namespace> <number>',

@@ -4,6 +4,7 @@ import { EncryptionFixture, OLD_KEY } from '../../../features/encryption/testing
 import { TestNamespace } from '../../../features/change-requests/testing/review-fixture.ts';
 import { rolloutFixture } from '../../../features/rollouts/testing/rollout-fixture.ts';
 import { ShardsFixture } from '../../../features/shards/testing/shards-fixture.ts';
+import { TestClock } from '../../../features/testing/test-clock.ts';
 import { type CliResult, TestWorkspace } from '../../testing/test-io.ts';
 
 const prepared = rolloutFixture();
@@ -41,7 +42,7 @@ test('--when-approved starts a required rollout, which a rerun and rollout start
   r.ns.fixture.apis.cluster.raiseLevel();
   await r.ns.setPolicy({ rollout: { required: true, bake: 'manual' } });
   const instance = await r.connect();
-  expect((await apply(r.ns, 'a=2', '--when-approved')).stdout).toContain('will be rolled out');
+  expect((await apply(r.ns, 'a=2', '--when-approved')).stdout).toContain('is being rolled out');
   expect(await r.next(instance)).toHaveProperty('changes');
   const { rollout } = await r.ns.show('ann', 2);
   await apply(r.ns, 'a=2', '--when-approved');
@@ -64,14 +65,17 @@ test('encrypted parts keep their order, and are recognised, after a move to anot
 });
 
 test('during a rolling upgrade, requests are superseded, and parts are opened with a warning', async () => {
-  const fixture = await ShardsFixture.start({ nodes: ['n1'] });
+  const clock = new TestClock();
+  const fixture = await ShardsFixture.start({ nodes: ['n1'], sources: clock });
   onTestFinished(async () => fixture.apis.close());
   const body = { type: 'raise-level', level: 5 } as const;
   fixture.apis.cluster.append({ level: 1, actor: { keyId: '', name: '' }, requestId: '', idempotency: null, body });
   const n = new TestNamespace(fixture, new Map([['root', fixture.apis.adminKey]]), 'shop');
-  await apply(n, 'a=1', '--propose');
-  expect((await apply(n, 'a=1', '--propose')).stdout).toContain('#1: change request is still open');
-  const { stdout, stderr } = await apply(n, keys(129), '--propose');
+  // The node first waits for the level to rise.
+  const propose = async (text: string) => clock.skippingWaits(async () => apply(n, text, '--propose'));
+  await propose('a=1');
+  expect((await propose('a=1')).stdout).toContain('#1: change request is still open');
+  const { stdout, stderr } = await propose(keys(129));
   expect([stdout, stderr]).toEqual([expect.stringContaining('#1: superseded'), expect.stringContaining('order of parts is not enforced')]);
   expect(await n.listed('root', '?state=open')).toEqual([3, 2]);
 });

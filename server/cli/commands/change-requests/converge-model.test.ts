@@ -6,10 +6,11 @@
 import { assert, expect, test } from 'vitest';
 import { problem } from '../../../../lib/client/testing/scripted-server.ts';
 import type { RequestSummary } from '../../../../lib/contract/schemas/change-requests.ts';
+import { modelSeeds } from '../../../../testing/harness/seeds.ts';
 import { Random } from '../../../../testing/sim/random.ts';
 import { type Files, pipelineFixture } from './testing/pipeline-fixture.ts';
 
-const SEEDS = Array.from({ length: Number(process.env['CONFMAN_SEEDS'] ?? 6) }, (_, at) => at + 1);
+const SEEDS = modelSeeds(2, 6);
 const STEPS = 30;
 const NAMESPACES = ['shop/prod', 'shop/eu', 'shop/us'];
 /** `pin` is restricted, so the pipeline cannot read it. */

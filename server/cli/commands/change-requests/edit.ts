@@ -1,7 +1,7 @@
 /** `requests edit` and `requests update`. Both start a new iteration, which voids the reviews. */
 import { isConfmanError } from '../../../../lib/client/errors.ts';
 import type { EntryType } from '../../../../lib/contract/model.ts';
-import { withAddedDependencies } from '../../../../lib/contract/released-text.ts';
+import { withAddedDependencies } from '../../../../lib/contract/text-v06.ts';
 import { isActive } from '../../../../lib/contract/rollouts.ts';
 import type { ChangeRequest, RequestEdit } from '../../../../lib/contract/schemas/change-requests.ts';
 import { flagOption, keyArgument, numberArgument, readValueFile, refuseOptions, textOption } from '../../arguments.ts';
@@ -13,8 +13,9 @@ import type { Run } from '../../declaration.ts';
 import { printable } from '../../text-table.ts';
 import { type Change, readNamespace } from '../../plan/plan.ts';
 import { planText, readSecrecy } from '../../plan/show-plan.ts';
-import { iterationOf, readRequest, requestArguments } from './requests.ts';
-import { nameOf } from './supersede.ts';
+import { iterationOf, readRequest } from '../../read-request.ts';
+import { requestArguments } from './requests.ts';
+import { nameOf } from '../rollouts/attempt.ts';
 
 type Operation = NonNullable<RequestEdit['operations']>[number];
 type ProposedChange = ChangeRequest['changes'][number];

@@ -1,5 +1,5 @@
-/** Sends the changes of a writing command as change requests: `--propose`, `--when-approved`, `--rollout` and `--emergency`. */
-import { isConfmanError } from '../../../../lib/client/errors.ts';
+/** Sends the changes of a writing command as change requests: `--when-approved`, `--wait`, `--propose`, `--rollout` and `--emergency`. */
+import { ConfmanError, isConfmanError } from '../../../../lib/client/errors.ts';
 import { isActive } from '../../../../lib/contract/rollouts.ts';
 import { hasMixedBuilds } from '../../../../lib/contract/cluster-health.ts';
 import type { RequestReceipt, RequestSummary } from '../../../../lib/contract/schemas/change-requests.ts';
@@ -8,16 +8,21 @@ import type { RolloutPlan } from '../../../../lib/contract/schemas/rollouts.ts';
 import { ChangeExecutor, type DoneStep } from '../../../../lib/changes/executor.ts';
 import { batchBody } from '../../../../lib/changes/send-batch.ts';
 import type { NamespaceChange } from '../../../../lib/changes/steps.ts';
-import { needsRequest, refusalsIn } from '../../../../lib/changes/validate-batches.ts';
+import { isRefusal, needsRequest, refusalsIn } from '../../../../lib/changes/validate-batches.ts';
 import { confirmOption, flagOption, textOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
-import { CommandError, UsageError, exitCodeOf, explain } from '../../exit.ts';
+import { CommandError, EXIT, UsageError, exitCodeOf, explain } from '../../exit.ts';
 import type { Run } from '../../declaration.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
-import { type SupersedeResult, nameOf } from './supersede.ts';
+import { nameOf } from '../rollouts/attempt.ts';
+import { type Proposed, type ProposedRequest, reportAll, reportOne } from './report.ts';
+import type { ReusedRequest, SupersedeResult } from './supersede.ts';
+import type { OpenedRequest } from '../../../../lib/changes/proposal.ts';
+import type { RequestName } from '../../../../lib/client/resources/change-requests.ts';
+import { covers } from '../../../../lib/contract/scope.ts';
 import type { WriteOrder } from '../../../../lib/changes/write-order.ts';
-import { COMMENT_CHARS_MAX, type Dependency } from '../../../../lib/contract/change-requests.ts';
-import { dependenciesOf, dependencyLine } from '../../../../lib/contract/released-text.ts';
+import { COMMENT_CHARS_MAX, commandFor } from '../../../../lib/contract/change-requests.ts';
+import { dependenciesOf, dependencyLine } from '../../../../lib/contract/text-v06.ts';
 import { joinTruncated } from '../../../../lib/kernel/truncate.ts';
 import { canListLayers } from '../../inherited.ts';
 import { dryRunPreview } from '../../plan/dry-run.ts';
@@ -25,12 +30,6 @@ import type { Plan } from '../../plan/plan.ts';
 import { type Batches, type Changes, batchesFor, requireOneBatch } from '../../plan/batches.ts';
 
 type Order = WriteOrder['after'] | undefined;
-type OpenedRequest = RequestReceipt & {
-  readonly kept?: boolean;
-  readonly requiresRollout?: boolean;
-  readonly waitsFor?: readonly Dependency[];
-  readonly part?: { readonly index: number; readonly count: number };
-};
 
 interface ProposeOptions {
   /** What `apply` has done with the requests of its earlier runs. */
@@ -41,6 +40,8 @@ interface ProposeOptions {
 }
 
 const NAMED_MAX = 5;
+/** Refusals of a start that end without a change of the request. */
+const CURABLE: ReadonlySet<string> = new Set(['no-instances', 'health-check-required', 'unhealthy', 'rollout-in-progress']);
 
 export function isProposing(run: Run): boolean {
   return (
@@ -51,39 +52,33 @@ export function isProposing(run: Run): boolean {
   );
 }
 
-export function receiptText(run: Run, { namespace, number, state, version, kept, part, waitsFor, requiresRollout }: OpenedRequest): string {
-  const name = `${namespace} #${number}${part === undefined ? '' : ` (part ${part.index} of ${part.count})`}`;
-  if (state === 'published') return `${name}: published, version ${version}\n`;
-  const order = waitsFor === undefined ? '' : `; it waits for ${joinTruncated(waitsFor.map(nameOf), NAMED_MAX)}`;
-  const status = kept === true ? 'is still open, with the same changes and its reviews' : 'is open';
-  const next = requiresRollout === true ? 'rolled out after any required approvals' : 'published when approved';
-  const hint = requiresRollout === true ? `; see confman rollout status ${namespace} ${number}` : '';
-  return `${name}: change request ${status}${flagOption(run, 'whenApproved') ? `, and will be ${next}` : ''}${order}${hint}\n`;
-}
-
 /** Whether a request from an earlier run is already being published in the way that this run specifies. */
 function isUnderWay(run: Run, { whenApproved, rollout }: RequestSummary): boolean {
   if (textOption(run, 'emergency') !== undefined) return false;
   return isActive(rollout?.state) || (whenApproved !== null && !flagOption(run, 'rollout'));
 }
 
-/** Opens a request for each batch of each namespace, as the options of the command specify. */
+/** Opens a request for each batch of each namespace, as the options of the command specify. A refusal stops only what depends on it. */
 async function openRequests(
   run: Run,
   connection: Connection,
   changes: Changes,
   { earlier, plan, title }: ProposeOptions,
-  onOpened: (request: OpenedRequest) => unknown,
-): Promise<void> {
+): Promise<Proposed> {
   const rollout = await rolloutPlanOf(run);
   const [emergency, whenApproved] = [textOption(run, 'emergency'), flagOption(run, 'whenApproved') || rollout !== undefined];
   const publication = emergency !== undefined || whenApproved ? { emergency, whenApproved, rollout } : undefined;
   // Scripts for 0.6.0 state dependencies in --message. They become fields here, and later edits of the text change nothing.
   const dependsOn = (await connection.capabilities()).hasChangeRecords ? dependenciesOf(textOption(run, 'message') ?? '') : [];
-  const keptIn = groupBy(earlier?.kept ?? [], ({ request }) => request.namespace);
+  // An emergency does not rely on the approvals that a stopped request still has.
+  const allKept = (earlier?.kept ?? []).map((one) => (emergency === undefined ? one : { ...one, stop: undefined }));
+  const keptIn = groupBy(allKept, ({ request }) => request.namespace);
   const namespaces = changes.map(([namespace, operations]): NamespaceChange => {
     const kept = keptIn.get(namespace) ?? [];
-    const reused = kept.map((one) => ({ existing: one.receipt, publication: isUnderWay(run, one.request) ? undefined : publication }));
+    const reused = kept.map((one) => ({
+      existing: one.receipt,
+      publication: one.stop !== undefined || isUnderWay(run, one.request) ? undefined : publication,
+    }));
     return {
       namespace,
       operations,
@@ -100,22 +95,44 @@ async function openRequests(
     };
   });
   for (const [namespace] of changes) await announceRollout(run, connection, namespace);
-  const unstarted: CommandError[] = [];
-  const afterStep = async (step: DoneStep): Promise<void> => {
-    if (step.request === undefined) return;
-    const { receipt, failure } = step.request;
-    // One stopped service must not block the other namespaces. Requests that rely on this one wait for it.
-    if (rollout === undefined && lacksInstances(failure?.cause)) unstarted.push(unpublishedError(receipt, failure?.cause));
-    else await onOpened(await outcomeOf(run, connection, step.request, step.proposal));
-    if (step.request.requiresRollout === true) await warnOfUncompared(run, receipt, step.operations);
+  const requests: ProposedRequest[] = [];
+  const errors: unknown[] = [];
+  const unreached = new Set(changes.flatMap(([namespace, { length }]) => (length === 0 ? [] : namespace)));
+  const afterStep = async ({ namespace, operations, request, proposal }: DoneStep): Promise<void> => {
+    if (request === undefined) return;
+    const { receipt, failure, unordered } = request;
+    const kept = keptIn.get(namespace)?.find((one) => one.receipt.number === receipt.number);
+    unreached.delete(namespace);
+    if (unordered)
+      await run.io.stderr.write(`confman: ${nameOf(receipt)}: until all nodes are upgraded, the order of parts is not enforced\n`);
+    requests.push(proposedRequest(request, proposal, kept));
+    if (request.requiresRollout === true) await warnOfUncompared(run, receipt, operations);
+    if (failure === undefined) return;
+    if (!isRefusal(failure.cause)) throw unpublishedError(run, receipt, failure.cause);
+    const isClosed = kept === undefined && (await closeRefused(run, connection, receipt));
+    if (isClosed) requests.pop();
+    errors.push(isClosed ? failure.cause : unpublishedError(run, receipt, failure.cause));
   };
-  await new ChangeExecutor(connection.client, 'cli', connection.capabilities).run(
-    { namespaces, after: plan?.after, message: textOption(run, 'message')?.trim() || title },
-    { write: connection.write, afterStep },
-  );
-  const [first] = unstarted;
-  if (first !== undefined)
-    throw new CommandError(unstarted.map(({ message }) => message).join('\n'), first.exitCode, { cause: first.cause });
+  try {
+    await new ChangeExecutor(connection.client, 'cli', connection.capabilities).run(
+      { namespaces, after: plan?.after, message: textOption(run, 'message')?.trim() || title },
+      {
+        write: connection.write,
+        afterStep,
+        onUnopened: ({ namespace }, refusal) => {
+          unreached.delete(namespace);
+          errors.push(changes.length === 1 ? refusal : new CommandError(`${namespace}: ${explain(refusal)}`, exitCodeOf(refusal)));
+        },
+        // A request that is only refused for now stays open, and those that rely on it wait for it.
+        endsNamespace: ({ request }) => request?.failure !== undefined && !flagOption(run, 'whenApproved'),
+      },
+    );
+  } catch (error) {
+    return { requests, errors: [...errors, error] };
+  }
+  const names = joinTruncated([...unreached], NAMED_MAX);
+  if (unreached.size > 0) errors.push(new CommandError(`not proposed, because they depend on what was refused: ${names}`));
+  return { requests, errors };
 }
 
 /** The command does not wait for a required rollout, so nobody would notice that it has paused. */
@@ -127,44 +144,58 @@ async function warnOfUncompared({ io }: Run, { namespace, number }: RequestRecei
   );
 }
 
-function lacksInstances(error: unknown): boolean {
-  return isConfmanError(error, 'no-instances') || isConfmanError(error, 'health-check-required');
-}
-
-/** Returns a request as it is printed. @throws if its publication has failed */
-async function outcomeOf(
-  run: Run,
-  { client, write }: Connection,
-  { receipt, unordered, requiresRollout, failure }: NonNullable<DoneStep['request']>,
-  { existing, part, dependsOn = [] }: DoneStep['proposal'] = {},
-): Promise<OpenedRequest> {
+function proposedRequest(
+  { receipt, change, requiresRollout, failure }: OpenedRequest,
+  { part, dependsOn = [] }: DoneStep['proposal'] = {},
+  kept?: ReusedRequest,
+): ProposedRequest {
   const { namespace, number } = receipt;
-  if (unordered)
-    await run.io.stderr.write(`confman: ${namespace} #${number}: until all nodes are upgraded, the order of parts is not enforced\n`);
-  if (failure === undefined)
-    return {
+  const isKeptUnderWay = kept !== undefined && (kept.request.whenApproved !== null || isActive(kept.request.rollout?.state));
+  return {
+    receipt: {
       ...receipt,
-      ...(existing && { kept: true }),
-      ...(requiresRollout === true && { requiresRollout }),
+      ...(kept && { kept: true }),
+      ...((requiresRollout ?? (isKeptUnderWay && kept.request.requiresRollout)) === true && { requiresRollout: true }),
       ...(part && { part: { index: part.index, count: part.count } }),
       ...(dependsOn.length > 0 && { waitsFor: dependsOn }),
-    };
-  const { cause } = failure;
-  // Every attempt opens a request of its own, so one whose rollout was refused would only pile up.
-  if (flagOption(run, 'rollout') && existing === undefined && isConfmanError(cause) && cause.status >= 400 && cause.status < 500) {
-    const closed = await client.changeRequests.close(receipt, {}, write).catch(() => null);
-    if (closed !== null) throw cause;
-  }
-  throw unpublishedError(receipt, cause);
+    },
+    attempt: kept?.attempt ?? { namespace, number, afterStep: 0 },
+    change: kept?.change ?? change,
+    needs: [...dependsOn, ...(part?.follows === undefined ? [] : [{ namespace, number: part.follows }])],
+    stop: kept?.stop,
+    isRefused: failure !== undefined,
+  };
 }
 
-function unpublishedError({ namespace, number }: RequestReceipt, cause: unknown): CommandError {
+/** Every attempt opens a request of its own, so those whose rollout or emergency was refused would only pile up. @returns whether it did */
+export async function closeRefused(run: Run, { client, write }: Connection, request: RequestName): Promise<boolean> {
+  if (!flagOption(run, 'rollout') && textOption(run, 'emergency') === undefined) return false;
+  return (await client.changeRequests.close(request, {}, write).catch(() => null)) !== null;
+}
+
+export function unpublishedError(run: Run, receipt: RequestReceipt, cause: unknown): CommandError {
+  const { namespace, number } = receipt;
+  const retry = `; to try again: ${commandFor('requests publish', receipt)} --when-approved`;
   const next = `change request ${number} was opened: see confman requests show ${namespace} ${number}`;
-  return new CommandError(`${explain(cause)}\n${next}`, exitCodeOf(cause), { cause });
+  const isCurable = isConfmanError(cause) && CURABLE.has(cause.code) && !flagOption(run, 'rollout');
+  return new CommandError(`${explain(cause)}\n${next}${isCurable ? retry : ''}`, exitCodeOf(cause), { cause });
+}
+
+/** Refuses `--emergency` before a request is opened that the caller could not publish. */
+export async function requireEmergencyRole(run: Run, { client, write }: Connection, namespaces: readonly string[]): Promise<void> {
+  const reason = textOption(run, 'emergency');
+  if (reason?.trim() === '') throw new UsageError('--emergency needs a reason');
+  if (reason === undefined || namespaces.length === 0) return;
+  const session = (await client.signIn.whoAmI({ ...write, consistency: 'linearizable' })).data;
+  // Early releases report only one role.
+  const grants = (session.grants as typeof session.grants | undefined) ?? [session];
+  const denied = namespaces.filter((namespace) => !grants.some(({ role, scope }) => role === 'admin' && covers(scope, namespace)));
+  if (denied.length === 0) return;
+  const text = `--emergency needs the role admin in ${joinTruncated(denied, NAMED_MAX)}, so no change request was opened`;
+  throw new CommandError(`${text}: use --when-approved instead (forbidden)`, EXIT.denied);
 }
 
 async function rolloutPlanOf(run: Run): Promise<RolloutPlan | undefined> {
-  if (textOption(run, 'emergency')?.trim() === '') throw new UsageError('--emergency needs a reason');
   return flagOption(run, 'rollout') ? (await import('../rollouts/plan.ts')).planOf(run) : undefined;
 }
 
@@ -183,16 +214,13 @@ export async function propose(
 ): Promise<void> {
   const { client, write, print } = connection;
   await requireOneBatch(connection, namespace, operations);
+  await requireEmergencyRole(run, connection, [namespace]);
   if (!flagOption(run, 'dryRun'))
-    return openRequests(run, connection, [[namespace, operations]], { title }, async (receipt) =>
-      flagOption(run, 'rollout')
-        ? (await import('../rollouts/wait.ts')).watchOrDetach(run, connection, receipt)
-        : print(receipt, () => receiptText(run, receipt)),
-    );
+    return reportOne(run, connection, await openRequests(run, connection, [[namespace, operations]], { title }));
   await awaitDryRun(run, client.config.dryRunBatch(namespace, { operations: [...operations] }, write));
   await announceRollout(run, connection, namespace);
   const { data, text } = await dryRunPreview(connection, namespace, operations);
-  return print({ dryRun: true, namespace, ...data }, () => `${namespace}: a change request would be opened\n${text}`);
+  return print({ dryRun: true, namespace, ...data, change: null }, () => `${namespace}: a change request would be opened\n${text}`);
 }
 
 /** Awaits a dry run. A required review or rollout is no error for a command that proposes its changes. */
@@ -200,12 +228,21 @@ export async function awaitDryRun(run: Run, dryRun: Promise<unknown>): Promise<v
   await dryRun.catch((error: unknown) => {
     if (!isConfmanError(error)) throw error;
     const other = refusalsIn(error, []).find((refusal) => !needsRequest(refusal));
-    if (other !== undefined || !isProposing(run)) throw other === undefined || other.error.code === error.code ? error : other.error;
+    if (other === undefined && isProposing(run)) return;
+    const main = other === undefined || other.error.code === error.code ? error : other.error;
+    const refusals = error.problem?.refusals?.filter((one) => !isProposing(run) || !needsRequest({ error: one }));
+    const { code, message, status, problem } = main;
+    throw refusals === undefined || !problem ? main : new ConfmanError(code, message, { status, problem: { ...problem, refusals } });
   });
 }
 
-/** Divides changes into the batches of their requests. @throws UsageError if they cannot be proposed with the given options */
+/** Divides changes into the batches of their requests. @throws if they cannot be proposed with the given options */
 export async function batchesOf(run: Run, connection: Connection, changes: Changes): Promise<ReadonlyMap<string, Batches>> {
+  await requireEmergencyRole(
+    run,
+    connection,
+    changes.map(([namespace]) => namespace),
+  );
   const batches = new Map<string, Batches>();
   const asSent = async (batch: Batches[number]): Promise<Batches[number]> =>
     (await batchBody(batch, '', connection.capabilities)).operations;
@@ -236,19 +273,7 @@ export async function requireEnforcedOrder(run: Run, { client, write, capabiliti
 /** Proposes changes, and prints the requests. Those that were opened are printed even if a later one fails. */
 export async function proposeAll(run: Run, connection: Connection, changes: Changes, options: ProposeOptions = {}): Promise<void> {
   await batchesOf(run, connection, changes);
-  const { earlier } = options;
-  const requests: OpenedRequest[] = [];
-  const report = async (ifNone = 'No change request was opened.\n'): Promise<void> =>
-    connection.print({ requests, superseded: earlier?.superseded }, () => requests.map((one) => receiptText(run, one)).join('') || ifNone);
-  try {
-    await openRequests(run, connection, changes, options, (request) => requests.push(request));
-  } catch (error) {
-    // The error may name a request that was opened but not published.
-    if (!flagOption(run, 'rollout')) await report('');
-    throw error;
-  }
-  const [only] = requests;
-  return only !== undefined && flagOption(run, 'rollout')
-    ? (await import('../rollouts/wait.ts')).watchOrDetach(run, connection, only)
-    : report();
+  const proposed = await openRequests(run, connection, changes, options);
+  const isOneRollout = flagOption(run, 'rollout') && proposed.requests.length + proposed.errors.length > 0;
+  return isOneRollout ? reportOne(run, connection, proposed) : reportAll(run, connection, proposed, options.earlier?.superseded);
 }

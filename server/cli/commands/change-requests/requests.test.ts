@@ -47,7 +47,7 @@ test.each([
 
 test('plans and dry runs pass under review, and open nothing', async () => {
   const n = await reviewed();
-  expect(await ok(n, 'ann', 'plan - --from env -n NS')).toContain('--propose');
+  expect(await ok(n, 'ann', 'plan - --from env -n NS')).toContain('--when-approved');
   await ok(n, 'ann', 'put NS k v --propose --dry-run');
   await ok(n, 'ann', 'import - --from env -n NS --propose --dry-run');
   expect(await n.listed('ann')).toEqual([]);

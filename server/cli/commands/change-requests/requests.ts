@@ -1,17 +1,17 @@
 /** The `requests` commands that list and change requests. */
 import { joinTruncated } from '../../../../lib/kernel/truncate.ts';
-import { nameOf } from './supersede.ts';
+import { awaitsRollout, nameOf, watchCommand } from '../rollouts/attempt.ts';
+import { phaseOf } from '../../../../lib/contract/life-cycle.ts';
 import type { RequestName } from '../../../../lib/client/resources/change-requests.ts';
 import type { Answer } from '../../../../lib/client/types.ts';
-import { type RequestState, publishModeText } from '../../../../lib/contract/change-requests.ts';
+import { type RequestState, publishModeText, commandFor } from '../../../../lib/contract/change-requests.ts';
 import type { ChangeRequest, RequestReceipt, RequestReview } from '../../../../lib/contract/schemas/change-requests.ts';
-import { confirmOption, flagOption, namespaceArgument, numberArgument, textOption } from '../../arguments.ts';
+import { flagOption, namespaceArgument, numberArgument, textOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
-import { CommandError, EXIT } from '../../exit.ts';
+import { iterationOf, readRequest } from '../../read-request.ts';
 import { printList } from '../../print-list.ts';
 import type { Run } from '../../declaration.ts';
 import { preview, printable } from '../../text-table.ts';
-import { receiptText } from './propose.ts';
 
 type Action = (run: Run, args: readonly string[]) => Promise<undefined>;
 
@@ -41,35 +41,17 @@ export async function list(run: Run, [namespaceText]: readonly string[]): Promis
   });
 }
 
-export async function readRequest({ client, write }: Connection, name: RequestName): Promise<ChangeRequest> {
-  return (await client.changeRequests.get(name, { ...write, restricted: 'omit', consistency: 'linearizable' })).data;
-}
-
-/** Reads a request, sends a step and prints the result. @param resultText what happened, in words; null prints the state */
+/** Reads a request, sends a step and prints the result. @param resultText what happened, in words */
 async function send(
   run: Run,
   args: readonly string[],
-  resultText: string | null,
+  resultText: string,
   step: (connection: Connection, request: ChangeRequest) => Promise<Answer<RequestReceipt>>,
 ): Promise<undefined> {
   const name = requestArguments(args);
   const connection = await run.connect();
   const { data } = await step(connection, await readRequest(connection, name));
-  await connection.print(data, () => (resultText === null ? receiptText(run, data) : `${nameOf(data)}: ${resultText}\n`));
-}
-
-/**
- * @param isEndorsing whether the caller takes responsibility for the content, so that an edit which they may not have read must not pass
- * silently
- */
-export function iterationOf(run: Run, { namespace, number, iteration }: ChangeRequest, isEndorsing: boolean): number {
-  const text = textOption(run, 'iteration');
-  if (text !== undefined) return numberArgument(text, '--iteration', 1);
-  if (iteration === 1 || !isEndorsing) return iteration;
-  throw new CommandError(
-    `the request was edited: read it with "confman requests show ${namespace} ${number}", then add --iteration ${iteration}`,
-    EXIT.conflict,
-  );
+  await connection.print(data, () => `${nameOf(data)}: ${resultText}\n`);
 }
 
 /** Says why approvals alone will not get a request published; null if they will. */
@@ -82,55 +64,63 @@ function obstacleOf({ namespace, number, outOfDate, schemaErrors, status, part, 
   return typeof part?.waitsFor === 'number' ? `can be published only after #${part.waitsFor}` : null;
 }
 
-/** The author's choice and the command that follows it, while nobody has started a publication. */
-export function choiceLines({
-  namespace,
-  number,
-  iteration,
-  state,
-  author,
-  publishMode,
-  whenApproved,
-  rollout,
-}: ChangeRequest): readonly string[] {
-  if (state !== 'open' || publishMode === undefined || whenApproved !== null || (rollout !== undefined && rollout.outdated !== true))
-    return [];
-  const target = `${namespace} ${number}${iteration === 1 ? '' : ` --iteration ${iteration}`}`;
-  const command = publishMode === 'gradual' ? `rollout start ${target}` : `requests publish ${target} --when-approved`;
-  return [`${publishModeText(author.name, publishMode)} To do so: confman ${command}`];
+/** The command that publishes a request, as its author has chosen or the policy requires, while nobody has started that. */
+export function choiceLines(request: ChangeRequest): readonly string[] {
+  const { author, publishMode, approved, requiresRollout } = request;
+  const phase = phaseOf(request);
+  if (phase === 'rolled-back' || phase === 'cancelled') {
+    const command = phase === 'rolled-back' || publishMode === 'gradual' ? 'rollout start' : 'requests publish';
+    return approved && obstacleOf(request) === null ? [`To try again: ${commandFor(command, request)}`] : [];
+  }
+  if (phase !== 'open') return [];
+  if (publishMode === 'gradual') return [`${publishModeText(author.name, publishMode)} To do so: ${commandFor('rollout start', request)}`];
+  const command = commandFor('requests publish', request);
+  if (publishMode !== undefined && requiresRollout !== true)
+    return [`${publishModeText(author.name, publishMode)} To do so: ${command} --when-approved`];
+  const verb = requiresRollout === true ? 'roll it out, as the policy requires' : 'publish it';
+  return approved && obstacleOf(request) === null ? [`To ${verb}: ${command}`] : [];
+}
+
+/** Says what follows an approval, or who has to act. */
+export function nextLines(request: ChangeRequest, hasRolloutQueue: boolean): readonly string[] {
+  const { approved, status, waiting } = request;
+  const watch = watchCommand(request);
+  const phase = phaseOf(request);
+  if (phase === 'published') return ['It is published.'];
+  if (phase === 'running' || phase === 'paused') return [`It is being rolled out: ${watch}`];
+  if (phase === 'closed') return [status];
+  if (!approved) return [status, ...choiceLines(request)];
+  if (waiting !== undefined) return [`Its rollout waits for ${waiting.text}: ${watch}`];
+  const start = hasRolloutQueue ? 'starts in its turn' : 'is requested, but is cancelled if another one is running in the namespace';
+  if (awaitsRollout(request)) return [`Its rollout ${start}: ${watch}`];
+  if (phase === 'scheduled') return ['It is being published.'];
+  return choiceLines(request);
 }
 
 export function review(verdict: RequestReview['verdict']): Action {
-  return async (run, args) =>
-    send(run, args, RESULT_TEXTS[verdict], async ({ client, write }, request) => {
-      const iteration = iterationOf(run, request, verdict === 'approve');
-      const response = await client.changeRequests.review(request, { iteration, verdict, text: textOption(run, 'message') }, write);
-      const obstacle = verdict === 'approve' ? obstacleOf(request) : null;
-      if (obstacle !== null) await run.io.stderr.write(`confman: warning: ${nameOf(request)} ${printable(obstacle)}\n`);
-      else if (verdict === 'approve') for (const line of choiceLines(request)) await run.io.stderr.write(`${printable(line)}\n`);
-      return response;
-    });
+  return async (run, args) => {
+    const name = requestArguments(args);
+    const connection = await run.connect();
+    const { client, write, print } = connection;
+    const request = await readRequest(connection, name);
+    const iteration = iterationOf(run, request, verdict === 'approve');
+    const { data } = await client.changeRequests.review(request, { iteration, verdict, text: textOption(run, 'message') }, write);
+    await print(data, () => `${nameOf(data)}: ${RESULT_TEXTS[verdict]}\n`);
+    if (verdict !== 'approve') return;
+    const obstacle = obstacleOf(request);
+    if (obstacle !== null) return void (await run.io.stderr.write(`confman: warning: ${nameOf(request)} ${printable(obstacle)}\n`));
+    // The approval is stored, so a failure of these reads must not fail the command.
+    const lines = await Promise.all([readRequest(connection, name), connection.capabilities()]).then(
+      ([after, { hasRolloutQueue = false }]) => nextLines(after, hasRolloutQueue),
+      () => [],
+    );
+    for (const line of lines) await run.io.stderr.write(`${printable(line)}\n`);
+  };
 }
 
 export function act(action: 'close' | 'reopen' | 'acknowledge'): Action {
   return async (run, args) =>
     send(run, args, RESULT_TEXTS[action], async ({ client, write }, request) => client.changeRequests[action](request, {}, write));
-}
-
-/** Opens the request that reverts a published one, and names the command that makes it take effect. */
-export async function revert(run: Run, args: readonly string[]): Promise<undefined> {
-  const name = requestArguments(args);
-  const connection = await run.connect();
-  const { client, write, print } = connection;
-  const { required } = (await client.changeRequests.previewRollout(name.namespace, write)).data;
-  const { data } = await client.changeRequests.revert(name, {}, write);
-  const opened = `${data.namespace} ${data.number}`;
-  const { approved: isApproved = false, outOfDate = [] } = (await readRequest(connection, data).catch(() => null)) ?? {};
-  const conflict = `${outOfDate.join(', ')} changed since, so the revert cannot be published: see confman requests show ${opened}`;
-  if (outOfDate.length > 0) throw new CommandError(conflict, EXIT.conflict);
-  const next = required ? `rollout start ${opened}` : `requests publish ${opened}${isApproved ? '' : ' --when-approved'}`;
-  const effect = `the values of #${name.number} stay in effect until it is published: confman ${next}\n`;
-  await print(data, () => receiptText(run, data) + effect);
 }
 
 export async function comment(run: Run, args: readonly string[]): Promise<undefined> {
@@ -144,13 +134,5 @@ export async function dismiss(run: Run, args: readonly string[]): Promise<undefi
   return send(run, args, 'review dismissed', async ({ client, write }, request) => {
     const named = request.reviews.find(({ reviewer, verdict }) => verdict === 'request-changes' && reviewer.name === user);
     return client.changeRequests.dismiss(request, { iteration: request.iteration, reviewer: named?.reviewer.id ?? user, reason }, write);
-  });
-}
-
-export async function publish(run: Run, args: readonly string[]): Promise<undefined> {
-  const [emergency, whenApproved] = [textOption(run, 'emergency'), flagOption(run, 'whenApproved')];
-  return send(run, args, null, async ({ client, write }, request) => {
-    const body = { iteration: iterationOf(run, request, emergency !== undefined), emergency, whenApproved };
-    return client.changeRequests.publish(request, body, { ...write, confirm: confirmOption(run, request.namespace) });
   });
 }

@@ -1,5 +1,5 @@
 /** `requests show`: a change request with its diff and its discussion. */
-import { assumedChanges } from '../../../../lib/contract/change-requests.ts';
+import { assumedChanges, commandFor } from '../../../../lib/contract/change-requests.ts';
 import { type PolicyOf, policyInForce } from '../../../../lib/contract/policy.ts';
 import { masksAmong, secrecyOf } from '../../../../lib/contract/secrets.ts';
 import { type MaskedPair, maskFields } from '../../../../lib/values/mask-fields.ts';
@@ -13,7 +13,7 @@ import { NAMESPACES_AT_ONCE, readNamespace } from '../../plan/plan.ts';
 import type { RequestName } from '../../../../lib/client/resources/change-requests.ts';
 import { mapConcurrently } from '../../../../lib/kernel/concurrently.ts';
 import { joinTruncated } from '../../../../lib/kernel/truncate.ts';
-import { nameOf } from './supersede.ts';
+import { awaitsRollout, nameOf } from '../rollouts/attempt.ts';
 import type { Connection } from '../../connect.ts';
 import { type Preview, readPreview } from '../../plan/preview.ts';
 import { previewLines, resolvedData } from '../../plan/show-preview.ts';
@@ -49,15 +49,22 @@ function changeLines(change: Change): readonly string[] {
   return [`${sign} ${key}${types}`, ...indented(description === null ? '' : `description: ${description}`), ...indented(diffOf(change))];
 }
 
+function scheduleLines(request: ChangeRequest): readonly string[] {
+  const { namespace, number, whenApproved, waiting } = request;
+  if (whenApproved === null) return [];
+  const cancel = commandFor('rollout rollback', { namespace, number });
+  if (waiting !== undefined)
+    return [`Its rollout has waited since ${waiting.since}, as set by ${whenApproved.name}. To cancel it: ${cancel}`];
+  return [`It will be ${awaitsRollout(request) ? 'rolled out' : 'published'} when approved, as set by ${whenApproved.name}.`];
+}
+
 function requestText(request: ChangeRequest, reach: readonly string[]): string {
-  const { namespace, number, title, author, iteration, whenApproved, publishedVersion } = request;
+  const { namespace, number, title, author, iteration, publishedVersion } = request;
   const lines = [
     `${namespace} #${number}: ${title}`,
     `By ${author.name}, iteration ${iteration}. ${request.status}`,
     ...choiceLines(request),
-    ...(whenApproved === null
-      ? []
-      : [`It will be ${request.plan === undefined ? 'published' : 'rolled out'} when approved, as set by ${whenApproved.name}.`]),
+    ...scheduleLines(request),
     ...(publishedVersion === null ? [] : [`Version ${publishedVersion}`]),
     ...request.schemaErrors.map(({ key = '', valuePointer = '', detail }) => `Schema: ${key}${valuePointer} ${detail}`),
     ...indented(request.description),

@@ -7,18 +7,21 @@
 import { isConfmanError } from '../../../../lib/client/errors.ts';
 import type { ListRequestsOptions, RequestName } from '../../../../lib/client/resources/change-requests.ts';
 import { hasChangesOf } from '../../../../lib/contract/change-requests.ts';
+import { phaseOf } from '../../../../lib/contract/life-cycle.ts';
 import type { ChangeRequest, RequestReceipt, RequestSummary } from '../../../../lib/contract/schemas/change-requests.ts';
 import type { BatchOperation } from '../../../../lib/contract/schemas/entries.ts';
 import { type WriteOrder, inWaves } from '../../../../lib/changes/write-order.ts';
 import { flagOption, textOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
-import { preview } from '../../text-table.ts';
+import { preview, printable } from '../../text-table.ts';
 import { mapConcurrently } from '../../../../lib/kernel/concurrently.ts';
+import type { Changes } from '../../plan/batches.ts';
 import type { Coverage } from '../../plan/coverage.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { joinTruncated } from '../../../../lib/kernel/truncate.ts';
 import { NAMESPACES_AT_ONCE, planReads } from '../../plan/plan.ts';
+import { type Attempt, nameOf, nextAttempt } from '../rollouts/attempt.ts';
 import type { Note } from '../../plan/source.ts';
 
 const KEYS_NAMED_MAX = 5;
@@ -31,11 +34,15 @@ export interface OpenRequest {
   readonly uncovered: readonly string[];
   /** Whether this run closes it, unless it proposes the same. */
   readonly isReplaced: boolean;
+  readonly attempt: Attempt;
+  /** What a user has done to its last rollout, such as "ann has rolled it back". Only a user may then start it again. */
+  readonly stop: string | undefined;
 }
 
-export interface ReusedRequest {
-  readonly request: OpenRequest['request'];
+export interface ReusedRequest extends Pick<OpenRequest, 'request' | 'attempt' | 'stop'> {
   readonly receipt: RequestReceipt;
+  /** Id of a change that includes it: that of this run, or on older nodes that of the run which has opened it. */
+  readonly change: string | undefined;
 }
 
 export interface SupersedeResult {
@@ -91,6 +98,18 @@ function isFromOwnApply({ mine, origin, author, reverts }: RequestSummary): bool
   return mine === true && (origin === undefined ? author.kind !== 'person' && reverts === null : origin === 'apply');
 }
 
+/** Nodes up to 0.7.0 do not report `stopped`. Those before 0.7.0 store no cause in a step, but its text tells a user's rollback. */
+export function stopOf(request: ChangeRequest): string | undefined {
+  const { stopped, steps } = request;
+  if (stopped !== undefined)
+    return stopped.byUser
+      ? `${stopped.by.name} has ${stopped.kind === 'cancelled' ? 'cancelled its rollout' : 'rolled it back'}`
+      : undefined;
+  const last = phaseOf(request) === 'rolled-back' ? steps.findLast(({ kind }) => kind === 'rollout-rollback') : undefined;
+  const isManual = last !== undefined && (last.cause === undefined ? last.text.startsWith('requested by ') : last.cause === 'manual');
+  return isManual ? `${last.actor.name} has rolled it back` : undefined;
+}
+
 /** Reads the listed requests that concern a plan, oldest first. They may have been published or closed since. */
 export async function readOpenRequests(
   run: Run,
@@ -102,27 +121,26 @@ export async function readOpenRequests(
   const relevant = [...new Map(listed.map((name) => [nameOf(name), name])).values()].filter(({ namespace }) => coverage.reaches(namespace));
   const options = { ...planReads(connection), restricted: 'omit' } as const;
   await mapConcurrently(relevant, NAMESPACES_AT_ONCE, async (name) => {
-    const { changes, steps: _, ...request }: ChangeRequest = (await connection.client.changeRequests.get(name, options)).data;
+    const { data } = await connection.client.changeRequests.get(name, options);
+    const { changes, steps: _, ...request } = data;
     const keys = changes.map(({ key }) => key);
     const covered = keys.filter((key) => coverage.covers(name.namespace, key));
     const uncovered = keys.filter((key) => !coverage.covers(name.namespace, key));
     const isReplaced = covered.length > 0 && isFromOwnApply(request) && !flagOption(run, 'keepRequests');
-    if (covered.length > 0 || isFromOwnApply(request)) requests.push({ request, changes, covered, uncovered, isReplaced });
+    if (covered.length > 0 || isFromOwnApply(request))
+      requests.push({ request, changes, covered, uncovered, isReplaced, attempt: nextAttempt(data), stop: stopOf(data) });
   });
   return requests.toSorted(({ request: a }, { request: b }) => a.namespace.localeCompare(b.namespace) || a.number - b.number);
 }
 
-export function nameOf({ namespace, number }: RequestName): string {
-  return `${namespace} #${number}`;
-}
-
-export function noteOf({ request, covered, uncovered, isReplaced }: OpenRequest): Note {
+export function noteOf({ request, covered, uncovered, isReplaced, stop }: OpenRequest): Note {
   const subject = `the request "${preview(request.title, 60)}" by ${request.author.name}`;
   const path = nameOf(request);
   if (covered.length === 0)
     return { path, text: `${subject} stays open: these files do not cover ${joinTruncated(uncovered, KEYS_NAMED_MAX)}` };
   const dropped = uncovered.length === 0 ? '' : `; its changes to ${joinTruncated(uncovered, KEYS_NAMED_MAX)} are then dropped`;
-  const fate = isReplaced ? `apply supersedes it, unless it proposes the same${dropped}` : 'it can still be published';
+  const stopped = stop === undefined ? '' : `. If it proposes the same, apply does not start it, because ${stop}`;
+  const fate = isReplaced ? `apply supersedes it, unless it proposes the same${dropped}${stopped}` : 'it can still be published';
   const state = request.rollout?.state === 'rolled-back' ? 'was rolled back, and is open' : 'is open';
   return { path, text: `${subject} ${state} for ${joinTruncated(covered, KEYS_NAMED_MAX)}: ${fate}` };
 }
@@ -136,22 +154,23 @@ function fitsNextBatch({ part }: RequestSummary, previous: RequestSummary | unde
 /** @returns null if the request was published or edited meanwhile */
 async function supersedeOne(
   run: Run,
-  { client, write }: Connection,
+  { client, write, capabilities }: Connection,
   request: RequestSummary,
   batch: readonly BatchOperation[] | undefined,
-): Promise<RequestReceipt | null> {
+): Promise<Pick<ReusedRequest, 'receipt' | 'change'> | null> {
+  const keepsStopped = (await capabilities()).hasRolloutQueue === true || undefined;
   const { iteration } = request;
   const message = preview(textOption(run, 'message')?.trim() ?? '', 200);
   const reason = `Superseded by a later run of apply${message === '' ? '' : `: ${message}`}`;
   try {
-    const { data } = await client.changeRequests
-      .supersede(request, { iteration, reason, unless: batch === undefined ? undefined : [...batch] }, write)
+    const { data, meta } = await client.changeRequests
+      .supersede(request, { iteration, reason, unless: batch === undefined ? undefined : [...batch], keepsStopped }, write)
       .catch(async (error: unknown) => {
         // During a rolling upgrade, this call may reach a node of an earlier version.
         if (isConfmanError(error, 'not-found')) return client.changeRequests.close(request, { iteration }, write);
         throw error;
       });
-    return data.state === 'published' ? null : data;
+    return data.state === 'published' ? null : { receipt: data, change: keepsStopped === true ? meta.change : request.change };
   } catch (error) {
     if (isConfmanError(error, 'iteration-changed') || isConfmanError(error, 'request-state')) return null;
     throw error;
@@ -166,10 +185,10 @@ export async function supersede(
   batches: ReadonlyMap<string, readonly (readonly BatchOperation[])[]>,
   order?: WriteOrder['after'],
 ): Promise<SupersedeResult> {
-  const replaced = openRequests.filter(({ isReplaced }) => isReplaced).map(({ request }) => request);
+  const replaced = openRequests.filter(({ isReplaced }) => isReplaced);
   const report = (connection.output ?? 'table') === 'table' ? run.io.stdout : run.io.stderr;
   const result = { superseded: [] as RequestReceipt[], kept: [] as ReusedRequest[], overtaken: undefined as RequestSummary | undefined };
-  const requestsIn = groupBy(replaced, ({ namespace }) => namespace);
+  const requestsIn = groupBy(replaced, ({ request }) => request.namespace);
   /** The last request of each namespace whose requests are all kept. */
   const lastReused = new Map<string, OpenRequest['request']>();
   const hasRightDependencies = ({ namespace, waitsFor = [] }: RequestSummary): boolean =>
@@ -181,18 +200,18 @@ export async function supersede(
   const supersedeIn = async (namespace: string): Promise<void> => {
     const plannedBatches = batches.get(namespace) ?? [];
     const reused: ReusedRequest[] = [];
-    for (const request of requestsIn.get(namespace) ?? []) {
+    for (const { request, attempt, stop } of requestsIn.get(namespace) ?? []) {
       const fits =
         fitsNextBatch(request, reused.at(-1)?.request, plannedBatches.length - reused.length - 1) &&
         (reused.length > 0 || hasRightDependencies(request));
-      const receipt = await supersedeOne(run, connection, request, fits ? plannedBatches[reused.length] : undefined);
-      if (receipt === null) {
+      const response = await supersedeOne(run, connection, request, fits ? plannedBatches[reused.length] : undefined);
+      if (response === null) {
         result.overtaken = request;
         return;
       }
-      if (receipt.state === 'open') reused.push({ request, receipt });
+      if (response.receipt.state === 'open') reused.push({ ...response, request, attempt, stop });
       else {
-        result.superseded.push(receipt);
+        result.superseded.push(response.receipt);
         await report.write(`${nameOf(request)}: superseded and closed\n`);
       }
     }
@@ -204,4 +223,24 @@ export async function supersede(
   for (const wave of inWaves([...requestsIn.keys()], order))
     if (result.overtaken === undefined) await mapConcurrently(wave, NAMESPACES_AT_ONCE, supersedeIn);
   return result;
+}
+
+/** Warns of the changes that a user has stopped, and that a run makes again after it has superseded their request. */
+export async function warnOfRepeats({ io }: Run, superseded: readonly OpenRequest[], planned: Changes): Promise<void> {
+  for (const { request, changes, stop } of superseded) {
+    if (stop === undefined) continue;
+    const operations = new Map(planned.find(([namespace]) => namespace === request.namespace)?.[1].map((one) => [one.key, one]));
+    const repeated = changes.filter(({ key, op, value, restricted }) => {
+      const operation = operations.get(key);
+      return operation?.op === op && (operation.op !== 'put' || restricted === true || operation.value === value);
+    });
+    if (repeated.length === 0) continue;
+    const keys = joinTruncated(
+      repeated.map(({ key }) => key),
+      KEYS_NAMED_MAX,
+    );
+    const verb = repeated.every(({ restricted }) => restricted === true) ? 'may repeat' : 'repeats';
+    const text = `this run ${verb} the change of ${keys} from ${nameOf(request)}, although ${stop}. To drop it, revert its commit`;
+    await io.stderr.write(`confman: warning: ${printable(text)}\n`);
+  }
 }

@@ -47,6 +47,15 @@ export const clusterCommands: readonly Declaration[] = [
     load: async () => (await import('./members.ts')).transferLeader,
   },
   {
+    usage: 'finalize-upgrade',
+    description: 'enable the features of the new version, and give up the rollback; this cannot be undone',
+    section: 'Cluster',
+    kind: 'write',
+    options: [yesOption],
+    examples: ['finalize-upgrade --yes'],
+    load: async () => (await import('./finalize-upgrade.ts')).finalizeUpgrade,
+  },
+  {
     usage: 'members',
     description: 'list and manage the nodes of the cluster',
     section: 'Cluster',

@@ -2,6 +2,7 @@ import { readdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { problem } from '../../../../lib/client/testing/scripted-server.ts';
+import { COMMAND_LEVEL_MAX } from '../../../../lib/contract/command-levels.ts';
 import { CliFixture } from '../../testing/cli-fixture.ts';
 import type { CliResult } from '../../testing/test-io.ts';
 
@@ -89,4 +90,27 @@ test('a read without a quorum says which commands work without one', async () =>
   fixture.api.intercept = () => problem('read-index-timeout');
   const { code, stderr } = await confman('get', 'app', 'k', '--max-wait', '1s');
   expect([code, stderr]).toEqual([5, expect.stringMatching(/plan --read-only.*--consistency eventual/) as unknown]);
+});
+
+test.each([
+  [COMMAND_LEVEL_MAX - 1, COMMAND_LEVEL_MAX, 1, /cannot be undone.*finalize-upgrade --yes/],
+  [COMMAND_LEVEL_MAX - 1, COMMAND_LEVEL_MAX - 1, 4, /n1 runs the older version/],
+  [COMMAND_LEVEL_MAX, COMMAND_LEVEL_MAX, 0, /Nothing to finalize/],
+])('at level %i, with nodes of level %i, finalize-upgrade without consent exits with %i', async (level, levelMax, code, text) => {
+  const engine = fixture.api.apis.cluster.engine('n1');
+  const status = await engine.status();
+  const nodes = status.nodes.map((node) => ({ ...node, levelMax }));
+  vi.spyOn(engine, 'status').mockResolvedValue({ ...status, cluster: { ...status.cluster, level }, nodes });
+  const ended = await confman('finalize-upgrade');
+  expect([ended.code, ended.stdout + ended.stderr]).toEqual([code, expect.stringMatching(text)]);
+});
+
+test('finalize-upgrade says why it changes nothing', async () => {
+  fixture.api.intercept = () => problem('not-found');
+  expect(await confman('finalize-upgrade', '--yes')).toMatchObject({
+    code: 4,
+    stderr: expect.stringContaining('runs 0.7.0 or earlier') as unknown,
+  });
+  fixture.api.intercept = () => null;
+  expect((await confman('finalize-upgrade', '--yes')).stdout).toContain('Nothing to finalize');
 });

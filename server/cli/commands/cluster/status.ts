@@ -57,7 +57,7 @@ function describe(data: ClusterStatus): string {
 }
 
 function storeLine(store: LogStore | null): string {
-  if (store === null) return 'The store that keeps the log has not responded yet.';
+  if (store === null) return 'This node has not reached its log yet.';
   const { name, replicated, membersHidden, from, snapshotIndex } = store;
   const safety = replicated
     ? 'acknowledged writes are on two machines'

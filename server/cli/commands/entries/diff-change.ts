@@ -2,7 +2,7 @@
 import { isConfmanError, isNotFound } from '../../../../lib/client/errors.ts';
 import { CHANGE_ID } from '../../../../lib/contract/change-key.ts';
 import type { TimelineChange, TimelinePart } from '../../../../lib/contract/schemas/timeline.ts';
-import { type RolloutPart, hasVersion, isRolloutPart } from '../../../../lib/contract/timeline.ts';
+import { type RolloutPart, hasVersion, isRolloutPart, knownExtras, rolloutStateText } from '../../../../lib/contract/timeline.ts';
 import { mapConcurrently } from '../../../../lib/kernel/concurrently.ts';
 import { COMMAND } from '../../../libraries/config/command-name.ts';
 import type { Connection } from '../../connect.ts';
@@ -23,11 +23,13 @@ interface Side {
   readonly label: string;
   /** Null if there was no entry; undefined if the value cannot be shown. */
   readonly value?: string | null;
+  readonly secret?: boolean | undefined;
 }
 
-async function findChange({ client, read }: Connection, namespace: string, name: string): Promise<TimelineChange> {
+async function findChange({ client, read, capabilities }: Connection, namespace: string, name: string): Promise<TimelineChange> {
   const versions = CHANGE_ID.test(name) ? [] : versionsIn(name);
-  for await (const change of client.timeline(namespace, { ...read, include: ['rollouts'] }))
+  const include = knownExtras(await capabilities(), ['rollouts', 'waiting']);
+  for await (const change of client.timeline(namespace, { ...read, include }))
     if (change.id === name || versions.some((version) => hasVersion(change, version))) return change;
   throw new CommandError(`${namespace} has no change ${name}: see ${COMMAND} history ${namespace}`, EXIT.notFound);
 }
@@ -38,7 +40,7 @@ async function readSide({ client, read }: Connection, namespace: string, key: st
   try {
     const { data } = await client.config.getRevision(namespace, key, revision, { ...read, restricted: 'omit' });
     if (data.restricted === true) return { namespace, key, label: 'restricted' };
-    return data.deleted ? none : { namespace, key, label: data.type, value: data.value };
+    return data.deleted ? none : { namespace, key, label: data.type, value: data.value, secret: data.secret };
   } catch (error) {
     if (isConfmanError(error, 'revision-purged')) return { namespace, key, label: 'purged' };
     if (isNotFound(error)) return { namespace, key, label: 'expired' };
@@ -76,7 +78,9 @@ async function readSides(connection: Connection, part: TimelinePart): Promise<re
 function diffOf(before: Masked<Side>, after: Masked<Side>): string {
   const name = printable(`${before.namespace} ${before.key}`);
   const header = `--- ${name} (${before.label})\n+++ ${name} (${after.label})\n`;
-  if (before.masked === true || after.masked === true) return `${header}-${MASK}\n+${MASK}\n`;
+  const masked = (sign: string, side: Masked<Side>): string =>
+    side.masked === true || typeof side.value === 'string' ? `${sign}${MASK}\n` : '';
+  if (before.masked === true || after.masked === true) return header + masked('-', before) + masked('+', after);
   // Most values have no final newline, which a diff would note for each of them.
   const lines = ({ value }: Side): string => (typeof value === 'string' ? `${value}\n` : '');
   return header + unifiedDiff(lines(before), lines(after));
@@ -85,7 +89,8 @@ function diffOf(before: Masked<Side>, after: Masked<Side>): string {
 function notesOf(part: TimelinePart): readonly string[] {
   const described = part.keys.filter(({ action }) => action === 'described').map(({ key }) => `only the description of ${key} changed`);
   const hidden = part.kind === 'rollout' && part.keys.length === 0 ? ['only editors see the values of an unpublished request'] : [];
-  return [noteOf(part) ?? [], described, hidden].flat().map((note) => `${part.namespace}: ${note}`);
+  const state = part.rollout === undefined ? noteOf(part) : `rollout ${rolloutStateText(part.rollout)}`;
+  return [state ?? [], part.gaps ?? [], described, hidden].flat().map((note) => `${part.namespace}: ${note}`);
 }
 
 /** @param name a version of the change, a version token, or its id */

@@ -40,7 +40,7 @@ export async function diffEnv(run: Run, args: readonly string[]): Promise<number
     refuseOptions(run, ['own'], 'cannot be combined with --bring, which has to see what it overrides');
     return promote({ ...run, kind: 'update' }, args);
   }
-  await warnOfOptions(run, ['message', 'yes', 'confirm', 'propose', 'whenApproved', 'emergency', 'rollout'], 'without --bring');
+  await warnOfOptions(run, ['message', 'yes', 'confirm', 'propose', 'whenApproved', 'wait', 'emergency', 'rollout'], 'without --bring');
   const { connection, from, to, rows } = await readComparison(run, args);
   const shown = flagOption(run, 'all') ? rows : rows.filter(({ state }) => state !== 'same');
   await connection.print(shown.map(rowJson), () => (shown.length === 0 ? `${from} and ${to} are the same\n` : tableOf(from, to, shown)));
@@ -116,7 +116,7 @@ async function promoteRows(run: Run, connection: Connection, from: string, to: s
   const operations = edits.map(operationOf);
   if (operations.length === 0) {
     await run.io.stderr.write(`confman: nothing to promote from ${from} to ${to}\n`);
-    return;
+    return flagOption(run, 'dryRun') ? undefined : print({ change: null }, () => '');
   }
   await requireOneBatch(connection, to, operations);
   const body = { operations, message: textOption(run, 'message') ?? `From ${from}` };
@@ -147,7 +147,11 @@ async function promoteRows(run: Run, connection: Connection, from: string, to: s
   const summary = `${to}: ${countOf(operations.length, 'key')} promoted from ${from}`;
   await new ChangeExecutor(client, 'cli', connection.capabilities).run(
     { namespaces: [{ namespace: to, operations, confirm: options.confirm }], message: body.message },
-    { write, afterStep: async ({ response }) => print(response?.data, () => `${summary}, version ${response?.data.version}\n${list}`) },
+    {
+      write,
+      afterStep: async ({ response }) =>
+        print({ ...response?.data, change: response?.meta.change ?? null }, () => `${summary}, version ${response?.data.version}\n${list}`),
+    },
   );
 }
 

@@ -24,13 +24,23 @@ export async function diff(run: Run, [namespaceText, keyText, fromText, toText]:
   if (file !== undefined && toText !== undefined) throw new UsageError('--file takes the place of the second revision');
   const [from, to] = [fromText, toText].map((text) => (text === undefined ? undefined : numberArgument(text, 'a revision', 1)));
   const connection = await run.connect();
-  const printDiff = async (beforeName: string, before: string, afterName: string, after: string): Promise<void> => {
+  const printDiff = async (
+    beforeName: string,
+    before: string,
+    afterName: string,
+    after: string,
+    revisions: readonly number[],
+  ): Promise<void> => {
     const text = unifiedDiff(before, after);
     if (text === '') return;
+    // Only a read that omits restricted values tells whether a revision is masked.
+    const options = { ...connection.read, restricted: 'omit' } as const;
+    const read = await Promise.all(revisions.map(async (one) => connection.client.config.getRevision(namespace, key, one, options)));
+    const secret = read.some(({ data }) => data.secret === true);
     const sides = await maskSecrets(
       run,
       connection,
-      [before, after].map((value) => ({ namespace, key, value })),
+      [before, after].map((value) => ({ namespace, key, value, secret })),
     );
     const shown = sides.some((side) => side.masked === true) ? `-${MASK}\n+${MASK}\n` : text;
     await run.io.stdout.write(colorize(`--- ${beforeName}\n+++ ${afterName}\n${shown}`, hasColor(run.io)));
@@ -42,6 +52,7 @@ export async function diff(run: Run, [namespaceText, keyText, fromText, toText]:
       before.value ?? '',
       after.deleted ? '(deleted)' : `revision ${after.revision}`,
       after.value ?? '',
+      [before, after].flatMap(({ deleted, revision }) => (deleted ? [] : revision)),
     );
     return;
   }
@@ -54,6 +65,7 @@ export async function diff(run: Run, [namespaceText, keyText, fromText, toText]:
     stored.value ?? '',
     file === '-' ? 'standard input' : file,
     await readValueFile(run.io, file),
+    from === undefined ? [] : [from],
   );
 }
 

@@ -41,7 +41,7 @@ async function store(run: Run, connection: Connection, namespace: string, key: s
   const condition = isOwn ? { ifMatch: entry.version } : { ifNoneMatch: '*' as const };
   if (isProposing(run)) return propose(run, connection, namespace, [{ op: 'put', key, value, type, ...condition }]);
   const { client, write, print } = connection;
-  const { data } = await client.config.put(
+  const { data, meta } = await client.config.put(
     namespace,
     key,
     { value, type, message: textOption(run, 'message') },
@@ -50,7 +50,7 @@ async function store(run: Run, connection: Connection, namespace: string, key: s
   if (data.type === 'yaml') await warnOfAmbiguity(run, connection, namespace, key, value);
   const note = entry === null || isOwn ? '' : `; it overrides the value of ${entry.namespace}`;
   await print(
-    data,
+    { ...data, change: meta.change ?? null },
     () => `${namespace} ${key}: ${data.created ? 'created' : 'changed'}, revision ${data.revision}, version ${data.version}${note}\n`,
   );
 }

@@ -23,7 +23,7 @@ export async function history(run: Run, [namespaceText, keyText]: readonly strin
   const { client, read, output } = connection;
   await printList<Masked<Revision>>(run, output, {
     open: (limit) => client.config.history(namespace, key, { ...read, restricted: 'omit', limit }),
-    prepare: async (items) => maskSecrets(run, connection, items),
+    prepare: async (items) => (await maskSecrets(run, connection, items)).map(({ secret: _secret, ...printed }) => printed),
     header: ['REVISION', 'VERSION', 'TIME', 'BY', 'TYPE', 'VALUE', 'MESSAGE'],
     row: (revision) => [
       String(revision.revision),
@@ -48,11 +48,14 @@ export async function restore(run: Run, [namespaceText, keyText, revisionText]: 
     const operation = { op: 'put', key, value, type, ifMatch: versionOption(run, 'ifMatch') } as const;
     return propose(run, connection, namespace, [operation], `Restore revision ${revision} of ${key}`);
   }
-  const { data } = await client.config.restore(
+  const { data, meta } = await client.config.restore(
     namespace,
     key,
     { revision, message: textOption(run, 'message') },
     { ...write, ifMatch: versionOption(run, 'ifMatch') },
   );
-  await print(data, () => `${namespace} ${key}: revision ${revision} restored as revision ${data.revision}, version ${data.version}\n`);
+  await print(
+    { ...data, change: meta.change ?? null },
+    () => `${namespace} ${key}: revision ${revision} restored as revision ${data.revision}, version ${data.version}\n`,
+  );
 }

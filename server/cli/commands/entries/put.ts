@@ -40,12 +40,12 @@ async function setDescription(run: Run, namespace: string, key: string, descript
   if (isProposing(run)) return propose(run, connection, namespace, operations);
   const { client, write, print } = connection;
   const dryRun = flagOption(run, 'dryRun');
-  const { data } = await client.config[dryRun ? 'dryRunBatch' : 'batch'](
+  const { data, meta } = await client.config[dryRun ? 'dryRunBatch' : 'batch'](
     namespace,
     { operations, message: textOption(run, 'message') },
     write,
   );
-  return print(data, () => `${namespace} ${key}: description ${dryRun ? 'would be ' : ''}changed\n`);
+  return print({ ...data, change: meta.change ?? null }, () => `${namespace} ${key}: description ${dryRun ? 'would be ' : ''}changed\n`);
 }
 
 interface Target {
@@ -78,7 +78,7 @@ async function store({ run, connection, namespace, key, options }: Target, body:
     const { data } = await client.config.dryRun(namespace, key, body, options);
     const preview = await dryRunPreview(connection, namespace, [{ op: 'put', key, type: data.type, value: body.value }]);
     await print(
-      { ...data, ...preview.data },
+      { ...data, ...preview.data, change: null },
       () =>
         `${namespace} ${key}: would ${data.created ? 'be created' : `become revision ${(data.previousRevision ?? 0) + 1}`}\n${preview.text}`,
     );
@@ -88,7 +88,7 @@ async function store({ run, connection, namespace, key, options }: Target, body:
   if (equalEntry !== null && (options.ifMatch === undefined || options.ifMatch === equalEntry.version)) {
     const { value: _, ...entry } = equalEntry;
     const { revision, version } = entry;
-    const data = { ...entry, created: false, previousRevision: revision, namespaceCreated: false, unchanged: true };
+    const data = { ...entry, created: false, previousRevision: revision, namespaceCreated: false, unchanged: true, change: null };
     await print(data, () => `${namespace} ${key}: unchanged, still revision ${revision}, version ${version}\n`);
     return;
   }
@@ -96,12 +96,12 @@ async function store({ run, connection, namespace, key, options }: Target, body:
     const { message: _, ...fields } = body;
     return propose(run, connection, namespace, [{ op: 'put', key, ...fields, ifMatch: options.ifMatch, ifNoneMatch: options.ifNoneMatch }]);
   }
-  const { data } = await client.config.put(namespace, key, body, options);
+  const { data, meta } = await client.config.put(namespace, key, body, options);
   if (data.type === 'yaml') await warnOfAmbiguity(run, connection, namespace, key, body.value);
   const origin = data.created && !data.namespaceCreated ? (await inheritedOrigins(connection, namespace, [key])).get(key) : undefined;
   const note = origin === undefined ? '' : `; it overrides the value of ${origin}`;
   await print(
-    data,
+    { ...data, change: meta.change ?? null },
     () =>
       `${namespace} ${key}: ${data.created ? 'created' : data.revision === data.previousRevision ? 'description changed' : 'changed'}, revision ${data.revision}, version ${data.version}${note}\n`,
   );

@@ -1,3 +1,4 @@
+import type { Answer } from '../../../../lib/client/types.ts';
 import { confirmOption, flagOption, keyArgument, namespaceArgument, textOption, versionOption, warnOfOptions } from '../../arguments.ts';
 import { CommandError, UsageError } from '../../exit.ts';
 import { failWithSource, inheritedOrigins } from '../../inherited.ts';
@@ -31,29 +32,29 @@ async function removeNamespace(run: Run, connection: Connection, namespace: stri
     await proposeAll(run, connection, [[namespace, stored.map(({ key, version }) => ({ op: 'delete', key, ifMatch: version }))]]);
     return run.io.stderr.write(`confman: a change request deletes only entries; once ${namespace} is empty, delete it without one\n`);
   }
-  const { data } = await client.namespaces.delete(namespace, { ...write, confirm: confirmOption(run, namespace) });
+  const { data, meta } = await client.namespaces.delete(namespace, { ...write, confirm: confirmOption(run, namespace) });
   const entries = data.entriesDeleted === 1 ? '1 entry' : `${data.entriesDeleted} entries`;
-  await print(data, () => `${namespace}: deleted with ${entries}, version ${data.version}\n`);
+  await print({ ...data, change: meta.change ?? null }, () => `${namespace}: deleted with ${entries}, version ${data.version}\n`);
 }
 
 /** Deletes several keys in one batch, so either all of them are deleted or none. */
 async function removeKeys(run: Run, connection: Connection, namespace: string, keys: readonly string[]): Promise<void> {
   const { client, write, print } = connection;
-  const report = async (data: { readonly version: string }): Promise<void> => {
+  const report = async ({ data, meta }: Answer<{ readonly version: string }>): Promise<void> => {
     const origins = await inheritedOrigins(connection, namespace, keys);
     const noteOf = (key: string): string => (origins.has(key) ? `; it now inherits from ${origins.get(key)}` : '');
-    await print(data, () => keys.map((key) => `${namespace} ${key}: deleted, version ${data.version}${noteOf(key)}\n`).join(''));
+    await print({ ...data, change: meta.change ?? null }, () =>
+      keys.map((key) => `${namespace} ${key}: deleted, version ${data.version}${noteOf(key)}\n`).join(''),
+    );
   };
   const [message, ifMatch] = [textOption(run, 'message'), versionOption(run, 'ifMatch')];
   const [first] = keys;
-  if (first !== undefined && keys.length === 1 && message === undefined) {
-    const { data } = await client.config.delete(namespace, first, { ...write, ifMatch });
-    return report(data);
-  }
-  const { data } = await client.config.batch(
+  if (first !== undefined && keys.length === 1 && message === undefined)
+    return report(await client.config.delete(namespace, first, { ...write, ifMatch }));
+  const response = await client.config.batch(
     namespace,
     { operations: keys.map((key) => ({ op: 'delete' as const, key, ifMatch })), message },
     { ...write, confirm: confirmOption(run, namespace) },
   );
-  return report(data);
+  return report(response);
 }

@@ -7,17 +7,18 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, assert, expect, test } from 'vitest';
 import type { ConfmanClient } from '../../../../lib/client/create-client.ts';
-import { RETYPE_MARK, dependencyLine, partLabel } from '../../../../lib/contract/released-text.ts';
+import { RETYPE_MARK, dependencyLine, partLabel } from '../../../../lib/contract/text-v06.ts';
+import { modelSeeds } from '../../../../testing/harness/seeds.ts';
 import { Random } from '../../../../testing/sim/random.ts';
 import { linksFixture } from '../../../features/inheritance/testing/links-fixture.ts';
 import { TestWorkspace } from '../../testing/test-io.ts';
 
-const SEEDS = Array.from({ length: Number(process.env['CONFMAN_SEEDS'] ?? 3) }, (_, at) => at + 1);
+const SEEDS = modelSeeds(1, 3);
 const STEPS = 7;
 const FILES = ['base', 'dev', 'prod'] as const;
 const ANNOTATIONS = ['', '', '# confman: {"type":"number"}\n', '# confman: {"type":"json"}\n'];
 
-const { fixture, client } = linksFixture();
+const { fixture, client } = linksFixture(1);
 const workspace = new TestWorkspace();
 afterAll(() => workspace.remove());
 

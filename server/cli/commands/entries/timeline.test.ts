@@ -3,7 +3,7 @@ import { readUndoPlan, undoesMoreThan } from '../../../../lib/changes/undo.ts';
 import { linksFixture } from '../../../features/inheritance/testing/links-fixture.ts';
 import { type CliResult, TestWorkspace } from '../../testing/test-io.ts';
 
-const { fixture, client, createKey } = linksFixture();
+const { fixture, client, createKey } = linksFixture(1);
 const workspace = new TestWorkspace();
 afterAll(() => workspace.remove());
 
@@ -23,7 +23,7 @@ test('a viewer sees the diff of a change that was overwritten since, without res
   expect(await cli('purge shop leak 1 --yes')).toMatchObject({ code: 0 });
   const viewer = await createKey({ role: 'viewer' });
 
-  expect((await cli('history shop', viewer)).stdout).toContain('port 80 → 0, pin (restricted), leak (purged)');
+  expect((await cli('history shop', viewer)).stdout).toContain('port 80 → 0 in shop, pin (restricted) in prod, leak (purged) in shop');
   const { stdout } = await cli(`diff shop --change ${data.version}`, viewer);
   for (const text of ['\n-80\n+0\n', '+++ shop/prod pin (restricted)\n', '--- shop leak (purged)\n', '+clean\n'])
     expect(stdout).toContain(text);
@@ -78,4 +78,12 @@ test('the diff of a change masks its secrets inside other values, also if they a
   const { stdout } = await cli(`diff jobs --change ${version}`, undefined, true);
   expect(stdout).toContain('jobs command');
   expect(stdout).not.toContain('hunter');
+});
+
+test('the diff of a secret that was added or deleted has one masked side', async () => {
+  const { config } = client();
+  const added = (await config.put('shop', 'password', { value: 'hunter-1' })).meta.change;
+  const deleted = (await config.delete('shop', 'password')).meta.change;
+  const signs = async (change?: string) => (await cli(`diff shop --change ${change}`, undefined, true)).stdout.match(/[+-](?=\*)/g);
+  expect([await signs(added), await signs(deleted)]).toEqual([['+'], ['-']]);
 });

@@ -1,6 +1,14 @@
 /** `history` without a key: the timeline of a namespace or a service. */
 import type { TimelineChange, TimelinePart } from '../../../../lib/contract/schemas/timeline.ts';
-import { TIMELINE_EXTRAS, activeRolloutsOf, hasVersion, isPartlyRolledBack, summaryOf } from '../../../../lib/contract/timeline.ts';
+import {
+  type RolloutPart,
+  hasVersion,
+  isPartlyRolledBack,
+  knownExtras,
+  rolloutStateText,
+  summaryOf,
+  unfinishedRolloutsOf,
+} from '../../../../lib/contract/timeline.ts';
 import { formatVersion, parseToken } from '../../../../lib/contract/token.ts';
 import { joinTruncated } from '../../../../lib/kernel/truncate.ts';
 import { COMMAND } from '../../../libraries/config/command-name.ts';
@@ -16,14 +24,17 @@ export function versionsIn(text: string): readonly string[] {
   try {
     return parseToken(text).map(({ group, term, index }) => formatVersion(group, { term: Number(term), index: Number(index) }));
   } catch {
-    throw new UsageError(`${printable(text)} is not a version, such as 5:42: ${COMMAND} history lists them`);
+    if (text === '' || text === 'null')
+      throw new UsageError(`"${text}" names no change: a command that has changed nothing has no change id`);
+    throw new UsageError(`${printable(text)} is not a version, such as 5:42, nor a change id: ${COMMAND} history lists the versions`);
   }
 }
 
-/** What a part did, unless it wrote entries. */
-export function noteOf({ kind, links, rollout }: TimelinePart): string | null {
+/** What a part did besides writing entries. */
+export function noteOf({ kind, links, rollout, gaps }: TimelinePart): string | null {
   if (links !== null) return `sources: ${links.before.join(', ') || 'none'} -> ${links.after.join(', ') || 'none'}`;
   if (rollout !== undefined) return `rollout ${rollout.state.replace('-', ' ')}`;
+  if (gaps !== undefined) return 'rollout with gaps';
   return kind === 'entries' ? null : kind.replace('-', ' ');
 }
 
@@ -42,22 +53,36 @@ function rowOf(change: TimelineChange): readonly string[] {
   return [version, time, author, namespaces, changed, requests, preview(message, 60)];
 }
 
+/** Says how to end a rollout that has not finished. */
+export function endAdvice({ namespace, request, rollout }: RolloutPart): string {
+  const verb = rollout.state === 'waiting' ? 'cancel' : 'undo';
+  return `the rollout of ${namespace} #${request.number} is ${rolloutStateText(rollout)}; to ${verb} it: ${COMMAND} rollout rollback ${namespace} ${request.number}`;
+}
+
+function gapNotesOf({ namespace, request, gaps = [] }: TimelinePart): readonly string[] {
+  return gaps.map((gap) => `the rollout of ${namespace} #${request?.number} was published with a gap: ${gap}`);
+}
+
+function rolloutNotesOf(change: TimelineChange): readonly string[] {
+  return [...unfinishedRolloutsOf(change).map(endAdvice), ...change.parts.flatMap(gapNotesOf)];
+}
+
 export async function timeline(run: Run, namespace: string): Promise<undefined> {
   const notes = new Set<string>();
-  const { client, read, output } = await run.connect();
+  const { client, read, output, capabilities } = await run.connect();
+  const include = knownExtras(await capabilities());
   async function* open(limit: number): AsyncGenerator<TimelineChange> {
-    for await (const { data } of client.timeline(namespace, { ...read, limit, include: TIMELINE_EXTRAS }).pages()) {
+    for await (const { data } of client.timeline(namespace, { ...read, limit, include }).pages()) {
       for (const { namespace: source, lastChanged } of data.hiddenSources) {
         const state = lastChanged === null ? 'it is no longer a source' : `its values last changed at ${lastChanged}`;
         notes.add(`changes of ${source} are left out, because you may not read its history; ${state}`);
       }
-      for (const { namespace: rolling, request, rollout } of data.items.flatMap(activeRolloutsOf))
-        notes.add(`a rollout is ${rollout.state} in ${rolling}; to undo it: ${COMMAND} rollout rollback ${rolling} ${request.number}`);
+      for (const note of data.items.flatMap(rolloutNotesOf)) notes.add(note);
       yield* data.items;
       if (data.nextCursor === null && data.oldestKept !== null) notes.add(`changes before ${data.oldestKept} have expired`);
     }
   }
   const header = ['VERSION', 'TIME', 'BY', 'NAMESPACE', 'KEYS', 'REQUEST', 'MESSAGE'];
   await printList(run, output, { open, header, row: rowOf, onTerminal: 20 });
-  for (const note of notes) await run.io.stderr.write(`confman: ${note}\n`);
+  for (const note of notes) await run.io.stderr.write(`confman: ${printable(note)}\n`);
 }

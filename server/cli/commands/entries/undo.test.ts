@@ -74,7 +74,7 @@ test('an inherited change names its source, where a move under review is reverte
   await ok(n, 'rm NS k');
   await source.setPolicy({ sharedWith: ['shop'], review: { approvals: 1 } });
   await n.setPolicy({ inherits: [source.name], review: { approvals: 1 } });
-  expect((await cli(source, command)).stderr).toContain('--propose');
+  expect((await cli(source, command)).stderr).toContain(`${command.replace('NS', source.name)} --when-approved`);
   expect((await cli(source, `${command} --propose`, { user: 'ann' })).stdout).toContain(`it waits for ${n.name} #1`);
   expect(await cli(source, `${command} --propose`, { user: 'ann' })).toMatchObject(failure(4, 'already proposed'));
   await source.approve('bob');

@@ -1,45 +1,32 @@
 /** `revert` and `restore --to`: finds what the user wants to undo. */
 import { endedRequests, readUndoPlan } from '../../../../lib/changes/undo.ts';
 import { isConfmanError } from '../../../../lib/client/errors.ts';
-import { isActive } from '../../../../lib/contract/rollouts.ts';
+import { CHANGE_ID } from '../../../../lib/contract/change-key.ts';
+import { isWithin } from '../../../../lib/contract/hierarchy.ts';
 import { reachText } from '../../../../lib/contract/reach-text.ts';
-import type { TimelineChange, TimelinePart } from '../../../../lib/contract/schemas/timeline.ts';
+import type { TimelinePart } from '../../../../lib/contract/schemas/timeline.ts';
+import type { UndoPlan } from '../../../../lib/contract/schemas/undo.ts';
+import { isRolloutPart, isUnfinished } from '../../../../lib/contract/timeline.ts';
 import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { flagOption, namespaceArgument, refuseOptions, textOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
 import { CommandError, EXIT, UsageError } from '../../exit.ts';
 import { preview } from '../../text-table.ts';
+import { type FoundChange, changeOfToken, changeOfVersion, idOfFormerVersion, latestChange } from './find-change.ts';
 import { restore as restoreKey } from './history.ts';
 import { POINT_FORMS, parseRestorePoint } from './restore-point.ts';
-import { type Undo, requestLine, runUndo, say } from './run-undo.ts';
-import { versionsIn } from './timeline.ts';
-
-async function findChange({ client, compare }: Connection, namespace: string, version: string | undefined): Promise<TimelineChange> {
-  const versions = version === undefined ? null : versionsIn(version);
-  const timeline = client.timeline(namespace, { ...compare, include: versions === null ? ['rollouts', 'restores'] : ['rollouts'] });
-  for await (const change of timeline) {
-    if (versions !== null && !change.parts.some((part) => versions.includes(part.version))) continue;
-    const hiddenSources = versions === null ? (await timeline.page()).data.hiddenSources : [];
-    const later = hiddenSources.find(({ lastChanged }) => lastChanged !== null && lastChanged > change.time);
-    if (later === undefined) return change;
-    throw new CommandError(
-      `${later.namespace}, a source that you cannot read, has changed after ${change.version}: ask its editors, or name the version of an own change`,
-    );
-  }
-  throw new CommandError(`${namespace} has no change ${version ?? 'to revert'}: see ${COMMAND} history ${namespace}`, EXIT.notFound);
-}
+import { type Undo, runUndo } from './run-undo.ts';
+import { endAdvice, versionsIn } from './timeline.ts';
+import { requestLine, say } from './undo-requests.ts';
 
 /** Says how to undo a part that is not a write of the namespace's own entries. */
-async function adviceFor(
-  { client, compare }: Connection,
-  { kind, namespace, version, keys, links, inherited, request, rollout }: TimelinePart,
-): Promise<string> {
-  if (rollout !== undefined) {
-    const name = `The rollout ${namespace} #${request?.number}`;
-    if (rollout.state === 'rolled-back') return `${name} was rolled back already`;
-    return `${name} is ${rollout.state}. To roll it back: ${COMMAND} rollout rollback ${namespace} ${request?.number}`;
-  }
+async function adviceFor({ client, compare }: Connection, part: TimelinePart): Promise<string> {
+  const { kind, namespace, version, keys, links, inherited } = part;
+  if (isRolloutPart(part))
+    return isUnfinished(part)
+      ? `Not part of this undo: ${endAdvice(part)}`
+      : `The rollout ${namespace} #${part.request.number} was rolled back already`;
   if (kind === 'backup-restored') return 'A backup was restored, which cannot be reverted';
   if (links !== null)
     return `${namespace} inherited from ${links.before.join(', ') || 'nothing'} before: ${COMMAND} policy set changes links`;
@@ -48,7 +35,7 @@ async function adviceFor(
   return `The change in ${namespace} is inherited. ${reach ?? ''} To undo it there: ${COMMAND} revert ${namespace} ${version}`;
 }
 
-/** A running rollout counts as the latest change, also that of a source which the caller cannot read. */
+/** A running or waiting rollout counts as the latest change, also that of a source which the caller cannot read. */
 async function undoOfRollout(run: Run, { client, compare }: Connection, path: string): Promise<Undo | null> {
   const plan = await readUndoPlan(client, { rollouts: path }, compare);
   const { requests = [] } = plan;
@@ -61,35 +48,91 @@ async function undoOfRollout(run: Run, { client, compare }: Connection, path: st
   }
   const { change } = ended[0];
   const target = change === undefined ? { rollouts: path } : { change, within: [path, ...ended.map(({ namespace }) => namespace)] };
-  return { target, path, command: null, heading: [advice] };
+  const isRepeatable = change !== undefined && ended.every(({ namespace }) => isWithin(namespace, path));
+  return { target, path, command: isRepeatable ? `revert ${path} ${change}` : null, heading: () => [advice] };
 }
 
-async function undoOfChange(run: Run, connection: Connection, path: string, wanted: string | undefined): Promise<Undo> {
-  const { id, version, time, author, message, parts } = await findChange(connection, path, wanted);
+function titleOf(name: string, message: string, origin: UndoPlan['origin']): string {
+  return `Change ${name}${message === '' ? '' : ` "${preview(message, 100)}"`}${origin ? ` by ${origin.author}, ${origin.time}` : ''}`;
+}
+
+/** The timeline lacks a change that has only open requests, so the server's plan has to say whether it exists. */
+function undoOfId(path: string, change: string): Undo {
+  const heading = ({ origin, message = '', kept = [], requests = [] }: UndoPlan): readonly string[] => {
+    if (origin !== null) return [titleOf(change, message, origin)];
+    const other = kept[0] ?? requests.find((request) => request.change === change);
+    const advice =
+      other === undefined
+        ? `see ${COMMAND} audit --change ${change}`
+        : `to undo it in ${other.namespace}: ${COMMAND} revert ${other.namespace} ${change}`;
+    throw new CommandError(`the change ${change} did nothing at or below ${path}; ${advice}`, EXIT.notFound);
+  };
+  return { target: { change, within: [path] }, path, command: `revert ${path} ${change}`, heading };
+}
+
+async function undoOfChange(
+  run: Run,
+  connection: Connection,
+  path: string,
+  { change, warning }: FoundChange,
+  isNamed: boolean,
+): Promise<Undo> {
+  const { id, version, message, parts } = change;
   // A rolled-back change may have open requests. It has to be named, so that closing them is not taken for the undo of an earlier change.
-  const isUndoable = ({ kind, rollout }: TimelinePart): boolean =>
-    kind === 'entries' ||
-    kind === 'namespace-deleted' ||
-    (kind === 'rollout' && id !== undefined && (wanted !== undefined || isActive(rollout?.state)));
+  const isUndoable = (part: TimelinePart): boolean =>
+    part.kind === 'entries' ||
+    part.kind === 'namespace-deleted' ||
+    (part.kind === 'rollout' && id !== undefined && (isNamed || isUnfinished(part)));
   const own = parts.filter((part) => !part.inherited && isUndoable(part));
   const advice = await Promise.all(parts.filter((part) => !own.includes(part)).map(async (part) => adviceFor(connection, part)));
-  const heading = [`Change ${version}${message === '' ? '' : ` "${preview(message, 100)}"`} by ${author}, ${time}`, ...advice];
+  const heading = [titleOf(version, message, change), warning ?? [], advice].flat();
   if (own.length === 0) {
     const hint = `To revert an earlier change, or to close the requests of a rolled-back one, name its version: see ${COMMAND} history ${path}`;
-    await say(run, wanted === undefined ? [...heading, hint] : heading);
+    await say(run, isNamed ? heading : [...heading, hint]);
     throw new CommandError(`nothing was written: ${version} changed no entry of ${path} itself`);
   }
   const subject = id === undefined ? { writes: own.map((part) => ({ namespace: part.namespace, version: part.version })) } : { change: id };
-  return { target: { ...subject, within: [path] }, path, command: `revert ${path} ${version}`, heading };
+  return { target: { ...subject, within: [path] }, path, command: `revert ${path} ${version}`, heading: () => heading };
+}
+
+function notFound(path: string, wanted: string): CommandError {
+  return new CommandError(`${path} has no change ${wanted}: see ${COMMAND} history ${path}`, EXIT.notFound);
+}
+
+async function undoOfLatest(run: Run, connection: Connection, path: string): Promise<Undo> {
+  const rollout = await undoOfRollout(run, connection, path);
+  if (rollout !== null) return rollout;
+  const change = await latestChange(connection, path);
+  if (change === null) throw notFound(path, 'to revert');
+  return undoOfChange(run, connection, path, { change }, false);
+}
+
+/** @param wanted a change id, a version or a version token */
+async function undoOfNamed(run: Run, connection: Connection, path: string, wanted: string): Promise<Undo> {
+  if (CHANGE_ID.test(wanted)) return undoOfId(path, wanted);
+  const versions = versionsIn(wanted);
+  const isVersion = versions[0] === wanted;
+  const found = await (isVersion ? changeOfVersion(connection, path, wanted) : changeOfToken(connection, path, versions));
+  if (found !== null) return undoOfChange(run, connection, path, found, true);
+  const id = isVersion ? await idOfFormerVersion(connection, path, wanted) : undefined;
+  if (id === undefined) throw notFound(path, wanted);
+  return undoOfId(path, id);
 }
 
 export async function revert(run: Run, [namespaceText, wanted]: readonly string[]): Promise<undefined> {
   const path = namespaceArgument(namespaceText);
   if (wanted === undefined && !flagOption(run, 'dryRun'))
-    refuseOptions(run, ['yes'], `needs the version, so that a second run does not undo the undo: see ${COMMAND} history ${path}`);
+    refuseOptions(
+      run,
+      ['yes'],
+      `needs the version or change id, so that a second run does not undo the undo: see ${COMMAND} history ${path}`,
+    );
   const connection = await run.connect();
-  const rollout = wanted === undefined ? await undoOfRollout(run, connection, path) : null;
-  await runUndo(run, connection, rollout ?? (await undoOfChange(run, connection, path, wanted)));
+  await runUndo(
+    run,
+    connection,
+    await (wanted === undefined ? undoOfLatest(run, connection, path) : undoOfNamed(run, connection, path, wanted)),
+  );
 }
 
 export async function restore(run: Run, args: readonly string[]): Promise<void> {
@@ -104,7 +147,8 @@ export async function restore(run: Run, args: readonly string[]): Promise<void> 
   }
   refuseOptions(run, ['ifMatch'], 'works only with a key');
   const point = parseRestorePoint(to, Date.now());
-  const undo = { target: { namespace, to: point }, path: namespace, command: `restore ${namespace} --to ${point}`, heading: [] };
+  const heading = (plan: UndoPlan): readonly string[] => [`Restoring ${namespace} as of ${plan.restore?.time ?? point}`];
+  const undo = { target: { namespace, to: point }, path: namespace, command: `restore ${namespace} --to ${point}`, heading };
   const connection = await run.connect();
   await runUndo(run, connection, undo).catch(async (error: unknown) => {
     if (isConfmanError(error) && /^[12]?\d:[0-5]\d$/.test(point))

@@ -29,8 +29,10 @@ export interface ApplyMode {
 export interface AppliedPlan extends Plan {
   /** The `editId` of each planned change that the server has found to be none. */
   readonly equalIds: ReadonlySet<string>;
-  /** Includes all writes, and names the change for `revert`. */
+  /** Includes all writes. */
   readonly token: string;
+  /** Id of the change; null if nothing was written, or the cluster stores none. */
+  readonly change: string | null;
 }
 
 /** Returns the operations of a plan by namespace, in an order in which they can be written. */
@@ -58,7 +60,8 @@ export async function validatePlan(
   const refusals = new Map<string, readonly Refusal[]>();
   const notes = [...plan.notes];
   const outdated = new Set<string>();
-  await mapConcurrently(operationsOf(plan), NAMESPACES_AT_ONCE, async ([namespace, operations]) => {
+  const known = plan.changes.filter(({ isEncrypted }) => isEncrypted !== true);
+  await mapConcurrently(operationsOf({ ...plan, changes: known }), NAMESPACES_AT_ONCE, async ([namespace, operations]) => {
     const options = { ...write, capabilities, message: textOption(run, 'message'), confirm: confirmOption(run, namespace) };
     const found = await validateOperations(client, namespace, operations, options);
     const errors = found
@@ -101,6 +104,7 @@ export async function applyPlan(run: Run, connection: Connection, plan: Plan, { 
   const [written, writtenIds] = [new Set<string>(), new Set<string>()];
   const equalIds = new Set<string>();
   let lastChanges = EMPTY_TOKEN;
+  let changeId: string | null = null;
   const warnOfSplit = async (namespace: string): Promise<void> =>
     run.io.stderr.write(`confman: ${namespace}: the cluster takes only smaller batches, so this is not atomic\n`);
   const { refusals } = await new ChangeExecutor(connection.client, 'cli', connection.capabilities)
@@ -114,7 +118,10 @@ export async function applyPlan(run: Run, connection: Connection, plan: Plan, { 
         afterStep: ({ namespace, operations, response }) => {
           const unchanged = unchangedKeys(response);
           for (const key of unchanged) equalIds.add(editId({ namespace, key }));
-          if (unchanged.length < operations.length) lastChanges = mergeTokens(lastChanges, versionOf(response?.meta.token));
+          if (unchanged.length < operations.length) {
+            lastChanges = mergeTokens(lastChanges, versionOf(response?.meta.token));
+            changeId ??= response?.meta.change ?? null;
+          }
           written.add(namespace);
           for (const { key } of operations) writtenIds.add(editId({ namespace, key }));
           progress.advance(operations.length);
@@ -142,7 +149,16 @@ export async function applyPlan(run: Run, connection: Connection, plan: Plan, { 
   const seen = connection.client.session.token;
   // A batch of equal values has a version too, but is not in the history.
   const token = formatToken(equalIds.size === 0 ? seen : endingAt(seen, lastChanges));
-  return { ...plan, token, changes: made, equal: plan.equal + equalIds.size, equalIds, refused, notes: [...plan.notes, ...notes] };
+  return {
+    ...plan,
+    token,
+    change: changeId,
+    changes: made,
+    equal: plan.equal + equalIds.size,
+    equalIds,
+    refused,
+    notes: [...plan.notes, ...notes],
+  };
 }
 
 /** Replaces the versions of the groups that were changed. */

@@ -28,15 +28,16 @@ import { countsOf, errorLines, failureCode, planData, planText, readSecrecy } fr
 import { warnOfPruneOptions } from '../../plan/prune.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
+import { nameOf } from '../rollouts/attempt.ts';
 import { batchesOf, isProposing, proposeAll, requireEnforcedOrder } from '../change-requests/propose.ts';
 import {
   type OpenRequest,
   type SupersedeResult,
   listOpenRequests,
-  nameOf,
   noteOf,
   readOpenRequests,
   supersede,
+  warnOfRepeats,
 } from '../change-requests/supersede.ts';
 
 /** Options that decide what a plan contains. */
@@ -98,9 +99,9 @@ async function makeValidatedPlan(
 }
 
 export async function showPlan(run: Run, [path = '']: readonly string[]): Promise<number> {
-  const planner = plannerOf(run, path);
-  await warnOfPruneOptions(run, 'prune');
   const out = textOption(run, 'out');
+  const planner = plannerOf(run, path, out === undefined);
+  await warnOfPruneOptions(run, 'prune');
   if (out === '-') throw new UsageError('--out takes a file, because a saved plan contains secrets; --output json prints a masked plan');
   const connection = await run.connect();
   const { plan, open, published } = await makeValidatedPlan(run, connection, planner, true, []);
@@ -130,7 +131,7 @@ function sourceToSave(run: Run, path: string): SavedSource | undefined {
 }
 
 export async function apply(run: Run, [path = '']: readonly string[]): Promise<void> {
-  const planner = plannerOf(run, path);
+  const planner = plannerOf(run, path, false);
   await warnOfPruneOptions(run, 'prune');
   const connection = await run.connect();
   const { plan, ...earlier } = await prepare(run, connection, planner);
@@ -142,8 +143,8 @@ export async function apply(run: Run, [path = '']: readonly string[]): Promise<v
 export async function writePlan(run: Run, connection: Connection, plan: Plan, split: boolean, superseded?: unknown): Promise<void> {
   const secrecy = await readSecrecy(connection, plan);
   const applied = await applyPlan(run, connection, plan, { atomic: true, split });
-  const { token } = applied;
-  await connection.print({ ...planData(applied, secrecy), superseded, token }, () => resultText(plan, applied, token));
+  const { token, change } = applied;
+  await connection.print({ ...planData(applied, secrecy), superseded, token, change }, () => resultText(plan, applied, token));
   await failOnErrors(run, applied, 'not all changes were applied');
 }
 
@@ -167,6 +168,12 @@ async function prepare(
       await confirmPlan(run, connection, plan, saved === null && !flagOption(run, 'yes'), open);
       const result = await supersede(run, connection, open, batches, plan.after);
       superseded.push(...result.superseded);
+      const closed = new Set(result.superseded.map(nameOf));
+      await warnOfRepeats(
+        run,
+        open.filter(({ request }) => closed.has(nameOf(request))),
+        operationsOf(plan),
+      );
       ({ overtaken } = result);
       if (overtaken === undefined) return { plan, superseded, kept: result.kept };
       if (saved !== null) knownRequests.push(...open.map(({ request }) => request));
@@ -213,14 +220,15 @@ function savedPlanner(run: Run, saved: SavedPlan): Planner {
   return { saved, make };
 }
 
-function plannerOf(run: Run, path: string): Planner {
+/** @param isPreview whether the plan is only shown, and neither applied nor saved */
+function plannerOf(run: Run, path: string, isPreview: boolean): Planner {
   const saved = readSavedPlan(resolve(run.io.cwd, path));
   if (saved !== null) return savedPlanner(run, saved);
   refuseOptions(run, ['secretsFrom'], 'works only with a saved plan');
   if (!run.explicit('prefix') && !run.explicit('namespace'))
     refuseOptions(run, ['prune'], 'needs --prefix or --namespace, which limits what is deleted');
   const deletes = !flagOption(run, 'prune') ? 'none' : run.explicit('prefix') ? 'prefix' : 'namespaces';
-  const read = openSource(run, path);
+  const read = openSource(run, path, isPreview);
   // Standard input can be read only once.
   let cachedSource: ReturnType<SourceReader> | undefined;
   const make: Planner['make'] = async (connection, beforeReading) => {
@@ -230,7 +238,7 @@ function plannerOf(run: Run, path: string): Planner {
       await beforeReading([...source.namespaces, ...source.entries.map(({ namespace }) => namespace), ...below]);
       return source;
     };
-    return makePlan(connection, readOnce, { ...valueOptions(run), strict: true, deletes });
+    return makePlan(connection, readOnce, { ...valueOptions(run), strict: true, deletes, isPreview });
   };
   return { saved, make };
 }

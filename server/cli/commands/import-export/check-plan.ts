@@ -62,8 +62,8 @@ function contentOf({ namespaces }: Plan, { namespace, operation }: Change) {
 async function withoutHazards(run: Run, plan: Plan, linked: LinkedNamespaces, coverage: Coverage | undefined): Promise<Plan> {
   const { separator } = importShape(run, null);
   const edits = plan.changes.map((change) => {
-    const { namespace, operation, now } = change;
-    return { namespace, key: operation.key, before: now && storedContentOf(now), after: contentOf(plan, change), separator };
+    const { namespace, operation, now, wasRestricted } = change;
+    return { namespace, key: operation.key, before: now && storedContentOf(now), after: contentOf(plan, change), separator, wasRestricted };
   });
   const stored = [...plan.namespaces.values()].flatMap(({ current }) => [...current.values()]);
   const dropped = stored.filter(
@@ -131,7 +131,7 @@ function withPreview(plan: Plan, linked: LinkedNamespaces): Plan {
   );
   const changes = plan.changes.map((change) => {
     const after = contentOf(plan, change);
-    const hints = after === null || after.value === change.now?.value ? [] : maskedHints(after);
+    const hints = after === null || change.isEncrypted === true || after.value === change.now?.value ? [] : maskedHints(after);
     const hasHints = hints.length > 0 && (masked.has(idOf(change)) || secrecyOf(change) !== 'none');
     const isRestricted = isRestrictedKey({ origin: { namespace: change.namespace, policyOf } }, change.operation.key) || undefined;
     return { ...change, isRestricted, ...(hasHints && { hints }) };

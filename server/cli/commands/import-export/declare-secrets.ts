@@ -25,12 +25,19 @@ function matchesPath(pattern: string, path: string, from = 0): boolean {
   return matchesPath(pattern, path, at + 3) || matchesPath(pattern.slice(0, at) + pattern.slice(at + 3), path, at);
 }
 
-function filesOf(pattern: string, { files, refused }: Source, { cwd, folder }: Declaration): readonly string[] {
-  const found = files.filter((file) =>
-    folder === null ? pattern === '-' : [cwd, folder].some((base) => matchesPath(absolute(base, pattern), absolute(cwd, file))),
-  );
+function matchesFile(pattern: string, file: string, { cwd, folder }: Declaration): boolean {
+  return folder === null ? pattern === '-' : [cwd, folder].some((base) => matchesPath(absolute(base, pattern), absolute(cwd, file)));
+}
+
+export function declares(declaration: Declaration, file: string): boolean {
+  return declaration.patterns.some((pattern) => matchesFile(pattern, file, declaration));
+}
+
+function filesOf(pattern: string, { files, refused }: Source, declaration: Declaration): readonly string[] {
+  const found = files.filter((file) => matchesFile(pattern, file, declaration));
   if (found.length > 0) return found;
-  const example = folder === null ? '- for standard input' : `a path such as ${files[0] ?? refused[0]?.path ?? 'config/secrets.yaml'}`;
+  const example =
+    declaration.folder === null ? '- for standard input' : `a path such as ${files[0] ?? refused[0]?.path ?? 'config/secrets.yaml'}`;
   throw new UsageError(`--secrets ${pattern} matches no file that is read: give ${example}; * stops at /, and ** does not`);
 }
 

@@ -82,7 +82,9 @@ export function checkFlattened(plan: Plan, flattened: FlattenedNamespace, policy
     if (rules.length === 0) continue;
     const path = `${namespace} ${parent}`;
     // Errors describe values, so stored restricted ones stay out.
-    const isReadable = members.every(({ key, change }) => change !== undefined || !isRestrictedKey(policy, key));
+    const isReadable = members.every(({ key, change }) =>
+      change === undefined ? !isRestrictedKey(policy, key) : change.isEncrypted !== true,
+    );
     const entry = { key: parent, type: 'json', isSecret: members.some(({ key }) => isRestrictedKey(policy, key)) } as const;
     const errors = isReadable ? validateValue({ ...entry, value: JSON.stringify(documentOf(members, 0)) }, rules) : null;
     // A pattern such as `*` with a schema for plain values is not meant for the document.

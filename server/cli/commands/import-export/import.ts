@@ -36,6 +36,7 @@ export async function importPath(run: Run, [path = '']: readonly string[]): Prom
   const draft = await makePlan(connection, source, {
     ...valueOptions(run),
     strict: false,
+    isPreview: dryRun,
     deletes: shouldDelete ? 'namespaces' : 'none',
   });
   if (dryRun && (await connection.client.signIn.whoAmI({ ...connection.read, session: false })).data.role === 'viewer') {
@@ -140,6 +141,7 @@ async function report(run: Run, { client, print }: Connection, plan: Plan | Appl
     refused,
     notes,
     token,
+    change: 'change' in plan ? plan.change : null,
   };
   const locationOf = ({ path, file = path, line }: Origin): string =>
     line === undefined || file.endsWith(path) ? path : `${path} (${file}:${line})`;

@@ -5,11 +5,22 @@ import { decodeText } from '../../../../lib/values/decode-text.ts';
 import { formatOfExport } from '../../../../lib/values/documents.ts';
 import { readKeptKeys } from '../../../../lib/values/kept-keys.ts';
 import { SourceError, type SourceFile } from '../../../../lib/values/importers/types.ts';
-import { type ConvertOptions, type Source as System, convertSource } from '../../../../lib/values/importers/convert.ts';
+import { type ConvertOptions, type Source as System, convertSource, isFormat } from '../../../../lib/values/importers/convert.ts';
+import { isReadable, sopsOutline } from '../../../../lib/values/sops.ts';
+import { shellWord } from '../../../../lib/kernel/shell-word.ts';
 import { UsageError } from '../../exit.ts';
 import { walkFolder } from './walk.ts';
 import type { Io } from '../../io.ts';
 import type { Source, SourceEntry } from '../../plan/source.ts';
+
+export interface SecretFiles {
+  /** Whether `--secrets` names a file. */
+  readonly isDeclared: (file: string) => boolean;
+  /** Whether the keys of such a file are enough, because nothing is written or saved. */
+  readonly mayBeEncrypted: boolean;
+}
+
+type DocumentOptions = ConvertOptions & { readonly secrets: SecretFiles };
 
 const EMPTY_SOURCE: Source = {
   files: [],
@@ -24,7 +35,7 @@ const EMPTY_SOURCE: Source = {
 };
 
 /** @param path a file, `-` for standard input, or a folder for systems that have one file per secret or application */
-export async function readDocument(io: Io, system: System, path: string, options: ConvertOptions): Promise<Source> {
+export async function readDocument(io: Io, system: System, path: string, options: DocumentOptions): Promise<Source> {
   const hasFolders = system === 'vault' || system === 'spring';
   if (path === '-' && hasFolders) throw new UsageError(`--from ${system} takes keys from file names, so it cannot read standard input`);
   if (path === '-') {
@@ -51,7 +62,27 @@ export async function readDocument(io: Io, system: System, path: string, options
 }
 
 /** @param file what the user has named, for messages */
-export async function parseSource(system: System, files: readonly SourceFile[], file: string, options: ConvertOptions): Promise<Source> {
+export async function parseSource(system: System, files: readonly SourceFile[], file: string, options: DocumentOptions): Promise<Source> {
+  const [isDeclared, { mayBeEncrypted }] = [options.secrets.isDeclared(file), options.secrets];
+  const outline = isFormat(system) && (isDeclared || mayBeEncrypted) ? await sopsOutline(system, textOf(files[0]), options) : null;
+  if (outline === null) return parseFiles(system, files, file, options);
+  const refuse = (reason: string): Source => ({ ...EMPTY_SOURCE, files: [file], refused: [{ path: file, reason }] });
+  const [pattern, decryption] = file === 'stdin' ? ['-', ''] : [shellWord(file), ` --in-place ${shellWord(file)}`];
+  if (!mayBeEncrypted)
+    return refuse(
+      `it is still encrypted with SOPS, which only plan without --out accepts: decrypt it first, with sops decrypt${decryption}`,
+    );
+  if (!isDeclared) return refuse(`it is still encrypted with SOPS: decrypt it first, or plan its keys with --secrets ${pattern}`);
+  if ('fault' in outline) return refuse(outline.fault);
+  const source = await parseFiles(system, [{ path: files[0]?.path ?? file, bytes: Buffer.from(outline.text) }], file, options);
+  return {
+    ...source,
+    entries: source.entries.map((entry) => ({ ...entry, isEncrypted: true, isReadable: isReadable(entry.read()) })),
+    notes: [...source.notes, ...outline.notes.map((text) => ({ path: file, text }))],
+  };
+}
+
+async function parseFiles(system: System, files: readonly SourceFile[], file: string, options: ConvertOptions): Promise<Source> {
   try {
     const { entries, namespace, skipped, refused } = await convertSource(system, files, options);
     const isExported = formatOfExport(new TextDecoder().decode(files[0]?.bytes.subarray(0, 256))) !== null;

@@ -1,10 +1,11 @@
 /** Applies seeded histories of commits. A revert has to apply, and a second run changes nothing. `CONFMAN_SEEDS=50` runs more seeds. */
 import { expect, test } from 'vitest';
+import { modelSeeds } from '../../../../testing/harness/seeds.ts';
 import { Random } from '../../../../testing/sim/random.ts';
 import { CliFixture } from '../../testing/cli-fixture.ts';
 
 const cli = new CliFixture();
-const SEEDS = Array.from({ length: Number(process.env['CONFMAN_SEEDS'] ?? 1) }, (_, at) => at + 1);
+const SEEDS = modelSeeds(1, 1);
 const KEYS = Array.from({ length: 12 }, (_, at) => `k${at}`);
 const UNTYPED = ['a1b2', '8O', '80', '4815162', '1.10', 'true', 'false', '[1]'];
 const TYPED = ['"a1b2"', '"8O"', '"80"', '80', '4815162', '1.10', '"true"', '"false"', 'false', '[1]'];

@@ -8,7 +8,8 @@ import { NamespaceName } from '../../../../lib/contract/schemas/common.ts';
 import { BatchOperation } from '../../../../lib/contract/schemas/entries.ts';
 import { covers } from '../../../../lib/contract/scope.ts';
 import { CommandError, EXIT, UsageError } from '../../exit.ts';
-import { type OpenRequest, nameOf, requestsOf } from '../change-requests/supersede.ts';
+import { nameOf } from '../rollouts/attempt.ts';
+import { type OpenRequest, requestsOf } from '../change-requests/supersede.ts';
 import { historyOfToken } from '../../state-file.ts';
 import { operationsOf } from './apply-plan.ts';
 import { STALE_REASON } from './plan-errors.ts';
@@ -186,11 +187,23 @@ export function readSavedPlan(file: string): SavedPlan | null {
   }
 }
 
+/** An unreadable value may be that of this plan or of a later run. Comparing it would confirm a guess. */
+function ownWriteReason({ version, value }: Entry): string {
+  const doubt = value === undefined ? '; whether that was this plan shows only with the reveal permission' : '';
+  return `you have written this entry in ${version}, after the plan was made${doubt}: plan again`;
+}
+
 /** Compares a saved plan with the cluster. Operations that have taken effect are dropped, so that an interrupted `apply` can be retried. */
 export async function resumePlan(connection: Connection, saved: SavedPlan, secrets: Secrets): Promise<CoveringPlan> {
   if (saved.cluster !== (await clusterOf(connection)))
     throw new CommandError('the plan was made for another cluster, or before a restore: plan again', EXIT.conflict);
   const plan: Plan = { namespaces: new Map(), changes: [], equal: saved.unchanged, refused: [], notes: [] };
+  let session: Promise<{ readonly data: Session }> | undefined;
+  const staleReason = async (now: Entry | null): Promise<string> => {
+    if (now === null) return STALE_REASON;
+    const { actor } = (await (session ??= connection.client.signIn.whoAmI({ ...connection.read, session: false }))).data;
+    return now.updatedBy === actor.name ? ownWriteReason(now) : STALE_REASON;
+  };
   const secretsIn = groupBy([...secrets.values()], ({ namespace }) => namespace);
   // Secrets that the plan does not change have to be restricted too.
   const unchanged: SavedPlan['namespaces'] = [...secretsIn.keys()]
@@ -217,7 +230,7 @@ export async function resumePlan(connection: Connection, saved: SavedPlan, secre
       if (isDone(operation, now)) plan.equal += 1;
       else if (operation.ifMatch === now?.version && !wasDeleted)
         plan.changes.push({ path, namespace, operation: withTypeOrigin(operation, retypedBy), now });
-      else plan.refused.push({ path, reason: STALE_REASON, exitCode: EXIT.conflict });
+      else plan.refused.push({ path, reason: await staleReason(now), exitCode: EXIT.conflict });
     }
   }
   const files = saved.namespaces.map(({ namespace, operations }) => ({ namespace, keys: operations.map(({ key }) => key) }));

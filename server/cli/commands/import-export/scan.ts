@@ -9,7 +9,7 @@ import { formatOfName, IMPORT_FORMATS } from '../../../../lib/values/documents.t
 import { entryOfPath, MANIFEST_NAME, parseManifest } from '../../../../lib/values/manifest.ts';
 import { type Shape, dialectOfName } from '../../../../lib/values/shape.ts';
 import { fileNameOf } from './file-name.ts';
-import { parseSource } from './read-document.ts';
+import { type SecretFiles, parseSource } from './read-document.ts';
 import { walkFolder } from './walk.ts';
 import type { Origin, Source, SourceEntry } from '../../plan/source.ts';
 
@@ -75,7 +75,7 @@ export function scanTree(root: string, givenOptions: ScanOptions): Source {
 }
 
 /** Reads each file as one namespace: `shop/prod.yaml`, `shop/.env.prod` and `shop/prod/.env` all describe `shop/prod`. */
-export async function scanDocuments(root: string, options: ScanOptions, shape: Shape): Promise<Source> {
+export async function scanDocuments(root: string, options: ScanOptions, shape: Shape, secrets: SecretFiles): Promise<Source> {
   const listing = walkFolder(root, undefined, (path) => NOT_A_DOCUMENT.test(path));
   const refused = [...listing.refused];
   const parts: Source[] = [];
@@ -98,6 +98,7 @@ export async function scanDocuments(root: string, options: ScanOptions, shape: S
           namespace,
           split: null,
           existing: new Set(),
+          secrets,
         }),
       );
     }

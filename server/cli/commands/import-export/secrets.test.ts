@@ -1,13 +1,14 @@
 /** Files that are declared with `--secrets`. `CONFMAN_SEEDS=20` runs more seeds of the search. */
 import { readFileSync, rmSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { modelSeeds } from '../../../../testing/harness/seeds.ts';
 import { Random } from '../../../../testing/sim/random.ts';
 import { CliFixture } from '../../testing/cli-fixture.ts';
 import { apiKey } from '../../testing/test-node.ts';
 
 const cli = new CliFixture();
 const { write, stored } = cli;
-const SEEDS = Array.from({ length: Number(process.env['CONFMAN_SEEDS'] ?? 2) }, (_, at) => at + 1);
+const SEEDS = modelSeeds(1, 2);
 /** Every secret contains this word. Neither it nor any key here looks like a credential. */
 const SECRET = 'plum';
 

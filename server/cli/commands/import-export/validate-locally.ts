@@ -27,8 +27,8 @@ import type { Run } from '../../declaration.ts';
 import type { Change, Plan } from '../../plan/plan.ts';
 
 export const REQUIREMENT_NOTES = {
-  review: 'changes need review: apply them with --propose',
-  rollout: 'changes need a rollout: apply them with --rollout (one namespace) or --when-approved',
+  review: 'changes need review: apply them with --when-approved or --wait',
+  rollout: 'changes need a rollout: apply them with --when-approved or --wait',
 };
 const UNCHECKED_NOTE = 'not validated against the schemas and required keys of the consumers that you cannot read';
 const TOO_SLOW_REASON = 'validation takes more than 1 s: simplify the patterns and references of its schema (schema-too-slow)';
@@ -64,7 +64,7 @@ function errorsOf(
     const consumer = consumers.find((one) => requiredBy(one, policyOf, key) !== null);
     return consumer === undefined ? [] : requiredKeyError(requiredInConsumerText(consumer, namespace, key));
   }
-  if (operation.op !== 'put') return [];
+  if (operation.op !== 'put' || change.isEncrypted === true) return [];
   const { value, type = now?.type ?? 'text' } = operation;
   const isSecret = isSecretKey(policyInForce(namespace, policyOf), key, value);
   const isUnrestrictedIn = (one: string): boolean => !isRestrictedKey(policyInForce(one, policyOf), key);
@@ -75,9 +75,14 @@ function errorsOf(
 }
 
 /** Names the options without which `apply` would be refused. */
-function requirementNotesOf(run: Run, namespace: string, changes: readonly Change[], policyOf: PolicyOf): readonly Note[] {
-  const keys = changes.map(({ operation }) => operation.key);
-  const protectedDeletions = changes.filter(({ operation: { op, key } }) => op === 'delete' && isProtectedKey(namespace, policyOf, key));
+function requirementNotesOf(
+  run: Run,
+  namespace: string,
+  operations: readonly { readonly op: string; readonly key: string }[],
+  policyOf: PolicyOf,
+): readonly Note[] {
+  const keys = operations.map(({ key }) => key);
+  const protectedDeletions = operations.filter(({ op, key }) => op === 'delete' && isProtectedKey(namespace, policyOf, key));
   const texts = [
     ...(reviewInForce(namespace, policyOf, keys).review.length > 0 ? [REQUIREMENT_NOTES.review] : []),
     ...(rolloutInForce(namespace, policyOf, keys).requiredBy === null ? [] : [REQUIREMENT_NOTES.rollout]),
@@ -95,8 +100,12 @@ export function validateLocally(run: Run, plan: Plan, { policyOf, reach }: Linke
   const errors = plan.changes.map((change) => errorsOf(change, policyOf, outcomes, consumers.get(change.namespace) ?? [], lineOf));
   const unchecked = [...reach].filter(([, { hidden }]) => hidden.namespaces > 0).map(([path]) => ({ path, text: UNCHECKED_NOTE }));
   const changes = plan.changes.filter((_, at) => errors[at]?.length === 0);
-  const needs = [...groupBy(changes, ({ namespace }) => namespace)].flatMap(([namespace, ownChanges]) =>
-    requirementNotesOf(run, namespace, ownChanges, policyOf),
+  const operations = [
+    ...changes.map(({ namespace, operation: { op, key } }) => ({ namespace, op, key })),
+    ...(plan.mayDelete ?? []).map(({ namespace, key }) => ({ namespace, op: 'delete', key })),
+  ];
+  const needs = [...groupBy(operations, ({ namespace }) => namespace)].flatMap(([namespace, own]) =>
+    requirementNotesOf(run, namespace, own, policyOf),
   );
   return { ...plan, changes, refused: [...plan.refused, ...errors.flat()], notes: [...plan.notes, ...unchecked, ...needs] };
 }

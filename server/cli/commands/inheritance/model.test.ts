@@ -1,10 +1,11 @@
-/** A short run of the model of shared values. `model-seeds.test.ts` has more. */
+/** Runs of the model of shared values. `CONFMAN_SEEDS=200` runs further seeds, and `-t 'seed 17$'` replays one of them. */
 import { expect, test } from 'vitest';
+import { modelSeeds } from '../../../../testing/harness/seeds.ts';
 import { shardsFixture } from '../../../features/shards/testing/shards-fixture.ts';
 import { runModel } from './testing/model.ts';
 
 const fixture = shardsFixture();
 
-test('all readers and previews agree with the reference model, seed 6', async () => {
-  expect(await runModel(fixture(), 6, 15)).toEqual([]);
+test.each(modelSeeds(2, 8))('all readers and previews agree with the reference model, seed %i', async (seed) => {
+  expect(await runModel(fixture(), seed, 24)).toEqual([]);
 });

@@ -127,3 +127,9 @@ describe('under review, with a schema', () => {
     });
   });
 });
+
+test('lifting a restriction warns of history, also if only deleted keys match', async () => {
+  await confman('policy set shop/prod restricted=gone');
+  const { stderr } = await confman('policy set shop/prod restricted=');
+  expect(stderr).toMatch(/earlier revisions and deleted keys that match gone become readable[^\n]*rotate[^\n]*purge/);
+});

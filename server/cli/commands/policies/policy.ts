@@ -10,6 +10,7 @@ import { confirm } from '../../print.ts';
 import { preview, printable } from '../../text-table.ts';
 import { stringify } from '../../yaml.ts';
 import { truncateList } from '../../../../lib/kernel/truncate.ts';
+import { inForceLines } from './in-force.ts';
 import type { Run } from '../../declaration.ts';
 import { jsonData } from '../../../../lib/values/json-data.ts';
 
@@ -32,12 +33,9 @@ export async function listPolicies(run: Run): Promise<undefined> {
 /** Prints the policy as YAML that `policy set --file` accepts, and the settings in force as comments. */
 export async function getPolicy(run: Run, [pathText]: readonly string[]): Promise<undefined> {
   const path = pathArgument(pathText);
-  const { client, read, print } = await run.connect();
+  const { client, read, print, capabilities } = await run.connect();
   const { data } = await client.policies.get(path, read);
-  const inForce = Object.entries(data.inForce)
-    .map(([name, value]) => [name, JSON.stringify(value)] as const)
-    .filter(([, text]) => text !== 'null' && text !== '[]')
-    .map(([name, text]) => `# In force: ${name} ${preview(text, 200)}\n`);
+  const inForce = inForceLines(data.inForce, await capabilities()).map((line) => `# ${line}\n`);
   await print(data, () => stringify(data.own?.policy ?? {}) + inForce.join(''));
 }
 

@@ -1,5 +1,5 @@
 import type { Option } from 'commander';
-import { confirmOption, iterationOption, optionSet, ROLLOUT_OPTIONS } from '../../shared-options.ts';
+import { confirmOption, iterationOption, optionSet, ROLLOUT_OPTIONS, waitOption } from '../../shared-options.ts';
 import type { Declaration } from '../../declaration.ts';
 
 const planOptions = [
@@ -33,15 +33,23 @@ export const rolloutCommands: readonly Declaration[] = [
         usage: 'start <namespace> [number]',
         description: 'roll out a change request once it is approved, by default the only open one',
         kind: 'write',
-        options: [...optionSet(ROLLOUT_OPTIONS, planOptions), iterationOption, confirmOption],
+        options: [
+          ...optionSet(ROLLOUT_OPTIONS, planOptions),
+          waitOption('wait at most this long; exit code 9 if it is not finished').conflicts('detach'),
+          iterationOption,
+          confirmOption,
+        ],
         examples: ['rollout start shop/prod 1', 'rollout start shop/prod 1 --stages 10,100 --bake 5m'],
         load: async () => (await import('./rollouts.ts')).start,
       },
       {
         usage: 'status <namespace> [number]',
-        description: 'show a rollout and its instances, by default the latest one',
+        description: 'show a rollout and its instances, by default the latest one, and those that wait',
         kind: 'read',
-        options: [['--watch', 'wait for its end; exit code 7 if it is rolled back']],
+        options: [
+          ['--watch', 'wait for the end of the one that runs or waits; exit code 7 if it is rolled back'],
+          waitOption('like --watch, for at most this long; exit code 9 if it is not finished').implies({ watch: true }),
+        ],
         examples: ['rollout status shop/prod', 'rollout status shop/prod --watch'],
         load: async () => (await import('./rollouts.ts')).status,
       },
@@ -76,7 +84,7 @@ export const rolloutCommands: readonly Declaration[] = [
       },
       {
         usage: 'rollback <namespace> [number]',
-        description: 'return all instances to the published values, healthy ones in batches',
+        description: 'return all instances to the published values, healthy ones in batches; cancel a rollout that waits',
         kind: 'write',
         options: [['--immediate', 'restart at once all that await no write; also if the rollback is under way']],
         examples: ['rollout rollback shop/prod 1', 'rollout rollback shop/prod --immediate'],

@@ -1,11 +1,13 @@
 /** Reports before and after a rollout which readers it protects. */
-import { gapLines, obstacleLines, serviceLines } from '../../../../lib/changes/rollout-text.ts';
+import { gapLines, obstacleLines, planEffect, serviceLines } from '../../../../lib/changes/rollout-text.ts';
 import { countOf } from '../../../../lib/kernel/count-of.ts';
 import { isConfmanError } from '../../../../lib/client/errors.ts';
+import { type Plan, completePlan } from '../../../../lib/contract/rollouts.ts';
 import type { RolloutPreview } from '../../../../lib/contract/schemas/rollouts.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
 import { printable } from '../../text-table.ts';
+import { planOf } from './plan.ts';
 
 export const UNKNOWN_COVERAGE = 'the readers could not be counted, so it is unknown which of them are not covered';
 
@@ -19,8 +21,14 @@ export async function previewOf({ client, write }: Connection, namespace: string
   }
 }
 
-export function coverageLines(preview: RolloutPreview): readonly string[] {
-  return [...serviceLines(preview).map((line) => `  ${line}`), ...gapLines(preview)];
+/** Whether the cluster is known to wait for the whole windows of a plan's metrics. A failed request is no reason to fail the rollout. */
+export async function coversWindows(connection: Connection, { metrics = [] }: Pick<Plan, 'metrics'>): Promise<boolean> {
+  return metrics.length === 0 || (await connection.capabilities().catch(() => null))?.hasMetricWindows === true;
+}
+
+/** @param planLines what a plan does with the instances */
+export function coverageLines(preview: RolloutPreview, planLines: readonly string[] = []): readonly string[] {
+  return [...serviceLines(preview).map((line) => `  ${line}`), ...planLines, ...gapLines(preview)];
 }
 
 export function linesText(lines: readonly string[]): string {
@@ -28,9 +36,14 @@ export function linesText(lines: readonly string[]): string {
 }
 
 /** Writes to standard error, so that standard output has only the course of the rollout. */
-export async function printCoverage({ io }: Run, connection: Connection, namespace: string): Promise<void> {
+export async function printCoverage(run: Run, connection: Connection, namespace: string): Promise<void> {
+  const { io } = run;
   const preview = await previewOf(connection, namespace);
   if (preview === null) return io.stderr.write(linesText([UNKNOWN_COVERAGE]));
   const title = `${namespace}: ${countOf(preview.instances, 'instance')} can take part`;
-  return io.stderr.write(linesText([title, ...coverageLines(preview), ...obstacleLines(preview)]));
+  const plan = completePlan(planOf(run), preview.plan);
+  // The effect is a lower bound, so it leaves out windows that the nodes may not wait for.
+  const metrics = (await coversWindows(connection, plan)) ? plan.metrics : [];
+  const planLines = preview.instances === 0 ? [] : [planEffect({ ...plan, metrics }, preview)];
+  return io.stderr.write(linesText([title, ...coverageLines(preview, planLines), ...obstacleLines(preview)]));
 }

@@ -1,5 +1,6 @@
 /** Shows the progress of a rollout: lines for stages, failing checks and departures and, on a terminal, a status line. */
-import { isFailing, longerBakeLines } from '../../../../lib/contract/rollout-metrics.ts';
+import { isFailing, windowLines } from '../../../../lib/contract/rollout-metrics.ts';
+import { stageCount } from '../../../../lib/changes/rollout-text.ts';
 import { countOf } from '../../../../lib/kernel/count-of.ts';
 import { failureText, unavailableLimit } from '../../../../lib/contract/instances.ts';
 import { isActive } from '../../../../lib/contract/rollouts.ts';
@@ -12,12 +13,19 @@ const BAR_CHARS = 20;
 const SERVICES_SHOWN_MAX = 10;
 const ERASE_LINE = '\r\u001B[K';
 
+/** The place of a stage of the plan among those that run. */
+export function stageNumber({ stages }: Rollout, stage: number): number {
+  return 1 + stages.slice(0, stage - 1).filter(({ selected }) => selected > 0).length;
+}
+
 /** The stages that have selected an instance, and how many they have reached. */
-function stagesOf({ stages, total }: Rollout): readonly { readonly name: string; readonly reach: string }[] {
+function stagesOf(rollout: Rollout): readonly { readonly stage: number; readonly name: string; readonly reach: string }[] {
+  const count = stageCount(rollout);
   let reached = 0;
-  return stages.flatMap(({ selected }, at) => {
+  return rollout.stages.flatMap(({ selected }, at) => {
     reached += selected;
-    return selected === 0 ? [] : { name: `stage ${at + 1} of ${stages.length}`, reach: `${reached} of ${countOf(total, 'instance')}` };
+    const name = `stage ${stageNumber(rollout, at + 1)}${count === null ? '' : ` of ${count}`}`;
+    return selected === 0 ? [] : { stage: at + 1, name, reach: `${reached} of ${countOf(rollout.total, 'instance')}` };
   });
 }
 
@@ -55,11 +63,12 @@ export function immediateCommand({ namespace, number }: Pick<Rollout, 'namespace
 }
 
 /** For a pause, the command that ends it. */
-export function resumeLines({ namespace, number, state, cause }: Rollout): readonly string[] {
+export function resumeLines({ namespace, number, state, cause, resumes }: Rollout): readonly string[] {
   const action = cause === 'unaffected' ? 'advance' : 'resume';
   const advance = `confman rollout advance ${namespace} ${number}`;
   const waive = cause === 'no-data' ? [`to end this stage without data (a required plan needs --emergency REASON): ${advance}`] : [];
-  return state === 'paused' ? [`to continue: confman rollout ${action} ${namespace} ${number}`, ...waive] : [];
+  const lead = resumes === true ? 'it continues by itself once the cause is gone. To continue now' : 'to continue';
+  return state === 'paused' ? [`${lead}: confman rollout ${action} ${namespace} ${number}`, ...waive] : [];
 }
 
 /** For a rollback that has just begun, how its instances return, unless they all fit into one batch. */
@@ -95,8 +104,8 @@ export class Progress {
   readonly #output: Output;
   /** Lines that are printed only once, however often the rollout is read. */
   readonly #printedLines = new Set<string>();
-  /** The reach that was printed last for each stage. */
-  readonly #reachByStage = new Map<string, string>();
+  /** The reach that was printed last for each stage of the plan. */
+  readonly #reachByStage = new Map<number, string>();
   readonly #verdictByMetric = new Map<string, string>();
   #lastLine = '';
 
@@ -116,12 +125,13 @@ export class Progress {
     for (const text of texts) await this.printLine(text);
   }
 
-  async show(rollout: Rollout): Promise<void> {
+  /** @param coversWindows whether the cluster is known to wait for the whole windows of the metrics */
+  async show(rollout: Rollout, coversWindows = false): Promise<void> {
     const { state, status, plan, publishedVersion, metricWarning } = rollout;
     const published = `published, version ${publishedVersion}${metricWarning === undefined ? '' : `; ${metricWarning}`}`;
     const { isTerminal, columns } = this.#output;
     await this.printLines([
-      ...this.#takeUnprinted(isActive(state) ? longerBakeLines(plan) : []),
+      ...this.#takeUnprinted(isActive(state) ? windowLines(plan, coversWindows) : []),
       ...this.#stageLines(rollout),
       ...this.#takeUnprinted([...(isActive(state) ? [...shareLines(rollout), ...sourceLines(rollout)] : []), ...eventLines(rollout)]),
       ...this.#metricLines(rollout),
@@ -137,9 +147,9 @@ export class Progress {
 
   /** A stage is named once. Its further batches, such as the canaries that follow the first one of a shared value, continue that line. */
   #stageLines(rollout: Rollout): readonly string[] {
-    return stagesOf(rollout).flatMap(({ name, reach }, at, all) => {
-      const before = this.#reachByStage.get(name);
-      this.#reachByStage.set(name, reach);
+    return stagesOf(rollout).flatMap(({ stage, name, reach }, at, all) => {
+      const before = this.#reachByStage.get(stage);
+      this.#reachByStage.set(stage, reach);
       if (before === undefined) return `${name}: ${reach}`;
       return before === reach || at < all.length - 1 ? [] : `  now ${reach}`;
     });

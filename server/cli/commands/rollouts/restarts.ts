@@ -1,10 +1,12 @@
 /** Shows instances that do not run the current values, and releases those that are held back. */
 import {
   CONDITION_LABELS,
+  IDLE_TEXT,
   LOCKED_OUT_LABEL,
   conditionLine,
   downOnHold,
   fixText,
+  rejectionText,
   unavailableLine,
   unavailableText,
 } from '../../../../lib/changes/restart-text.ts';
@@ -38,10 +40,15 @@ export async function restartsOf({ client, read }: Connection, namespace?: strin
   }
 }
 
-function adviceLines(namespace: string, { service, keys, undo }: Pick<RestartHold, 'service' | 'keys' | 'undo'>): readonly string[] {
+function adviceLines(
+  namespace: string,
+  { service, keys, undo, idle }: Pick<RestartHold, 'service' | 'keys' | 'undo' | 'idle'>,
+): readonly string[] {
+  const command = `confman rollout release ${namespace} --service ${service}`;
+  if (idle === true) return [`  ${IDLE_TEXT}: ${command}`];
   return [
     undo === undefined ? `  Find the write: confman history ${namespace}` : `  Undo the write: ${undo}`,
-    `  ${fixText(keys)}: confman rollout release ${namespace} --service ${service}`,
+    `  ${fixText(keys)}: ${command}`,
   ];
 }
 
@@ -117,15 +124,16 @@ export async function release(run: Run, [namespaceText]: readonly string[]): Pro
 }
 
 function statusOf(
-  { state, stalled, connected, condition, failure, lockedOut }: ReaderRow,
+  { state, stalled, connected, condition, failure, lockedOut, rejected }: ReaderRow,
   sourceStatus?: string,
   unavailable?: UnavailableInstance,
 ): string {
   if (lockedOut === true) return LOCKED_OUT_LABEL;
-  const progress =
-    (unavailable && unavailableText(unavailable)) ?? sourceStatus ?? (stalled ? 'stopped confirming' : STATE_LABELS[state ?? 'told']);
-  const cause = failure === undefined ? '' : `: ${failureText(failure)}`;
-  return `${condition === undefined ? progress : CONDITION_LABELS[condition] + cause}${connected ? '' : ', disconnected'}`;
+  const cause = failure === undefined || rejected !== undefined ? '' : `: ${failureText(failure)}`;
+  const obstacle =
+    condition === undefined ? ((unavailable && unavailableText(unavailable)) ?? sourceStatus) : CONDITION_LABELS[condition] + cause;
+  const findings = [obstacle ?? [], rejected === undefined ? [] : rejectionText(rejected)].flat().join(', ');
+  return `${findings || (stalled ? 'stopped confirming' : STATE_LABELS[state ?? 'told'])}${connected ? '' : ', disconnected'}`;
 }
 
 /** By name, the instances that do not run the current values of a source. */

@@ -1,10 +1,11 @@
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { createClient } from '../../../../lib/client/create-client.ts';
 import type { SubscribeOptions } from '../../../../lib/client/view/options.ts';
+import type { Permit } from '../../../../lib/contract/schemas/restarts.ts';
 import type { Rollout } from '../../../../lib/contract/schemas/rollouts.ts';
 import { type RolloutFixture, rolloutFixture } from '../../../features/rollouts/testing/rollout-fixture.ts';
 import { type CliResult, TestWorkspace } from '../../testing/test-io.ts';
-import { Progress } from './progress.ts';
+import { Progress, stageLines, stageNumber } from './progress.ts';
 
 const prepared = rolloutFixture();
 const workspace = new TestWorkspace();
@@ -31,7 +32,7 @@ test.each([
   expect((await cli(r, 'rollout rollback NS')).code).toBe(0);
   expect([(await ended).code, (await ended).stdout, await r.ns.entries()]).toEqual([
     7,
-    expect.stringContaining('stage 1 of 4: 1 of 1 instance\nrolled back: requested by ann\n'),
+    expect.stringContaining('stage 1 of 1: 1 of 1 instance\nrolled back: requested by ann\n'),
     ['a=0@1'],
   ]);
 });
@@ -88,7 +89,7 @@ test('starts, pauses, resumes, advances and watches', async () => {
   const { publishedVersion } = await r.until({ state: 'published' }, 'accepted');
   expect(await cli(r, 'rollout status NS --watch')).toMatchObject({
     code: 0,
-    stdout: `stage 1 of 4: 1 of 1 instance\npublished, version ${publishedVersion}\n`,
+    stdout: `stage 1 of 1: 1 of 1 instance\npublished, version ${publishedVersion}\n`,
   });
   expect(await cli(r, 'rollout rollback NS')).toMatchObject({
     code: 4,
@@ -147,7 +148,7 @@ test('says before and after a rollout what it does not cover', async () => {
   expect([code, stdout, stderr]).toEqual([
     0,
     expect.stringMatching(gaps),
-    expect.stringContaining('  web: 1 instance, 1 without a health check\n'),
+    expect.stringContaining('  web: 1 instance, 1 without a health check\nReaches 1 instance. It takes at least 1 s.\n'),
   ]);
 });
 
@@ -188,6 +189,54 @@ test('shows holds and fallbacks, and releases a hold', async () => {
   await eventually(r, 'rollout status NS').toContain('2 instances on last known good values');
 });
 
+test('a hold that stops nobody causes no warning, and no advice to undo', async () => {
+  const r = await prepared({ rollout: { paceWrites: true } });
+  await subscribe(r, 'web-1', { service: 'web', apply: () => undefined });
+  await eventually(r, 'rollout status NS').toContain('connected instances: 1');
+  await cli(r, 'put NS a good');
+  let sequence = 0;
+  const report = async (status: string, more: object = {}): Promise<unknown> => {
+    const revisions = [{ namespace: r.ns.name, key: 'a', previous: 1, revision: 2 }];
+    const body = { sequence: ++sequence, status, values: 'good', namespaces: [{ namespace: r.ns.name, keys: ['a'] }], revisions, ...more };
+    const headers = { ...r.headers('instance-2'), 'x-confman-service': 'web' };
+    return (await r.ns.fixture.apis.apps[1]?.inject({ method: 'POST', url: '/api/v1/permits', headers, body }))?.json<Permit>().state;
+  };
+  await expect.poll(async () => report('requested'), { timeout: 20_000 }).toBe('granted');
+  await report('switching');
+  await report('healthy');
+  await eventually(r, 'clients NS').toMatch(/web-1 +up to date/);
+  await report('failed', { failure: { source: 'program', exitCode: 1 }, healthyMs: 60_000 });
+  await report('failing');
+  await eventually(r, 'rollout status NS').toMatch(/has a hold.*\n +Undo the write/);
+  await report('ready');
+  await eventually(r, 'rollout status NS').toMatch(/has a hold.*\n +The hold stops no instance.*rollout release \S+ --service web\n/);
+  expect((await cli(r, 'rollout status NS')).stdout).not.toContain('Undo');
+  expect(await cli(r, 'put NS other 1')).toMatchObject({ code: 0, stderr: '' });
+});
+
+test('progress numbers the stages that run', async () => {
+  const r = await prepared();
+  await r.connect();
+  await r.start();
+  const base = await r.show();
+  const at = (stage: number, added: readonly number[], state: Rollout['state'] = 'running'): Rollout => {
+    const selected = added.reduce((sum, count) => sum + count);
+    const web = { name: 'web', stage, selected, accepted: 0, left: 0, unaffected: 0, waiting: state === 'running' ? 3 - selected : 0 };
+    const stages = [1, 10, 50, 100].map((percent, index) => ({ percent, selected: added[index] ?? 0, accepted: 0 }));
+    return { ...base, state, stage, stages, total: 3, services: [web] };
+  };
+  const all = ['stage 1 of 3: 1 of 3 instances', 'stage 2 of 3: 2 of 3 instances', 'stage 3 of 3: 3 of 3 instances'];
+  expect(stageLines(at(1, [1]))).toEqual(all.slice(0, 1));
+  expect(stageLines(at(2, [1, 0]))).toEqual(all.slice(0, 1));
+  expect(stageLines(at(3, [1, 0, 1]))).toEqual(all.slice(0, 2));
+  expect(stageLines(at(3, [1, 0, 1], 'rolled-back'))).toEqual(all.slice(0, 2));
+  expect(stageLines(at(4, [1, 0, 1, 1], 'published'))).toEqual(all);
+  expect(stageNumber(at(3, [1, 0, 1]), 3)).toBe(2);
+  const rolledBack = at(1, [2], 'rolled-back');
+  const services = rolledBack.services?.flatMap((web) => [web, { ...web, name: 'api' }]);
+  expect(stageLines({ ...rolledBack, services })).toEqual(['stage 1: 2 of 3 instances']);
+});
+
 test('progress names each batch, failing check and departure once', async () => {
   const r = await prepared();
   await r.connect();
@@ -218,6 +267,9 @@ test('progress names each batch, failing check and departure once', async () => 
     '  api 4 of 8, web 1 of 2',
     '  1 instance of web shut down',
   ]);
+  written = '';
+  await progress.show({ ...state(4, 1), plan: { ...base.plan, metrics: [{ name: 'errors', query: 'rate(e[1s] @ 5)', max: 1 }] } });
+  expect(written).toMatch(/^the metric errors has a window of unknown length/);
 });
 
 test('a pipeline without reveal is told that the rollout of an unchanged secret pauses, and its next run keeps it', async () => {

@@ -64,7 +64,7 @@ test('the progress of a source says why its first stage bakes twice', async () =
   let written = '';
   const progress = new Progress({ isTerminal: false, columns: 80, write: (text) => Promise.resolve(void (written += String(text))) });
   await progress.show(await r.until({ counts: { selected: 1 } }));
-  expect(written).toMatch(/^stage 1 of 4: 1 of 4 instances\n.*\n {2}a shared value bakes on one instance first/);
+  expect(written).toMatch(/^stage 1 of 2: 1 of 4 instances\n.*\n {2}a shared value bakes on one instance first/);
 });
 
 test('name the source that holds back their service, and no other consumer', async () => {

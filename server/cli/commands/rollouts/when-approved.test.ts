@@ -39,13 +39,3 @@ test('a later commit replaces a running rollout, and its parts take turns', asyn
   await ok(r, `${APPLY} --allow-split`, `a=newer\n${added}`);
   expect(await Promise.all([2, 3, 4].map(async (number) => rolloutOf(r, number)))).toEqual(['rolled-back', 'running', undefined]);
 });
-
-test('a run says that it repeats what was rolled back', async () => {
-  const r = await prepared(REQUIRED);
-  await r.connect();
-  await ok(r, APPLY);
-  expect(await ok(r, APPLY)).not.toContain('rolled back');
-  await ok(r, 'rollout rollback NS');
-  expect(await ok(r, APPLY)).toMatch(/#2: .*was rolled back/);
-  expect(await rolloutOf(r, 2)).toBe('running');
-});

@@ -1,4 +1,4 @@
-/** The paths that the agent serves. `e2e/faults/agent-routes.test.ts` needs a row for each. */
+/** The paths that the agent serves. `e2e/scenarios/agent-routes.ts` needs a row for each. */
 import { CATALOG } from '../../../../features/consul/catalog.ts';
 
 export const AGENT_ROUTES = {

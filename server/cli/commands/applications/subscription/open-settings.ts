@@ -53,6 +53,8 @@ export interface OpenSettings {
   readonly accept: (usage: Usage) => void;
   /** Reports a state that stands in for published values which have failed. */
   readonly reportFallback: (usage: Usage, failure: Failure) => void;
+  /** Reports that the program cannot use published `settings`, until it accepts these or later ones. */
+  readonly reportRejection: (settings: readonly Snapshot[], failure: Failure) => void;
   /** Reports the result of a health check, if `settings` have a candidate. */
   readonly setFailing: (settings: readonly Snapshot[], failure: Failure | null) => void;
   /** Declines all candidates among `settings`. The published state follows. */
@@ -195,6 +197,7 @@ export async function openSettings(run: Run, options: OpenOptions, connectTo = c
     release();
   }
   const first = withoutCandidates(current());
+  let accepted: readonly Snapshot[] = [];
   return {
     client,
     views,
@@ -208,11 +211,16 @@ export async function openSettings(run: Run, options: OpenOptions, connectTo = c
       if (current().some((snapshot, at) => snapshot !== first[at])) callback(current(), false);
     },
     accept: (usage) => {
+      accepted = usage.settings;
       for (const snapshot of usage.settings) views.get(snapshot.namespace)?.accept(...usedStateAndReport(snapshot, usage));
       saved.flush();
     },
     reportFallback: (usage, fallback) => {
       for (const snapshot of usage.settings) views.get(snapshot.namespace)?.report({ ...usedStateAndReport(snapshot, usage)[1], fallback });
+    },
+    reportRejection: (settings, failure) => {
+      const changed = settings.filter(({ token }, at) => token !== accepted[at]?.token);
+      for (const snapshot of changed.length > 0 ? changed : settings) views.get(snapshot.namespace)?.reportRejection(snapshot, failure);
     },
     setFailing: (settings, failure) => {
       for (const { namespace, rollout } of settings)

@@ -1,7 +1,7 @@
 /** Opens the view of one namespace for `run` or `render`, and logs what happens to it. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { type ConfmanError, isConfmanError } from '../../../../../lib/client/errors.ts';
-import { CommandError, EXIT, explain } from '../../../exit.ts';
+import { CommandError, EXIT, explain, headlineOf } from '../../../exit.ts';
 import type { ConfmanClient } from '../../../../../lib/client/create-client.ts';
 import type { SubscribeOptions, View } from '../../../../../lib/client/view/view.ts';
 
@@ -37,7 +37,7 @@ export async function subscribe(
         if (error.code === 'version-not-reached' && options.maxWaitMs !== undefined && waitMs === Infinity) throw error;
         if (performance.now() + retryMs >= endMs)
           throw new CommandError(`${namespace} could not be read within the time that --wait allows: ${explain(error)}`, EXIT.unavailable);
-        if (loggedCode !== error.code) onNotice(`${namespace}: waiting for the cluster: ${reasonOf(error)}`);
+        if (loggedCode !== error.code) onNotice(`${namespace}: waiting for the cluster: ${headlineOf(error)}`);
         loggedCode = error.code;
       }
       await delay(retryMs, undefined, { signal: options.signal });
@@ -61,7 +61,7 @@ export function logStatus(view: View, closed: AbortSignal, onNotice: (text: stri
     if (error === null) loggedKinds.clear();
     else loggedKinds.add(kindOf(error));
     if (error === null) onNotice(`${namespace}: receiving updates again`);
-    else onNotice(`${namespace}: receiving no updates, the current values stay in use: ${reasonOf(error)}`);
+    else onNotice(`${namespace}: receiving no updates, the current values stay in use: ${headlineOf(error)}`);
   };
   view.onStatus(() => {
     if (view.error === null) log();
@@ -71,17 +71,12 @@ export function logStatus(view: View, closed: AbortSignal, onNotice: (text: stri
   log();
   const { fromCache, confirmedAtMs } = view.snapshot();
   onNotice(
-    `${namespace}: using the ${fromCache ? 'last known good ' : ''}values of ${new Date(confirmedAtMs).toISOString()}: ${reasonOf(view.error)}`,
+    `${namespace}: using the ${fromCache ? 'last known good ' : ''}values of ${new Date(confirmedAtMs).toISOString()}: ${headlineOf(view.error)}`,
   );
 }
 
 /** A certificate or a proxy needs another repair than a node that is down. */
-function kindOf({ code, retryable, message }: ConfmanError): string {
+function kindOf({ code, retryable, permanent }: ConfmanError): string {
   if (!retryable || code === 'invalid-answer') return code;
-  return /certificate/i.test(message) ? 'certificate' : 'unavailable';
-}
-
-/** An outage is logged in one line, without the hints for a first connection. */
-function reasonOf(error: unknown): string {
-  return explain(error).replace(/\n.*/s, '');
+  return permanent ? 'certificate' : 'unavailable';
 }

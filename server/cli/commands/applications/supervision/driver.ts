@@ -142,8 +142,10 @@ export class Driver {
     // Another instance may have proven the values since they failed.
     const isNew = lastKnownGood !== null && !areSame(first, lastKnownGood);
     const failure = fallback && isNew ? source.saved.trial.takeFailure(first) : null;
-    if (failure !== null)
+    if (failure !== null) {
       onNotice(`the published values did not work at the last start (${failureText(failure)}): using the last known good values`);
+      source.reportRejection(first.settings, failure);
+    }
     this.#runner = new Runner(begin(first, lastKnownGood, failure, performance.now()), {
       environment: monotonic,
       options,
@@ -308,6 +310,7 @@ export class Driver {
   #handleFailure({ values, failure, isNew, fallsBack }: Extract<ProgramEffect<DesiredState>, { type: 'failed' }>): void {
     const { source, fallback, onNotice } = this.#options;
     if (isNew && fallback) source.saved.trial.begin(values, failure);
+    if (isNew || this.#state.lastKnownGood === null) source.reportRejection(values.settings, failure);
     const sinceMs = performance.now() - (this.#changedAtMs ?? -Infinity);
     const when = sinceMs < recentMs ? `${Math.round(sinceMs / 1000)} s after values changed` : 'with values that have never worked here';
     const advice = fallsBack

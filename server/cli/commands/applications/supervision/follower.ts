@@ -89,7 +89,7 @@ export class Follower {
   }
 
   async #preparePublished(settings: DesiredState['settings']): Promise<void> {
-    const { plan, fallback, onUnusable } = this.#options;
+    const { source, plan, fallback, onUnusable } = this.#options;
     try {
       this.#published = await plan.prepare(withoutCandidates(settings));
       this.#failures = 0;
@@ -97,6 +97,8 @@ export class Follower {
       if (this.#isStopped) return;
       const failure = failureOf(error);
       onUnusable(explain(error));
+      // A candidate may be the fix.
+      if (!hasCandidate(settings)) source.reportRejection(settings, failure);
       if (fallback) this.#published = { ...this.#published, replaces: failure };
       if (failure.source === 'validate' && settings === this.#latestSettings)
         this.#retryTimer = setTimeout(() => this.refresh(false), backoffMs(this.#failures++, retryMsMin, retryMsMax));

@@ -275,6 +275,18 @@ const SCENARIOS: readonly (readonly [string, string, string, string?])[] = [
   ],
 ];
 
+/** A name, the steps, and the first and last version that the latest report names as rejected. */
+const REJECTIONS: readonly (readonly [string, string, string?])[] = [
+  ['values that cannot be applied are reported as rejected', 'write bad, 30', '1:2 1:2'],
+  ['so are values that fail their check', 'write sick, 80', '1:2 1:2'],
+  ['a rejection lasts through a fallback', 'fallback, write bad, 60', '1:2 1:2'],
+  ['a fix ends a rejection', 'write bad, 10, write new, 20'],
+  ['an undo ends a rejection and its fallback', 'fallback, write bad, 20, write good, 20'],
+  ['a recovery ends a rejection', 'ill, write new, 80, well, 20'],
+  ['values that have worked for long are not rejected', 'write new, 60, ill, 80'],
+  ['the rejection of a candidate is left to its rollout', 'offer bad, 20'],
+];
+
 describe.each([
   ['subscribe', subscribed],
   ['the CLI', supervised],
@@ -284,5 +296,30 @@ describe.each([
     await pass(60_000);
     for (const step of steps.split(', ')) await perform(step, instance);
     expect(outcomeOf(instance)).toBe(start === supervised ? inCli : outcome);
+  });
+
+  test.for(REJECTIONS)('%s', async ([, steps, versions]) => {
+    const instance = await start(steps.startsWith('fallback'));
+    await pass(60_000);
+    for (const step of steps.split(', ')) await perform(step, instance);
+    const { rejected } = node.reports.findLast(({ status }) => status === undefined) ?? {};
+    expect(rejected && `${rejected.first} ${rejected.last}`).toBe(versions);
+  });
+
+  test('rejections are reported only while the cluster has that capability', async () => {
+    await start(true);
+    await pass(60_000);
+    node.knowsRejections = false;
+    node.write('bad');
+    await pass(30_000);
+    expect(node.reports.at(-1)).toMatchObject({ version: '1:1', fallback: expect.anything() as unknown });
+    expect(node.reports.at(-1)).not.toHaveProperty('rejected');
+    expect(node.refusedReportCount).toBe(0);
+    for (const knowsRejections of [true, false]) {
+      node.knowsRejections = knowsRejections;
+      await pass(30_000);
+      expect(node.reports.at(-1)).toHaveProperty('fallback');
+      expect(node.reports.at(-1)?.rejected !== undefined).toBe(knowsRejections);
+    }
   });
 });

@@ -20,6 +20,8 @@ export async function firstDesired(
   } catch (error) {
     if (knownGood === null) throw error;
     onNotice(`using the last known good values, because the published ones are unusable: ${explain(error)}`);
-    return { ...knownGood, replaces: failureOf(error) };
+    const failure = failureOf(error);
+    source.reportRejection(source.first, failure);
+    return { ...knownGood, replaces: failure };
   }
 }

@@ -31,6 +31,7 @@ export function resolvedAt(url: string, key: string): Reader {
     const response = await fetch(`${url}${namespacePath(PROD)}/resolved`, {
       headers: { ...headers, ...(token !== undefined && { 'x-confman-min-version': token }) },
     });
+    if (!response.ok && response.status !== 503) throw new Error(`resolved: ${await response.text()}`);
     const { entries } = (await response.json()) as { readonly entries: readonly { key: string; value?: string }[] };
     return response.status === 503 ? null : allKeys(Object.fromEntries(entries.map((entry) => [entry.key, entry.value])));
   };
@@ -39,14 +40,16 @@ export function resolvedAt(url: string, key: string): Reader {
 /** Readers that start anew each time, and know no earlier token. */
 export function newReaders(workspace: TestWorkspace, url: string, key: string): Readonly<Record<string, Reader>> {
   let runs = 0;
-  const cli = async ([command = '', ...words]: readonly string[], { token, maxWaitMs = 30_000 }: ReadRequirement): Promise<CliResult> => {
+  const cli = async ([command = '', ...words]: readonly string[], { token, maxWaitMs }: ReadRequirement): Promise<CliResult> => {
     const env = {
       CONFMAN_ENDPOINT: url,
       CONFMAN_KEY: key,
       XDG_STATE_HOME: join(workspace.cwd, `state-${++runs}`),
       PATH: process.env['PATH'] ?? '',
     };
-    const flags = ['--max-wait', `${maxWaitMs}ms`, ...(token === undefined ? [] : ['--min-version', token])];
+    // The node lags until the read has ended, so the default retries would only wait for seconds.
+    const limits = maxWaitMs === undefined ? ['--max-wait', '30s'] : ['--max-wait', `${maxWaitMs}ms`, '--timeout', '500ms'];
+    const flags = [...limits, ...(token === undefined ? [] : ['--min-version', token])];
     const ended = await workspace.run([command, ...flags, ...words], { env });
     if (![EXIT.ok, EXIT.notFound, EXIT.unavailable].some((code) => code === ended.code)) throw new Error(`${command}: ${ended.stderr}`);
     return ended;
@@ -56,10 +59,11 @@ export function newReaders(workspace: TestWorkspace, url: string, key: string): 
     get: async (requirement) => {
       const values: Record<string, string | undefined> = {};
       // It cannot skip a restricted value.
-      for (const name of KEYS.filter((one) => one !== SECRET)) {
+      const reads = KEYS.filter((one) => one !== SECRET).map(async (name) => {
         const { code, stdout } = await cli(['get', PROD, name], requirement);
         if (code !== EXIT.unavailable) values[name] = code === EXIT.ok ? stdout : undefined;
-      }
+      });
+      await Promise.all(reads);
       return values;
     },
     ls: async (requirement) => {

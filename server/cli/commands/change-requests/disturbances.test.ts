@@ -1,0 +1,96 @@
+/** Publishing while calls fail, race with the cluster, or reach an earlier version. */
+import { expect, onTestFinished, test } from 'vitest';
+import { problem } from '../../../../lib/client/testing/scripted-server.ts';
+import type { ChangeRequest } from '../../../../lib/contract/schemas/change-requests.ts';
+import { EventReader } from '../../../http/testing/sse.ts';
+import { apiKey } from '../../testing/test-node.ts';
+import { stopOf } from './supersede.ts';
+import { pipelineFixture } from './testing/pipeline-fixture.ts';
+
+const pipeline = pipelineFixture();
+const FIRST = { 'prod.yaml': 'a: 0\n' };
+
+async function connectInstance(): Promise<void> {
+  const headers = { authorization: `Bearer ${apiKey}`, 'x-confman-instance': 'instance-0123456789', 'x-confman-client': 'web' };
+  const stream = await EventReader.open(`${pipeline.cli.api.url}/api/v1/watch?namespace=shop/prod&subtree=false&values=true`, headers);
+  onTestFinished(() => stream.close());
+  await stream.next(({ event }) => event === 'rollout');
+}
+
+const rollouts = async (): Promise<readonly unknown[]> => (await pipeline.open()).map(({ rollout }) => rollout?.state).toReversed();
+
+test('--wait continues through an outage', async () => {
+  await pipeline.start(FIRST);
+  let output = '';
+  const ended = pipeline.run('ci', 'put shop/prod a 1 --wait 1h --timeout 2s', { onOutput: (text) => void (output = text) });
+  await expect.poll(() => output).toContain('waits for 1 approval');
+  pipeline.cli.api.intercept = () => ({ handle: (response) => void response.destroy() });
+  await expect.poll(() => output).toContain('waiting for the cluster');
+  pipeline.cli.api.intercept = () => null;
+  await pipeline.approveAll();
+  expect(await ended).toMatchObject({ code: 0 });
+});
+
+test('--wait reads the token file again', async () => {
+  await pipeline.start(FIRST);
+  const { api } = pipeline.cli;
+  let output = '';
+  let lastToken: unknown;
+  pipeline.cli.write({ token: 'first' });
+  api.intercept = (request) => {
+    const { authorization } = request.headers;
+    if (authorization !== 'Bearer first' && authorization !== 'Bearer renewed') return null;
+    lastToken = authorization;
+    return api.pass({ ...request, headers: { ...request.headers, authorization: `Bearer ${apiKey}` } });
+  };
+  const line = `put shop/prod a 1 --wait 1h --token-file ${pipeline.cli.path('token')}`;
+  const ended = pipeline.run('nobody', line, { onOutput: (text) => void (output = text) });
+  await expect.poll(() => output).toContain('waits for 2 approvals');
+  pipeline.cli.write({ token: 'renewed' });
+  await expect.poll(() => lastToken).toBe('Bearer renewed');
+  await pipeline.ok('root', 'requests close shop/prod 1');
+  expect(await ended).toMatchObject({ code: 4, stderr: expect.stringContaining('closed by') as unknown });
+});
+
+test('a rollout that starts while it is being cancelled is rolled back', async () => {
+  await pipeline.start(FIRST);
+  await pipeline.ok('root', 'policy set shop review.except=shop/prod rollout.required=true --yes');
+  await connectInstance();
+  for (const key of ['a', 'b']) await pipeline.ok('ci', `put shop/prod ${key} 1 --when-approved`);
+  pipeline.before(
+    ({ method }) => method !== 'GET',
+    async () => {
+      await pipeline.ok('root', 'rollout rollback shop/prod 1');
+      await expect.poll(rollouts).toEqual(['rolled-back', 'running']);
+    },
+  );
+  expect(await pipeline.ok('ci', 'rollout rollback shop/prod 2')).toContain('#2: rolled back');
+  expect(await rollouts()).toEqual(['rolled-back', 'rolled-back']);
+});
+
+test('a request that cannot be opened stops no other namespace', async () => {
+  await pipeline.start(FIRST);
+  const refusal = problem('request-limit', { detail: 'too many requests are open' });
+  pipeline.cli.api.intercept = ({ method, path }) =>
+    method === 'POST' && path.endsWith('/change-requests?namespace=shop/dev') ? refusal : null;
+  pipeline.commit({ 'dev.yaml': 'a: 1\n', 'prod.yaml': 'a: 1\n' });
+  const { code, stderr } = await pipeline.run('ci', `apply ${pipeline.SOURCE} --when-approved --yes`);
+  expect([code, stderr]).toEqual([4, expect.stringContaining('shop/dev: too many requests are open')]);
+  expect(await pipeline.open()).toMatchObject([{ namespace: 'shop/prod' }]);
+});
+
+test("a user's rollback is recognised without the fields that earlier nodes lack", async () => {
+  await pipeline.start(FIRST);
+  await connectInstance();
+  await pipeline.ok('root', 'policy set shop review.except=shop/prod --yes');
+  await pipeline.ok('ci', 'put shop/prod a 1 --rollout --detach');
+  await pipeline.ok('bob', 'rollout rollback shop/prod');
+  const request = JSON.parse(await pipeline.ok('bob', 'requests show shop/prod 1 -o json')) as ChangeRequest;
+  const withCause = (cause: ChangeRequest['steps'][number]['cause']): ChangeRequest => ({
+    ...request,
+    stopped: undefined,
+    steps: request.steps.map((step) => ({ ...step, cause })),
+  });
+  expect([request, withCause('manual'), withCause(undefined)].map(stopOf)).toEqual(Array(3).fill('bob has rolled it back'));
+  expect(stopOf(withCause('rejected'))).toBeUndefined();
+});

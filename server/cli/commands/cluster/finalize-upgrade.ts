@@ -1,0 +1,44 @@
+import { isConfmanError } from '../../../../lib/client/errors.ts';
+import type { FinalizedUpgrade } from '../../../../lib/contract/schemas/cluster.ts';
+import { incompleteText, newestLevel, upgradeObstacles } from '../../../../lib/contract/upgrades.ts';
+import { COMMAND } from '../../../libraries/config/command-name.ts';
+import { flagOption } from '../../arguments.ts';
+import type { Run } from '../../declaration.ts';
+import { CommandError, EXIT } from '../../exit.ts';
+import { confirm } from '../../print.ts';
+import { readStatus } from './status.ts';
+
+const WARNING = 'Finalizing cannot be undone: no node can then return to an earlier release.';
+
+function resultText({ level, changed }: FinalizedUpgrade): string {
+  return changed
+    ? `The upgrade is finalized: the cluster has command level ${level}, and cannot return to an earlier release.\n`
+    : `Nothing to finalize: the cluster has command level ${level} already.\n`;
+}
+
+export async function finalizeUpgrade(run: Run): Promise<undefined> {
+  const { io } = run;
+  const connection = await run.connect();
+  const { client, write, print } = connection;
+  const report = async (result: FinalizedUpgrade): Promise<undefined> => void (await print(result, () => resultText(result)));
+  if (!flagOption(run, 'yes')) {
+    // Nobody is asked to consent to what would fail or change nothing.
+    const { cluster, nodes } = await readStatus(connection);
+    const level = newestLevel(nodes);
+    if (cluster.level >= level) return report({ level: cluster.level, changed: false });
+    const obstacles = upgradeObstacles(nodes, level);
+    if (obstacles.length > 0) throw new CommandError(incompleteText(obstacles), EXIT.conflict);
+    if (!(await confirm(io, `${WARNING} Finalize the upgrade?`)))
+      throw new CommandError(
+        io.stdin.isTerminal ? 'nothing was finalized' : `${WARNING} Without a terminal, run "${COMMAND} finalize-upgrade --yes"`,
+      );
+  }
+  const { data } = await client.cluster.finalizeUpgrade(write).catch((error: unknown) => {
+    if (!isConfmanError(error, 'not-found')) throw error;
+    throw new CommandError(
+      `nothing was finalized, because a node runs 0.7.0 or earlier: "${COMMAND} status" shows which to upgrade`,
+      EXIT.conflict,
+    );
+  });
+  return report(data);
+}

@@ -1,0 +1,68 @@
+/** Ends the rollouts and requests of an undo, and keeps track of those that are left. */
+import { commentOn, endRequests, endedRequests, endsRollout } from '../../../../lib/changes/undo.ts';
+import type { UndoPlan, UndoRequest } from '../../../../lib/contract/schemas/undo.ts';
+import { COMMAND } from '../../../libraries/config/command-name.ts';
+import { textOption } from '../../arguments.ts';
+import type { Connection } from '../../connect.ts';
+import type { Run } from '../../declaration.ts';
+import { explain } from '../../exit.ts';
+import { printable } from '../../text-table.ts';
+
+export async function say(run: Run, lines: readonly string[]): Promise<void> {
+  await run.io.stderr.write(lines.map((line) => `${printable(line)}\n`).join(''));
+}
+
+const endCommand = ({ namespace, number }: UndoRequest): string => `${COMMAND} rollout rollback ${namespace} ${number}`;
+
+export function requestLine(request: UndoRequest): string {
+  const { rollout, waiting, rollsBack, closes, detail } = request;
+  if (waiting === true) return `${detail}. ${closes ? 'Only the cancellation' : 'To cancel it'}: ${endCommand(request)}`;
+  return rollout === null ? detail : `${detail}. ${rollsBack ? 'Only the rollback' : 'To roll it back'}: ${endCommand(request)}`;
+}
+
+export class UndoRequests {
+  readonly #run: Run;
+  readonly #connection: Connection;
+  readonly #planned: readonly UndoRequest[];
+  readonly #ended = new Set<UndoRequest>();
+
+  constructor(run: Run, connection: Connection, plan: UndoPlan) {
+    this.#run = run;
+    this.#connection = connection;
+    this.#planned = endedRequests(plan);
+  }
+
+  /** Those that the plan ends, and that are not ended yet. */
+  get left(): readonly UndoRequest[] {
+    return this.#planned.filter((request) => !this.#ended.has(request));
+  }
+
+  get hasEnded(): boolean {
+    return this.#ended.size > 0;
+  }
+
+  /** One line for each rollout that the plan would have ended. */
+  get leftLines(): readonly string[] {
+    return this.left
+      .filter(endsRollout)
+      .map((one) => `the rollout ${one.namespace} #${one.number} was not ended by this command: ${endCommand(one)}`);
+  }
+
+  /** `--message` becomes a comment on each request, after all have ended. */
+  async end(requests = this.left): Promise<void> {
+    const { client, write } = this.#connection;
+    const options = { ...write, idempotencyKey: undefined };
+    const report = async (text: string, request: UndoRequest): Promise<void> => {
+      this.#ended.add(request);
+      await say(this.#run, [text]);
+    };
+    try {
+      await endRequests(client, requests, report, options);
+    } finally {
+      for (const request of requests.filter((one) => this.#ended.has(one)))
+        await commentOn(client, request, textOption(this.#run, 'message') ?? '', options).catch(async (error: unknown) =>
+          say(this.#run, [`${request.namespace} #${request.number} lacks the message: ${explain(error)}`]),
+        );
+    }
+  }
+}

@@ -1,0 +1,92 @@
+/** No undo returns a secret to a key whose restriction has been lifted, unless the user consents. */
+import { afterAll, expect, test } from 'vitest';
+import { type TestNamespace, put, reviewFixture } from '../../../features/change-requests/testing/review-fixture.ts';
+import { type CliResult, TestWorkspace } from '../../testing/test-io.ts';
+
+const make = reviewFixture();
+const workspace = new TestWorkspace();
+afterAll(() => workspace.remove());
+
+/** `NS` stands for the namespace. */
+async function cli(n: TestNamespace, line: string): Promise<CliResult> {
+  const env = { CONFMAN_ENDPOINT: n.fixture.urls[0] ?? '', CONFMAN_KEY: n.as('root').key };
+  return workspace.run(line.replaceAll('NS', n.name).split(' '), { env });
+}
+
+/** Request 1 deletes or replaces the restricted `pin`. Returns the version before it. */
+async function replaceSecret(n: TestNamespace, operation: object): Promise<string> {
+  const { stdout } = await cli(n, 'put NS pin hunter2');
+  await n.propose('ann', [operation]);
+  expect(await n.act('ann', '1/publish')).toBe('published');
+  return /\d+:\d+/.exec(stdout)?.[0] ?? '';
+}
+
+test.for([put('pin', 'unused'), { op: 'delete', key: 'pin' }])('every undo of $op refuses, and names the way out', async (operation) => {
+  const n = await make({ restricted: ['pin'] });
+  const before = await replaceSecret(n, operation);
+  await n.setPolicy({});
+  const entries = await n.entries();
+  const refused = await cli(n, 'requests revert NS 1');
+  expect(refused.stderr).toContain('not-restricted');
+  const [, command = '', version] = /"confman (revert \S+ (\S+) [^"]+)"/.exec(refused.stderr) ?? [];
+  for (const line of [`revert NS ${version} --yes`, `revert NS ${version} --dry-run`, `restore NS --to ${before} --yes`]) {
+    const { code, stdout, stderr } = await cli(n, line);
+    expect([code === 0, stderr], line).toEqual([false, expect.stringContaining('pin was restricted')]);
+    expect(stdout + stderr).not.toContain('hunter2');
+  }
+  expect(await n.entries()).toEqual(entries);
+  const allowed = await cli(n, `${command.replaceAll("'", '')} --yes`);
+  expect(allowed.code, allowed.stderr).toBe(0);
+  expect(allowed.stdout).not.toContain('hunter2');
+  expect(await n.entries()).toEqual(['pin=hunter2@3']);
+});
+
+test.for(['requests revert NS 1', 'restore NS --to BEFORE --yes --when-approved'])(
+  'the request of "%s" is published only while its key is restricted',
+  async (line) => {
+    const n = await make({ restricted: ['pin'] });
+    const before = await replaceSecret(n, put('pin', 'unused'));
+    await n.setPolicy({ restricted: ['pin'], review: { approvals: 1 } });
+    expect(await cli(n, line.replace('BEFORE', before))).toMatchObject({ code: 0 });
+    await n.setPolicy({});
+    expect(await n.act('ann', '2/publish')).toBe('not-restricted');
+    await n.setPolicy({ restricted: ['pin'] });
+    expect(await n.act('root', '2/publish')).toBe('published');
+  },
+);
+
+test('a value that every reader could read when it was replaced returns without consent', async () => {
+  const n = await make({ restricted: ['pin'] });
+  await cli(n, 'put NS pin 1');
+  await n.setPolicy({});
+  await n.propose('ann', [put('pin', '2')]);
+  await n.act('ann', '1/publish');
+  expect(await cli(n, 'requests revert NS 1')).toMatchObject({ code: 0 });
+  expect(await n.act('ann', '2/publish')).toBe('published');
+});
+
+test('history and diff mask what was restricted, and values that contain it, but a script gets the same as before', async () => {
+  const n = await make({ restricted: ['lic'] });
+  const env = { CONFMAN_ENDPOINT: n.fixture.urls[0] ?? '', CONFMAN_KEY: n.as('root').key };
+  const onTerminal = async (line: string): Promise<string> =>
+    (await workspace.run(line.replaceAll('NS', n.name).split(' '), { env, terminal: true })).stdout;
+  const lines = ['history NS'];
+  for (const key of ['LIC', 'NOTE']) {
+    const { stdout } = await cli(n, `put NS ${key} ${key === 'LIC' ? '' : 'uses-'}Old-Secret-111`);
+    await cli(n, `put NS ${key} replaced-${key}`);
+    lines.push(`history NS ${key}`, `diff NS ${key}`, `diff NS --change ${/\d+:\d+/.exec(stdout)?.[0]}`);
+  }
+  await n.setPolicy({});
+  await cli(n, 'put NS OTHER Public-Value-1');
+  for (const line of lines) {
+    const shown = await onTerminal(line);
+    expect(shown, line).toMatch(/\*{8}|NOTE \(masked\)/);
+    expect(shown, line).not.toContain('Old-Secret');
+  }
+  expect(await onTerminal('history NS LIC --reveal')).toContain('Old-Secret-111');
+  const piped = await cli(n, 'history NS LIC --output json');
+  expect([piped.stdout, piped.stderr]).toEqual([expect.stringContaining('Old-Secret-111'), expect.stringContaining('contains secrets')]);
+  expect(piped.stdout).not.toContain('"secret"');
+  await cli(n, 'put NS LIC Public-Value-2');
+  expect(await onTerminal('history NS LIC')).toContain('Public-Value-2');
+});

@@ -1,0 +1,84 @@
+/** Tells from a change request how one attempt to publish it stands. Pure. */
+import type { RequestName } from '../../../../lib/client/resources/change-requests.ts';
+import { type StepKind, commandFor } from '../../../../lib/contract/change-requests.ts';
+import { phaseOf } from '../../../../lib/contract/life-cycle.ts';
+import type { ChangeRequest, RequestSummary } from '../../../../lib/contract/schemas/change-requests.ts';
+
+export interface Attempt extends RequestName {
+  /** The steps up to this one belong to earlier attempts. */
+  readonly afterStep: number;
+}
+
+export interface Ending {
+  readonly outcome: 'published' | 'unchanged' | 'rolled-back' | 'cancelled' | 'closed' | 'superseded' | 'edited' | 'out-of-date';
+  readonly text: string;
+}
+
+const ENDING_STEPS: ReadonlySet<StepKind> = new Set(['publish', 'rollout-rollback', 'cancel-auto-publish', 'close', 'edit']);
+
+export function nameOf({ namespace, number }: RequestName): string {
+  return `${namespace} #${number}`;
+}
+
+export function watchCommand({ namespace, number }: RequestName): string {
+  return `confman rollout status ${namespace} ${number} --watch`;
+}
+
+/** The attempt that is under way or comes next. */
+export function nextAttempt({ namespace, number, steps }: Pick<ChangeRequest, 'namespace' | 'number' | 'steps'>): Attempt {
+  return { namespace, number, afterStep: steps.at(-1)?.step ?? 0 };
+}
+
+/** The attempt that is under way, or else the last one. */
+export function latestAttempt(request: ChangeRequest): Attempt {
+  const start = request.steps.findLast(({ kind }) => kind === 'auto-publish' || kind === 'rollout-start' || kind === 'publish');
+  return { ...nextAttempt(request), ...(start && { afterStep: start.step - 1 }) };
+}
+
+/** Whether a request is set to roll out, and has not started. */
+export function awaitsRollout({ whenApproved, plan, requiresRollout }: RequestSummary): boolean {
+  return whenApproved !== null && (plan ?? requiresRollout) !== undefined;
+}
+
+/** Whether a published request has written no revision. Only the server could compare its values. */
+export function isUnchanged({ changes }: ChangeRequest): boolean {
+  return changes.every((one) => one.ifChanged === true && one.description === null && one.currentRevision === one.revision);
+}
+
+/** Says what a request waits for that is set to be published. */
+export function waitText({ waiting, approved, status }: RequestSummary): string {
+  if (waiting !== undefined) return `waits for ${waiting.text}`;
+  if (approved) return `waits to start. ${status}`;
+  return status.startsWith('Needs ') ? status.replace('Needs', 'waits for') : `waits for approval. ${status}`;
+}
+
+function publishedEnding(request: ChangeRequest): Ending {
+  if (isUnchanged(request)) return { outcome: 'unchanged', text: 'unchanged' };
+  return { outcome: 'published', text: [`published, version ${request.publishedVersion}`, ...(request.rollout?.gaps ?? [])].join('; ') };
+}
+
+function closedEnding({ superseded, steps }: ChangeRequest): Ending {
+  if (superseded === true) return { outcome: 'superseded', text: 'superseded by a later run of apply' };
+  return { outcome: 'closed', text: `closed by ${steps.findLast(({ kind }) => kind === 'close')?.actor.name}` };
+}
+
+function outOfDateEnding({ namespace, number, outOfDate }: ChangeRequest): Ending {
+  const remedy = `To base it on the current entries: ${commandFor('requests update', { namespace, number })}`;
+  return { outcome: 'out-of-date', text: `out of date: ${outOfDate.join(', ')} changed since. ${remedy}` };
+}
+
+/** Returns how an attempt has ended; null while it goes on. Its first ending counts, also if the request was started again since. */
+export function endingOf(request: ChangeRequest, { afterStep }: Pick<Attempt, 'afterStep'>): Ending | null {
+  const phase = phaseOf(request);
+  const end = request.steps.find(({ step, kind }) => step > afterStep && ENDING_STEPS.has(kind));
+  if (end?.kind === 'rollout-rollback') return { outcome: 'rolled-back', text: `rolled back: ${end.text}` };
+  if (end?.kind === 'edit') return { outcome: 'edited', text: `edited by ${end.actor.name}, which ends its publication` };
+  if (end?.kind === 'close' || (end === undefined && phase === 'closed')) return closedEnding(request);
+  if (end?.kind === 'publish' || (end === undefined && phase === 'published')) return publishedEnding(request);
+  if (request.state === 'open' && request.outOfDate.length > 0) return outOfDateEnding(request);
+  if (end !== undefined)
+    return { outcome: 'cancelled', text: end.text === '' ? `cancelled by ${end.actor.name}` : `cancelled: ${end.text}` };
+  if (phase === 'scheduled' || phase === 'waiting' || phase === 'running' || phase === 'paused') return null;
+  const command = commandFor('requests publish', request);
+  return { outcome: 'cancelled', text: `not set to be published. To do so: ${command} --when-approved` };
+}
