@@ -9,7 +9,7 @@ import { cx } from '../ui/cx.ts';
 import { eventText, actionTone, actorText, targetText } from './describe.ts';
 import { useMinWidth } from '../ui/use-min-width.ts';
 import { tableStyle } from '../ui/table-style.ts';
-import { messageText } from '../../lib/contract/released-text.ts';
+import { messageText } from '../../lib/contract/text-v06.ts';
 
 export interface AuditTableProps {
   readonly events: readonly AuditEvent[];

@@ -11,7 +11,7 @@ import {
   targetText,
   toFieldTime,
 } from './describe.ts';
-import { messageText } from '../../lib/contract/released-text.ts';
+import { messageText } from '../../lib/contract/text-v06.ts';
 
 function event(at: number, more: Partial<AuditEvent> = {}): AuditEvent {
   return {

@@ -1,7 +1,7 @@
 import type { AuditAction, AuditEvent } from '../../lib/contract/model.ts';
 import { AUDIT_FIELDS, type AuditFilter } from './filter.ts';
 import type { Tone } from '../ui/badge.tsx';
-import { isSharing, subjectOf } from '../../lib/contract/released-text.ts';
+import { isSharing, subjectOf } from '../../lib/contract/text-v06.ts';
 
 export const FILTER_LABELS = {
   action: 'Action',
@@ -81,6 +81,8 @@ const ACTION_LABELS: Readonly<Record<string, string>> = {
   'request.acknowledged': 'Emergency acknowledged',
   'request.closed': 'Change request closed',
   'request.reopened': 'Change request reopened',
+  'request.kept': 'Change request kept by a later run',
+  'rollout.waiting': 'Rollout waiting',
   'rollout.started': 'Rollout started',
   'rollout.stage': 'Rollout stage started',
   'rollout.paused': 'Rollout paused',

@@ -16,7 +16,7 @@ import { RestrictedTag } from '../restricted/restricted-tag.tsx';
 import { PurgedNotice } from '../restricted/purged.tsx';
 import type { AuditFilter } from './filter.ts';
 import { type Change, useEventChange } from './use-event-change.ts';
-import { messageText } from '../../lib/contract/released-text.ts';
+import { messageText } from '../../lib/contract/text-v06.ts';
 
 export interface EventDetailProps {
   readonly event: AuditEvent;
@@ -146,6 +146,7 @@ function Difference({ change }: { readonly change: Change }): ReactElement | nul
             namespace={after.namespace}
             entryKey={after.key}
             values={[before?.value, after.value]}
+            always={before?.secret ?? after.secret}
             preview={<MaskedDiff namespace={after.namespace} entryKey={after.key} before={before} after={after} />}
           >
             <DiffView

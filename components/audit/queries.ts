@@ -2,6 +2,7 @@ import { infiniteQueryOptions, queryOptions } from '@tanstack/react-query';
 import type { Answer } from '../../lib/client/types.ts';
 import type { AuditList } from '../../lib/contract/schemas/audit.ts';
 import type { AuditFilter } from './filter.ts';
+import { dependsOnValues } from '../shell/queries/depends-on.ts';
 import { keys } from '../shell/queries/keys.ts';
 import type { ConsoleApi } from '../shell/queries/console-api.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
@@ -25,10 +26,11 @@ export function auditQuery(api: ConsoleApi, filter: AuditFilter) {
   });
 }
 
-/** Query for one retained revision. It is read only once, because only a purge changes it. */
+/** Query for one retained revision. Only a purge or a restriction changes it. */
 export function revisionQuery(api: ConsoleApi, namespace: string, key: string, revision: number) {
   return queryOptions({
     queryKey: keys.revision(namespace, key, revision),
+    meta: dependsOnValues(() => [namespace]),
     queryFn: ({ signal }) => api.client.config.getRevision(namespace, key, revision, { ...api.options(), signal }),
     staleTime: Number.POSITIVE_INFINITY,
   });

@@ -7,7 +7,7 @@ import { revisionQuery } from './queries.ts';
 import { isConfmanError } from '../../lib/client/errors.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
 import { keys } from '../shell/queries/keys.ts';
-import { subjectOf } from '../../lib/contract/released-text.ts';
+import { subjectOf } from '../../lib/contract/text-v06.ts';
 
 /** Values before and after a change, or the reason why they cannot be shown. */
 export type Change =

@@ -3,17 +3,18 @@
 import { type ReactElement, useRef, useState } from 'react';
 import { COMMENT_CHARS_MAX } from '../../lib/contract/change-requests.ts';
 import { isActive } from '../../lib/contract/rollouts.ts';
-import type { RolloutPreview } from '../../lib/contract/schemas/rollouts.ts';
-import { PlanChoice, type PlanInput, planInputOf, planOf } from '../rollouts/plan-fields.tsx';
+import { PlanChoice, type PlanInput, UNLISTED_INSTANCES, planOf } from '../rollouts/plan-fields.tsx';
+import { QueueNotice } from '../rollouts/queue-notice.tsx';
 import { afterSteps } from '../shell/writes/after-steps.ts';
 import { useIdempotent } from '../shell/writes/use-idempotent.ts';
 import { Notice } from '../ui/notice.tsx';
+import { applyAdvice } from './apply-advice.ts';
 import { copyOf } from './change-edits.ts';
 import { useKeepsRolledBackValue } from './earlier-iterations.tsx';
 import { ACTION_LABELS, type RequestAction, type Situation } from './next-actions.ts';
 import { ConfirmName, StepDialog, type StepDialogProps } from './step-dialog.tsx';
 import { useCommentDraft } from './use-comment-draft.ts';
-import type { RequestProps } from './use-request-step.ts';
+import { type RequestProps, rollbackAndClose } from './use-request-step.ts';
 import { TextArea, fieldText, TextField } from '../ui/form-fields.tsx';
 
 const ROLLBACK_WARNING = 'This rolls back the rollout in progress: its instances return to the published values.';
@@ -27,20 +28,20 @@ interface ActionDialogProps extends RequestProps, Pick<Situation, 'preview'> {
 
 /** Asks for the input or the confirmation that an action on a change request needs. */
 export function ActionDialog(props: ActionDialogProps): ReactElement | undefined {
-  const { action, request, iteration, preview } = props;
+  const { action, request, iteration } = props;
   const comment = useCommentDraft(request);
   const step = { ...props, title: ACTION_LABELS[action] };
   const lead = isActive(request.rollout?.state) ? ROLLBACK_WARNING : undefined;
   switch (action) {
     case 'rollOut':
     case 'approveAndRollOut':
-      return preview && <StartRolloutDialog {...props} preview={preview} />;
+      return <StartRolloutDialog {...props} />;
     case 'proposeAgain':
       return <ProposeAgainDialog {...props} lead={lead} />;
-    case 'close':
+    case 'rollbackAndClose':
       return (
-        <StepDialog {...step} submit="Roll back and close" call={async (requests) => requests.close(request, { iteration })}>
-          {ROLLBACK_WARNING}
+        <StepDialog {...step} lead={lead} call={rollbackAndClose(props)}>
+          <p className="text-sm">{applyAdvice(request)}</p>
         </StepDialog>
       );
     case 'publishNow':
@@ -92,18 +93,13 @@ export function ActionDialog(props: ActionDialogProps): ReactElement | undefined
   }
 }
 
-function StartRolloutDialog({
-  action,
-  preview,
-  guarded,
-  ...props
-}: ActionDialogProps & { readonly preview: RolloutPreview }): ReactElement {
+function StartRolloutDialog({ action, preview, guarded, ...props }: ActionDialogProps): ReactElement {
   const { request, iteration } = props;
   const shouldApprove = action === 'approveAndRollOut';
   const comment = useCommentDraft(request);
   const [input, setInput] = useState<PlanInput | null>(null);
   const call: StepDialogProps['call'] = async (requests, form) => {
-    const rollout = planOf(input ?? planInputOf(preview));
+    const rollout = input === null || request.requiresRollout === true ? {} : planOf(input);
     if (rollout === null) throw new Error('Nothing has started. Correct the plan first.');
     const confirm = guarded ? fieldText(form, 'name') : undefined;
     // The plan comes first. Otherwise the approval would stand although the plan was refused.
@@ -118,7 +114,12 @@ function StartRolloutDialog({
   return (
     <StepDialog {...props} publishes title={ACTION_LABELS[action]} lead={lead} call={call}>
       {shouldApprove && comment.text !== '' ? <p className="text-sm break-words">With your comment: “{comment.text}”</p> : null}
-      <PlanChoice preview={preview} input={input} onChange={setInput} />
+      <QueueNotice changes={[{ namespace: request.namespace, edits: request.changes }]} createdAt={request.createdAt} />
+      {preview === undefined ? (
+        <p className="text-sm">{UNLISTED_INSTANCES}</p>
+      ) : (
+        <PlanChoice preview={preview} input={input} onChange={setInput} />
+      )}
       {guarded ? <ConfirmName request={request} /> : null}
     </StepDialog>
   );

@@ -3,6 +3,7 @@
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { serviceOf } from '../../lib/contract/stages.ts';
+import { phaseOf } from '../../lib/contract/life-cycle.ts';
 import { isActive } from '../../lib/contract/rollouts.ts';
 import type { RequestSummary } from '../../lib/contract/schemas/change-requests.ts';
 import type { Restarts } from '../../lib/contract/schemas/restarts.ts';
@@ -16,7 +17,8 @@ import { pluralize } from '../ui/format.ts';
 import { Link } from '../ui/link.tsx';
 import { Panel } from '../ui/page.tsx';
 import { useHydrated } from '../ui/use-hydrated.ts';
-import { isRolledBack, RequestBadge } from './request-badge.tsx';
+import { RequestBadge } from './request-badge.tsx';
+import { WaitNote } from './wait-note.tsx';
 
 const SHOWN_MAX = 8;
 const ROW = 'flex flex-wrap items-center gap-x-3 gap-y-0.5 px-4 py-2.5 text-sm -outline-offset-2 hover:bg-ink/4';
@@ -44,14 +46,25 @@ function RequestRow({ request }: { readonly request: RequestSummary }): ReactEle
           {namespace} #{number}
         </span>
       </Link>
+      <WaitNote request={request} className="block px-4 pb-2.5 text-xs break-words text-ink-soft" />
     </li>
   );
 }
 
-/** Failing instances, requests that wait for the user, and rollouts in progress or rolled back; nothing if there are none. */
+/** A rollout that is under way concerns everybody. One that has failed concerns those who had a part in it. */
+function concerns(userId: string, request: RequestSummary): boolean {
+  const { mine, reviews, stopped } = request;
+  const phase = phaseOf(request);
+  if (phase === 'waiting' || phase === 'running' || phase === 'paused') return true;
+  const hasFailed = phase === 'rolled-back' || (phase === 'cancelled' && stopped?.text !== '');
+  return hasFailed && (mine === true || stopped?.by.id === userId || reviews.some(({ reviewer }) => reviewer.id === userId));
+}
+
+/** Failing instances, requests that wait for the user, and the rollouts that concern them; nothing if there are none. */
 export function Attention(): ReactElement | null {
-  const waiting = useInfiniteQuery(requestsQuery(useConsole().api, 'waiting')).data?.pages[0]?.data.items ?? [];
-  const rollouts = useOpenRequests().filter((request) => isActive(request.rollout?.state) || isRolledBack(request));
+  const { api, session } = useConsole();
+  const waiting = useInfiniteQuery(requestsQuery(api, 'waiting')).data?.pages[0]?.data.items ?? [];
+  const rollouts = useOpenRequests().filter((request) => concerns(session.actor.id, request));
   const failing = [...useFailingInstances()];
   const requests = [...new Map([...waiting, ...rollouts].map((request) => [paths.request(request), request])).values()];
   if (!useHydrated() || requests.length + failing.length === 0) return null;
@@ -87,11 +100,13 @@ export function ServiceActivity({ service }: { readonly service: string }): Reac
   const isInService = (namespace: string): boolean => (serviceOf(namespace) || namespace) === service;
   const requests = useOpenRequests().filter(({ namespace }) => isInService(namespace));
   const rollouts = requests.filter(({ rollout }) => isActive(rollout?.state)).length;
+  const waiting = requests.filter((request) => phaseOf(request) === 'waiting').length;
   const failing = new Set([...useFailingInstances()].flatMap(([namespace, names]) => (isInService(namespace) ? [...names] : []))).size;
   return (
     <div className="flex flex-wrap gap-1.5 empty:hidden">
       {requests.length === 0 ? null : <Badge>{pluralize(requests.length, 'open request', 'open requests')}</Badge>}
       {rollouts === 0 ? null : <Badge tone="accent">{pluralize(rollouts, 'rollout', 'rollouts')}</Badge>}
+      {waiting === 0 ? null : <Badge tone="accent">{waiting} waiting</Badge>}
       {failing === 0 ? null : <Badge tone="bad">{pluralize(failing, 'failing instance', 'failing instances')}</Badge>}
     </div>
   );

@@ -12,6 +12,7 @@ import { EnvironmentBadge } from '../policies/environment.tsx';
 import { paths } from '../shell/paths.ts';
 import { pluralize } from '../ui/format.ts';
 import { RequestBadge } from './request-badge.tsx';
+import { WaitNote } from './wait-note.tsx';
 import { Ago } from '../ui/time.tsx';
 import { LinkTabs } from '../ui/link-tabs.tsx';
 import { Link } from '../ui/link.tsx';
@@ -92,6 +93,7 @@ export function InboxPage(): ReactElement {
                     {sizeText(request.changeCount, request.commentCount)}
                   </span>
                 </Link>
+                <WaitNote request={request} className="block px-4 pb-3 text-xs break-words text-ink-soft" />
               </li>
             ))}
           </ul>

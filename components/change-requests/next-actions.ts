@@ -1,14 +1,15 @@
 /** Decides which actions the page of a change request offers, and which of them comes next. */
+import { phaseOf } from '../../lib/contract/life-cycle.ts';
 import { isActive } from '../../lib/contract/rollouts.ts';
 import type { ChangeRequest } from '../../lib/contract/schemas/change-requests.ts';
 import type { Rollout, RolloutPreview } from '../../lib/contract/schemas/rollouts.ts';
-import { isRolledBack } from './request-badge.tsx';
 
 export const ACTION_LABELS = {
   advance: 'Advance',
   resume: 'Resume',
   pause: 'Pause',
   rollback: 'Roll back',
+  rollbackAndClose: 'Roll back and close',
   publishNow: 'Publish now',
   ready: 'Ready for review',
   acknowledge: 'Acknowledge',
@@ -29,8 +30,13 @@ export const ACTION_LABELS = {
 } as const;
 export type RequestAction = keyof typeof ACTION_LABELS;
 
-export function labelOf(action: RequestAction, { plan }: ChangeRequest): string {
-  if (plan === undefined) return ACTION_LABELS[action];
+/** Whether the automatic publication of a request is a rollout. */
+export function plansRollout({ whenApproved, plan, requiresRollout }: ChangeRequest): boolean {
+  return whenApproved !== null && (plan ?? requiresRollout) !== undefined;
+}
+
+export function labelOf(action: RequestAction, request: ChangeRequest): string {
+  if (!plansRollout(request)) return ACTION_LABELS[action];
   return action === 'cancelAutoPublish' ? 'Cancel the rollout' : ACTION_LABELS[action === 'approve' ? 'approveAndRollOut' : action];
 }
 
@@ -65,14 +71,20 @@ export function lacksApprovers({ requirements }: ChangeRequest, extraEditors = 0
   return requirements.some(({ eligible = Infinity, required }) => eligible - extraEditors < required);
 }
 
-function waysToPublish({ request, preview, hadInstances }: Situation): Partial<Record<RequestAction, boolean>> {
-  const { allowed, approved, whenApproved, part } = request;
-  const { required = false } = preview ?? {};
+/** Nodes up to 0.7.0 say so only in the preview. */
+const needsRollout = ({ request, preview }: Situation): boolean => request.requiresRollout ?? preview?.required ?? false;
+
+function waysToPublish(situation: Situation): Partial<Record<RequestAction, boolean>> {
+  const { request, preview, hadInstances } = situation;
+  const { allowed, approved, whenApproved, part, rollout } = request;
+  const required = needsRollout(situation);
+  // This outlasts the phase `rolled-back` if another attempt is cancelled.
+  const hasFailedValues = rollout?.state === 'rolled-back' && rollout.outdated !== true;
   const isNext = (part?.waitsFor ?? null) === null && request.waitsFor === undefined;
   if (!allowed.includes('publish') || isBlocked(request)) return {};
   return {
     rollOut: whenApproved === null && (required || hadInstances || (request.publishMode === 'gradual' && preview !== undefined)),
-    [isRolledBack(request) ? 'publishAnyway' : 'publish']: !required && approved && isNext && request.plan === undefined,
+    [hasFailedValues ? 'publishAnyway' : 'publish']: !required && approved && isNext && request.plan === undefined,
     whenApproved: !required && !(approved && isNext) && whenApproved === null,
     publishEmergency: isNext && (required || !approved) && allowed.includes('emergency'),
   };
@@ -89,28 +101,35 @@ function helpsToProposeAgain(request: ChangeRequest): boolean {
 }
 
 /** Whether advancing would cut short a bake time, or skip metrics, that a policy requires. */
-export function skipsRequiredBake({ preview, rollout }: Situation): boolean {
-  if (preview?.required !== true || rollout === undefined) return false;
+export function skipsRequiredBake(situation: Situation): boolean {
+  const { rollout } = situation;
+  if (!needsRollout(situation) || rollout === undefined) return false;
   const awaitsMetrics = rollout.metrics !== undefined && rollout.bakeRemainingMs === 0;
   return rollout.state === 'running' ? rollout.plan.bake !== 'manual' || awaitsMetrics : rollout.cause === 'no-data';
 }
 
 function rolloutControls(situation: Situation): Partial<Record<RequestAction, boolean>> {
   const { request, rollout } = situation;
-  if (rollout === undefined || !isActive(request.rollout?.state) || !request.allowed.includes('close')) return {};
+  if (!isActive(request.rollout?.state) || !request.allowed.includes('close')) return {};
+  const ends = { rollback: true, rollbackAndClose: true };
+  if (rollout === undefined) return ends;
   const advance = !skipsRequiredBake(situation) || request.allowed.includes('emergency');
-  if (rollout.state === 'paused')
-    return { advance: advance && (rollout.cause === 'unaffected' || rollout.cause === 'no-data'), resume: true, rollback: true };
-  return { advance, pause: true, rollback: true };
+  if (rollout.state !== 'paused') return { ...ends, advance, pause: true };
+  const isAdvanceable = rollout.cause === 'unaffected' || rollout.cause === 'no-data';
+  return { ...ends, advance: advance && isAdvanceable, resume: true, pause: rollout.resumes === true };
 }
 
 /** The actions that would bring the request closer to its publication, best first. */
-function waysForward({ request, preview, rollout }: Situation): readonly RequestAction[] {
-  if (request.rollout?.state === 'paused') return [rollout?.cause === 'unaffected' ? 'advance' : 'resume'];
-  if (request.rollout?.state === 'running') return rollout?.plan.bake === 'manual' && rollout.bakeRemainingMs === null ? ['advance'] : [];
+function waysForward(situation: Situation): readonly RequestAction[] {
+  const { request, preview, rollout } = situation;
+  const phase = phaseOf(request);
+  if (phase === 'paused') return [rollout?.cause === 'unaffected' ? 'advance' : 'resume'];
+  if (phase === 'running') return rollout?.plan.bake === 'manual' && rollout.bakeRemainingMs === null ? ['advance'] : [];
   if (isBlocked(request)) return [];
-  if (!request.approved) return ['ready', 'acknowledge', 'proposeAgain', 'approveAndPublish', 'approveAndRollOut', 'approve'];
-  if (isRolledBack(request) || preview === undefined) return [];
+  const required: readonly RequestAction[] = needsRollout(situation) ? ['rollOut'] : [];
+  if (!request.approved) return ['ready', 'acknowledge', 'proposeAgain', 'approveAndPublish', 'approveAndRollOut', 'approve', ...required];
+  if (phase === 'rolled-back') return [];
+  if (preview === undefined) return required;
   return request.publishMode === 'all-at-once' ? ['publish', 'whenApproved', 'rollOut'] : ['rollOut', 'publish'];
 }
 
@@ -126,6 +145,7 @@ export function actionsOf(situation: Situation): Actions {
   const { request, userId, isReverted } = situation;
   const { state, allowed, approved, changes } = request;
   const ownVerdict = request.reviews.find(({ reviewer }) => reviewer.id === userId)?.verdict;
+  const isRolling = isActive(request.rollout?.state);
   const ways = waysToPublish(situation);
   const approve = allowed.includes('review') && ownVerdict !== 'approve';
   const approveAndRollOut = approve && !approved && ways.rollOut === true;
@@ -144,7 +164,7 @@ export function actionsOf(situation: Situation): Actions {
     cancelAutoPublish: allowed.includes('publish') && request.whenApproved !== null,
     revert: allowed.includes('revert') && !isReverted && !changes.some(({ op, basePurged }) => op !== 'describe' && basePurged === true),
     reopen: allowed.includes('reopen') && !changes.some(({ purged }) => purged === true),
-    close: allowed.includes('close'),
+    close: allowed.includes('close') && !isRolling,
   };
   const isOffered = (action: RequestAction | undefined): action is RequestAction => action !== undefined && offered[action] === true;
   const next = waysForward(situation).find(isOffered);
@@ -152,8 +172,7 @@ export function actionsOf(situation: Situation): Actions {
   const isListed = situation.preview !== undefined;
   const hasButton: typeof offered = { requestChanges: !approved && approve, publish: isListed, whenApproved: isListed };
   const common = COMMON_ACTIONS.filter((action) => hasButton[action] ?? true);
-  const isRolling = isActive(request.rollout?.state);
-  const preferred = isRolling ? ([next, 'pause', 'rollback', 'publishNow'] as const) : [next, ...common];
-  const buttons = [...new Set<RequestAction | undefined>(preferred)].filter(isOffered).slice(0, isRolling ? 4 : 2);
+  const preferred = isRolling ? ([next, 'pause', 'rollback', 'rollbackAndClose', 'publishNow'] as const) : [next, ...common];
+  const buttons = [...new Set<RequestAction | undefined>(preferred)].filter(isOffered).slice(0, isRolling ? undefined : 2);
   return { next, buttons, menu: (Object.keys(ACTION_LABELS) as RequestAction[]).filter((one) => isOffered(one) && !buttons.includes(one)) };
 }

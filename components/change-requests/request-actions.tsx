@@ -2,8 +2,9 @@
 
 import { useQuery } from '@tanstack/react-query';
 import { Ellipsis } from 'lucide-react';
-import { type ReactElement, useState } from 'react';
+import { type ReactElement, type ReactNode, useState } from 'react';
 import { planEffect } from '../../lib/changes/rollout-text.ts';
+import { phaseOf } from '../../lib/contract/life-cycle.ts';
 import { completePlan, isActive } from '../../lib/contract/rollouts.ts';
 import type { ChangeRequest } from '../../lib/contract/schemas/change-requests.ts';
 import { isConfmanError } from '../../lib/client/errors.ts';
@@ -20,21 +21,32 @@ import { Link } from '../ui/link.tsx';
 import { Menu } from '../ui/menu.tsx';
 import { Notice, type NoticeProps } from '../ui/notice.tsx';
 import { ActionDialog } from './action-dialog.tsx';
+import { applyAdvice } from './apply-advice.ts';
 import { useKeepsRolledBackValue } from './earlier-iterations.tsx';
-import { type RequestAction, type Situation, actionsOf, isBlocked, labelOf, lacksApprovers, skipsRequiredBake } from './next-actions.ts';
-import { isRolledBack } from './request-badge.tsx';
+import {
+  type RequestAction,
+  type Situation,
+  actionsOf,
+  isBlocked,
+  labelOf,
+  lacksApprovers,
+  plansRollout,
+  skipsRequiredBake,
+} from './next-actions.ts';
 import { PacedRollback, RolloutStatus, useLatestRollout } from './request-rollout.tsx';
 import { StepError } from './step-dialog.tsx';
 import { useCommentDraft } from './use-comment-draft.ts';
-import { type RequestProps, type StepCall, useRequestStep } from './use-request-step.ts';
+import { type RequestProps, type StepCall, rollbackAndClose, useRequestStep } from './use-request-step.ts';
 import { planText } from '../policies/plan-input.ts';
+import { WaitNote } from './wait-note.tsx';
+import { useKeyPreviews } from '../rollouts/use-key-previews.ts';
 import { useSettled } from '../ui/use-settled.ts';
 import { revertQuery } from './revert-query.ts';
 import { publishModeText } from '../../lib/contract/change-requests.ts';
 import { usePoliciesWithConsumers } from '../policies/environment.tsx';
 
 /** Actions that stop a change do not wait for the diff. */
-const STOPS: ReadonlySet<RequestAction> = new Set(['pause', 'rollback', 'cancelAutoPublish', 'close']);
+const STOPS: ReadonlySet<RequestAction> = new Set(['pause', 'rollback', 'rollbackAndClose', 'cancelAutoPublish', 'close']);
 
 /** Returns the step of an action; null if it always needs a dialog. */
 function stepOf(action: RequestAction, { request, iteration }: RequestProps, comment: string): StepCall | null {
@@ -44,6 +56,8 @@ function stepOf(action: RequestAction, { request, iteration }: RequestProps, com
     case 'pause':
     case 'rollback':
       return async (requests) => requests.controlRollout(request, { id: request.rollout?.id ?? '', action });
+    case 'rollbackAndClose':
+      return rollbackAndClose({ request, iteration });
     case 'close':
     case 'reopen':
     case 'acknowledge':
@@ -52,8 +66,8 @@ function stepOf(action: RequestAction, { request, iteration }: RequestProps, com
     case 'revert':
       return async (requests) =>
         requests.revert(request, { iteration }).catch((error: unknown) => {
-          if (!isConfmanError(error, 'link-conflict')) throw error;
-          // One request cannot restore the entries of consumers. The review can, or names the obstacles.
+          if (!isConfmanError(error, 'link-conflict') && !isConfmanError(error, 'not-restricted')) throw error;
+          // The review can restore the entries of consumers, and asks for consent to a secret that is no longer restricted.
           openReview(revertOf([{ namespace: request.namespace, version: request.publishedVersion ?? '' }]));
           return null;
         });
@@ -135,20 +149,21 @@ export function RequestActions({ resolution, ...props }: RequestProps & { readon
   const deletions = request.changes.filter(({ op }) => op === 'delete');
   const policies = usePoliciesWithConsumers([namespace]);
   const guarded = guardsDeletions({ ...resolution, policies }, namespace, deletions) && deletions.length > 0;
-  const previews = useRolloutPreviews([namespace]);
+  const previews = useKeyPreviews(useRolloutPreviews([namespace]), [{ namespace, edits: request.changes }]);
   const preview = previews.get(namespace) ?? undefined;
   const revert = useQuery({ ...revertQuery(api, request), enabled: state === 'published' }).data ?? null;
   const { data: rollout, error: rolloutError } = useLatestRollout(request);
   const hadInstances = useHadInstances(namespace, preview);
   const situation = { request, preview, hadInstances, rollout, userId: session.actor.id, isReverted: revert !== null };
   const actions = actionsOf(situation);
-  const isRolling = isActive(request.rollout?.state);
+  const showsRollout = isActive(request.rollout?.state) || phaseOf(request) === 'rolled-back';
   const isRisky = useKeepsRolledBackValue(request) || guarded;
+  const advice = applyAdvice(request);
   const needsDialog: Partial<Record<RequestAction, boolean>> = {
     publish: isRisky,
     whenApproved: isRisky,
-    close: isRolling,
     advance: skipsRequiredBake(situation),
+    rollbackAndClose: advice !== undefined,
   };
   const choose = (action: RequestAction): void => {
     const step = needsDialog[action] === true ? null : stepOf(action, props, comment.text);
@@ -161,16 +176,18 @@ export function RequestActions({ resolution, ...props }: RequestProps & { readon
         variant={variantOf(request)}
         title={
           <output>
-            {request.approved && request.schemaErrors.length > 0 ? 'Correct the values that do not match their schemas.' : request.status}
+            <Status request={request} />
           </output>
         }
       >
-        {rollout !== undefined && (isRolling || isRolledBack(request)) ? <RolloutStatus rollout={rollout} /> : null}
+        {rollout !== undefined && showsRollout ? <RolloutStatus rollout={rollout} /> : null}
         {request.schemaErrors.map(({ key, valuePointer, detail }, at) => (
           <p key={at} className="break-words text-bad">
             {key} {valuePointer} {detail}
           </p>
         ))}
+        <Cancellation request={request} />
+        {state === 'closed' && advice !== undefined ? <p>{advice}</p> : null}
         <PlannedPublication request={request} preview={preview} />
         <ApprovalHint request={request} />
         {[...actions.buttons, ...actions.menu].includes('approve') && comment.text !== '' ? (
@@ -206,18 +223,28 @@ export function RequestActions({ resolution, ...props }: RequestProps & { readon
   );
 }
 
-function PlannedPublication({
-  request: { state, whenApproved, approved, plan, publishMode, rollout, author },
-  preview,
-}: Pick<Situation, 'request' | 'preview'>): ReactElement | null {
+function Status({ request }: Pick<RequestProps, 'request'>): ReactNode {
+  if (request.approved && request.schemaErrors.length > 0) return 'Correct the values that do not match their schemas.';
+  return phaseOf(request) === 'waiting' ? <WaitNote request={request} /> : request.status;
+}
+
+/** The reason of a cancellation, unless the status has it. That names missing approvals and outdated keys first. */
+function Cancellation({ request: { stopped, status } }: Pick<RequestProps, 'request'>): ReactElement | null {
+  if (stopped?.kind !== 'cancelled' || status.includes(stopped.text)) return null;
+  return <p className="break-words">Automatic publication was cancelled: {stopped.text}.</p>;
+}
+
+function PlannedPublication({ request, preview }: Pick<Situation, 'request' | 'preview'>): ReactElement | null {
+  const { state, whenApproved, approved, plan = preview?.plan, publishMode, rollout, author } = request;
   if (state !== 'open' || isActive(rollout?.state)) return null;
   if (whenApproved === null) return publishMode === undefined ? null : <p>{publishModeText(author.name, publishMode)}</p>;
-  if (plan === undefined)
+  if (!plansRollout(request))
     return <p>{`It will be published ${approved ? 'automatically' : 'once approved'} (set by ${whenApproved.name}).`}</p>;
-  const fullPlan = completePlan(plan);
+  const fullPlan = plan && completePlan(plan);
   return (
     <p>
-      Rolls out after approval (set by {whenApproved.name}). {preview && planEffect(fullPlan, preview)} {planText(fullPlan)}
+      Rolls out {approved ? 'automatically' : 'after approval'} (set by {whenApproved.name}).{' '}
+      {fullPlan && preview && planEffect(fullPlan, preview)} {fullPlan && planText(fullPlan)}
     </p>
   );
 }
@@ -238,8 +265,10 @@ function ApprovalHint({ request }: Pick<RequestProps, 'request'>): ReactElement 
 }
 
 function variantOf(request: ChangeRequest): NoticeProps['variant'] {
-  const { state, approved, emergency, rollout } = request;
-  if (emergency?.acknowledgedBy === null || isBlocked(request)) return 'warn';
-  if (state === 'open' && (rollout?.state === 'paused' || isRolledBack(request))) return 'warn';
-  return state === 'published' || (approved && rollout?.state !== 'running') ? 'ok' : 'info';
+  const { approved, emergency, rollout } = request;
+  const phase = phaseOf(request);
+  if (emergency?.acknowledgedBy === null || isBlocked(request) || rollout?.gaps !== undefined) return 'warn';
+  if (phase === 'paused' || phase === 'rolled-back' || (phase === 'cancelled' && approved)) return 'warn';
+  if (phase === 'waiting') return 'wait';
+  return phase === 'published' || (approved && phase !== 'running') ? 'ok' : 'info';
 }

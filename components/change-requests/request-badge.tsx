@@ -1,4 +1,5 @@
 import type { ReactElement } from 'react';
+import { phaseOf } from '../../lib/contract/life-cycle.ts';
 import type { RequestSummary } from '../../lib/contract/schemas/change-requests.ts';
 import { Badge, type Tone } from '../ui/badge.tsx';
 
@@ -23,28 +24,26 @@ export const STEP_LABELS = {
   'rollout-rollback': 'rolled it back',
 } as const;
 
-/** Whether the present changes of an open request were rolled out, and rolled back. */
-export function isRolledBack({ state, rollout }: RequestSummary): boolean {
-  return state === 'open' && rollout?.state === 'rolled-back' && rollout.outdated !== true;
-}
-
-/** Whether the latest rollout still matters. A rollback no longer does once the request is edited, published or closed. */
+/** Whether the latest rollout still matters. A rollback no longer does once the request has left that phase. */
 export function hasCurrentRollout(request: RequestSummary): boolean {
-  return request.rollout !== undefined && (request.rollout.state !== 'rolled-back' || isRolledBack(request));
+  return request.rollout !== undefined && (request.rollout.state !== 'rolled-back' || phaseOf(request) === 'rolled-back');
 }
 
 function labelAndToneOf(request: RequestSummary): readonly [label: string, tone: Tone] {
-  const { state, approved, reviews, outOfDate, emergency, rollout } = request;
-  if (state === 'draft') return ['Draft', 'neutral'];
-  if (state === 'closed') return ['Closed', 'neutral'];
+  const { approved, reviews, outOfDate, emergency, rollout } = request;
+  const phase = phaseOf(request);
+  if (phase === 'draft') return ['Draft', 'neutral'];
+  if (phase === 'closed') return ['Closed', 'neutral'];
   if (emergency !== null) return ['Published in an emergency', emergency.acknowledgedBy === null ? 'warn' : 'neutral'];
-  if (state === 'published') return ['Published', 'ok'];
-  if (rollout?.state === 'running') return ['Rolling out', 'accent'];
-  if (rollout?.state === 'paused') return ['Rollout paused', 'warn'];
+  if (phase === 'published') return rollout?.gaps === undefined ? ['Published', 'ok'] : ['Published, partly untested', 'warn'];
+  if (phase === 'running') return ['Rolling out', 'accent'];
+  if (phase === 'paused') return ['Rollout paused', 'warn'];
+  if (phase === 'waiting') return ['Waiting', 'accent'];
   if (outOfDate.length > 0) return ['Out of date', 'warn'];
   if (reviews.some(({ verdict }) => verdict === 'request-changes')) return ['Changes requested', 'warn'];
-  if (isRolledBack(request)) return ['Rolled back', 'warn'];
+  if (phase === 'rolled-back') return ['Rolled back', 'warn'];
   if (!approved) return ['Needs approval', 'accent'];
+  if (phase === 'cancelled') return ['Publication cancelled', 'warn'];
   return reviews.length > 0 ? ['Approved', 'ok'] : ['Open', 'accent'];
 }
 

@@ -22,13 +22,13 @@ import { LATEST } from '../shell/queries/console-api.ts';
 import { currentEntries } from '../entries/queries/change.ts';
 import { StepDialog, StepError } from './step-dialog.tsx';
 import { type Change, editOf, operationFor } from './change-edits.ts';
-import { isRolledBack } from './request-badge.tsx';
 import { Comment, isByUser } from './request-timeline.tsx';
 import { type RequestProps, useRequestStep } from './use-request-step.ts';
 import type { Resolution } from '../inheritance/use-resolution.ts';
 import { SkeletonLines } from '../ui/skeleton.tsx';
+import { phaseOf } from '../../lib/contract/life-cycle.ts';
 import { isActive } from '../../lib/contract/rollouts.ts';
-import { lacksApprovers } from './next-actions.ts';
+import { lacksApprovers, plansRollout } from './next-actions.ts';
 import { InfoDialog } from '../ui/info-dialog.tsx';
 import { TextArea, fieldText } from '../ui/form-fields.tsx';
 
@@ -47,7 +47,7 @@ export function RequestChanges({ resolution, ...props }: RequestProps & { readon
   const canReveal = mayReveal(useConsole().session.grants, request.namespace);
   const canEdit = request.allowed.includes('edit');
   const rollback = request.steps.findLast(({ kind }) => kind === 'rollout-rollback');
-  const hasFailed = isRolledBack(request) && rollback !== undefined && !isByUser(rollback);
+  const hasFailed = phaseOf(request) === 'rolled-back' && rollback !== undefined && !isByUser(rollback);
   const onClose = (): void => setDialog(null);
   const renderActions = ({ key }: Edit): ReactNode => {
     const change = request.changes.find((each) => each.key === key);
@@ -262,7 +262,7 @@ function ResolveChange({ change, onDrop, ...props }: ChangeProps & { readonly on
 export function editWarning(request: ChangeRequest): string {
   const effects = [
     isActive(request.rollout?.state) ? 'Saving rolls back the rollout in progress.' : [],
-    request.whenApproved === null ? [] : `It cancels the planned ${request.plan === undefined ? 'publication' : 'rollout'}.`,
+    request.whenApproved === null ? [] : `It cancels the planned ${plansRollout(request) ? 'rollout' : 'publication'}.`,
     'An edit voids all reviews, and whoever edits a request can no longer approve it.',
     request.allowed.includes('review') && lacksApprovers(request, 1) ? 'Too few approvers would remain.' : [],
     'To suggest a change, comment instead.',

@@ -46,13 +46,22 @@ export function useLatestRollout(request: RequestProps['request']): { readonly d
 }
 
 /** What a rollout waits for, or why it has stopped. */
-export function RolloutStatus({ rollout: { status, bakeRemainingMs } }: { readonly rollout: Rollout }): ReactElement {
+export function RolloutStatus({ rollout: { state, status, bakeRemainingMs, resumes } }: { readonly rollout: Rollout }): ReactElement {
   const ms = bakeRemainingMs ?? 0;
   return (
-    <p className="break-words first-letter:uppercase">
-      <output>{status}</output>
-      {ms > 90_000 ? ` · ${Math.ceil(ms / 60_000)} min left` : ms > 0 ? ` · ${Math.ceil(ms / 1000)} s left` : null}
-    </p>
+    <>
+      <p className="break-words first-letter:uppercase">
+        <output>{status}</output>
+        {ms > 90_000 ? ` · ${Math.ceil(ms / 60_000)} min left` : ms > 0 ? ` · ${Math.ceil(ms / 1000)} s left` : null}
+      </p>
+      {state === 'paused' ? (
+        <p>
+          {resumes === true
+            ? 'It resumes by itself once the cause has ended. Pause prevents that.'
+            : 'It stays paused until a user continues it.'}
+        </p>
+      ) : null}
+    </>
   );
 }
 

@@ -5,7 +5,7 @@ import { Ago } from '../ui/time.tsx';
 import { cx } from '../ui/cx.ts';
 import { LinkedText } from '../ui/linked-text.tsx';
 import { STEP_LABELS } from './request-badge.tsx';
-import { isRollbackTextByUser } from '../../lib/contract/released-text.ts';
+import { isRollbackTextByUser } from '../../lib/contract/text-v06.ts';
 
 type Step = ChangeRequest['steps'][number];
 
@@ -51,9 +51,11 @@ export function RequestTimeline({ request: { steps, changes, plan, iteration } }
           <span aria-hidden className={cx('mt-1.5 size-2 shrink-0 rounded-full', DOTS[step.kind] ?? 'bg-line-strong')} />
           <div className="min-w-0 flex-1 break-words">
             <p className="text-ink-soft">
-              {/* The actor of an automatic rollback is the API key of an instance. The text names the cause. */}
+              {/* The actor of an automatic rollback is the API key of an instance. The text names the cause, which a user's resume lacks. */}
               {step.kind === 'rollout-rollback' ? (
                 <span className="font-medium text-ink">Rolled back{isByUser(step) ? null : ' automatically'}</span>
+              ) : step.kind === 'rollout-resume' && step.text !== '' ? (
+                <span className="font-medium text-ink">Resumed automatically</span>
               ) : step.kind === 'rollout-stage' ? (
                 step.text.replace(/^stage .*?:/, 'Reached')
               ) : (

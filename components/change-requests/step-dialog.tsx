@@ -5,6 +5,7 @@ import { isConfmanError } from '../../lib/client/errors.ts';
 import { EditList, Effects, confirmDeletionLabel } from '../entries/review/edit-list.tsx';
 import { Button } from '../ui/button.tsx';
 import { useRelated } from './use-related.tsx';
+import { withProgress } from '../shell/writes/after-steps.ts';
 import { FormDialog } from '../shell/writes/form-dialog.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { type RequestProps, type StepCall, type StepState, useRequestStep } from './use-request-step.ts';
@@ -28,9 +29,9 @@ export interface StepDialogProps extends RequestProps {
 }
 
 function messageOf(error: Error): string {
-  if (lacksLeader(error)) return 'Not done: the cluster has no leader';
+  if (lacksLeader(error)) return withProgress(error, 'Not done: the cluster has no leader');
   const isEdited = isConfmanError(error) && error.code === 'iteration-changed';
-  return isEdited ? 'This request was edited. Read its changes, then try again.' : error.message;
+  return isEdited ? withProgress(error, 'This request was edited. Read its changes, then try again.') : error.message;
 }
 
 /** A form that runs one step of a change request. It stays open if the step fails. */

@@ -16,7 +16,7 @@ import { pluralize } from '../ui/format.ts';
 import { Link } from '../ui/link.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { editOf } from './change-edits.ts';
-import { dependencyLine } from '../../lib/contract/released-text.ts';
+import { dependencyLine } from '../../lib/contract/text-v06.ts';
 
 /** Maximum number of related requests that are read and listed. */
 const RELATED_MAX = 20;

@@ -6,6 +6,7 @@ import { refreshAfterWrite } from '../entries/review/submit.ts';
 import { useOwnWrite } from '../entries/review/use-own-write.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { paths } from '../shell/paths.ts';
+import { afterSteps } from '../shell/writes/after-steps.ts';
 import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
 import type { ChangeRequests } from '../../lib/client/resources/change-requests.ts';
 import type { Answer } from '../../lib/client/types.ts';
@@ -21,6 +22,14 @@ export interface RequestProps {
   readonly iteration: number;
   /** Records that the user has read the current iteration. */
   readonly onRead: () => void;
+}
+
+/** Closing alone would roll back too, but the record would not name a rollback as the cause. */
+export function rollbackAndClose({ request, iteration }: Pick<RequestProps, 'request' | 'iteration'>): StepCall {
+  return async (requests) => {
+    await requests.controlRollout(request, { id: request.rollout?.id ?? '', action: 'rollback' });
+    return afterSteps('It is rolled back. Closing it:', requests.close(request, { iteration }));
+  };
 }
 
 export interface StepState {

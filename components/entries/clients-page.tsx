@@ -17,7 +17,7 @@ import { cx } from '../ui/cx.ts';
 import { Link } from '../ui/link.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { Table, Td, TableHead } from '../ui/table.tsx';
-import { CONDITION_LABELS, LOCKED_OUT_LABEL, unavailableText } from '../../lib/changes/restart-text.ts';
+import { CONDITION_LABELS, LOCKED_OUT_LABEL, rejectionText, unavailableText } from '../../lib/changes/restart-text.ts';
 import { failureText } from '../../lib/contract/instances.ts';
 import type { ReaderRow } from '../../lib/contract/schemas/readers.ts';
 import { formatBareToken, parseToken } from '../../lib/contract/token.ts';
@@ -141,7 +141,7 @@ interface ClientRowProps {
 }
 
 function ClientRow({ row, candidate, unavailable }: ClientRowProps): ReactElement {
-  const { name, revision, has, since, reportedAt, connected, condition, failure } = row;
+  const { name, revision, has, since, reportedAt, connected, condition, failure, rejected } = row;
   const state = row.stalled ? 'stalled' : (row.state ?? 'told');
   return (
     <tr className="tnum text-ink-soft">
@@ -153,12 +153,13 @@ function ClientRow({ row, candidate, unavailable }: ClientRowProps): ReactElemen
           <Badge tone={unavailable.state === 'failing' ? 'bad' : 'accent'}>{unavailableText(unavailable)}</Badge>
         ) : candidate !== undefined && condition === undefined && !row.stalled ? (
           <Badge tone="accent">Running the candidate of {candidate}</Badge>
-        ) : (
+        ) : rejected !== undefined && condition === undefined ? null : (
           <Badge tone={TONES[condition ?? state]}>
             {condition === undefined ? CLIENT_STATE_LABELS[state] : CONDITION_LABELS[condition]}
           </Badge>
         )}{' '}
-        {failure === undefined ? null : failureText(failure)} {connected ? null : <Badge>disconnected</Badge>}
+        {rejected === undefined ? failure && failureText(failure) : <Badge tone="bad">{rejectionText(rejected)}</Badge>}{' '}
+        {connected ? null : <Badge>disconnected</Badge>}
       </Td>
       <Td>
         {revision !== null

@@ -3,7 +3,7 @@
 import { Undo2 } from 'lucide-react';
 import type { ReactElement } from 'react';
 import type { TimelineChange } from '../../lib/contract/schemas/timeline.ts';
-import { activeRolloutsOf, isPartlyRolledBack, summaryOf } from '../../lib/contract/timeline.ts';
+import { isPartlyRolledBack, summaryOf, unfinishedRolloutsOf } from '../../lib/contract/timeline.ts';
 import { joinTruncated } from '../../lib/kernel/truncate.ts';
 import { useAddress } from '../shell/navigation/use-address.ts';
 import { Badge } from '../ui/badge.tsx';
@@ -14,7 +14,7 @@ import { useRollback } from './use-rollback.ts';
 
 /** Maximum number of environments that are named. All others are only counted. */
 const NAMED_MAX = 3;
-const ROLLOUT_TAGS = { running: 'rolling out', paused: 'paused', 'rolled-back': 'rolled back' } as const;
+const ROLLOUT_TAGS = { waiting: 'waiting', running: 'rolling out', paused: 'paused', 'rolled-back': 'rolled back' } as const;
 
 interface ChangeItemProps {
   readonly change: TimelineChange;
@@ -27,15 +27,16 @@ interface ChangeItemProps {
 export function ChangeItem({ change, path, href, isChosen }: ChangeItemProps): ReactElement {
   const { write } = useAddress();
   const revert = useRevert(change, path);
-  const active = activeRolloutsOf(change);
-  const rollback = useRollback(active, undoTargetOf(change, path));
+  const unfinished = unfinishedRolloutsOf(change);
+  const rollback = useRollback(unfinished, undoTargetOf(change, path));
   const { parts, author, time } = change;
   const title = changeTitle(change);
   const reached = parts.flatMap(({ namespace, inherited, consumers }) => (inherited ? consumers : namespace));
   const environments = [...new Set(reached)].map((one) => one.slice(path.length + 1)).filter(Boolean);
-  const { request, rollout } = active[0] ?? parts.find((part) => part.request !== null) ?? {};
+  const { request, rollout } =
+    unfinished.find((part) => part.rollout.state !== 'waiting') ?? unfinished[0] ?? parts.find((part) => part.request !== null) ?? {};
   const state = rollout === undefined ? (request?.rollout === true ? 'rollout' : '') : ROLLOUT_TAGS[rollout.state];
-  const isPartial = active.length === 0 && isPartlyRolledBack(change);
+  const isPartial = unfinished.length === 0 && isPartlyRolledBack(change);
   return (
     <HistoryItem
       {...{ title, author, time, href }}
@@ -44,18 +45,25 @@ export function ChangeItem({ change, path, href, isChosen }: ChangeItemProps): R
         <>
           {parts.every(({ inherited }) => inherited) ? <Badge>inherited</Badge> : null}
           {request ? (
-            <Badge tone={active.length > 0 ? 'warn' : 'neutral'}>
+            <Badge tone={unfinished.length > 0 ? 'warn' : 'neutral'}>
               {isPartial ? 'partly rolled back' : `${state} #${request.number}`.trim()}
             </Badge>
           ) : null}
+          {parts.some(({ gaps }) => gaps !== undefined) ? <Badge tone="warn">gaps</Badge> : null}
         </>
       }
       summary={summaryOf(change)}
       onChoose={() => write(href)}
       action={
         rollback !== null ? (
-          <Button size="sm" className="mr-3" aria-label={`Roll back “${title}”`} aria-disabled={rollback.isPending} onClick={rollback.run}>
-            Roll back
+          <Button
+            size="sm"
+            className="mr-3"
+            aria-label={`${rollback.label} “${title}”`}
+            aria-disabled={rollback.isPending}
+            onClick={rollback.run}
+          >
+            {rollback.label}
           </Button>
         ) : (
           revert && (

@@ -5,7 +5,7 @@ import { Undo2 } from 'lucide-react';
 import { type ReactElement, useState } from 'react';
 import { leafOf } from '../../lib/contract/stages.ts';
 import type { TimelineChange, TimelinePart } from '../../lib/contract/schemas/timeline.ts';
-import { activeRolloutsOf, isRolloutPart, keysOf } from '../../lib/contract/timeline.ts';
+import { activeRolloutsOf, isRolloutPart, keysOf, unfinishedRolloutsOf } from '../../lib/contract/timeline.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import { readState } from '../shell/reads/read-state.ts';
@@ -42,7 +42,8 @@ export function ChangeView({ change, path, isService, isLatest }: ChangeViewProp
   const may = useRoleCheck();
   const revert = useRevert(change, path);
   const active = activeRolloutsOf(change);
-  const parts = [...new Set([...active, ...change.parts.toReversed()])];
+  const unfinished = unfinishedRolloutsOf(change);
+  const parts = [...new Set([...unfinished, ...change.parts.toReversed()])];
   const [shownCount, setShownCount] = useState(keysOf(change).length > EXPANDED_KEYS_MAX ? 1 : Infinity);
   const lastParts = new Map(
     parts
@@ -69,13 +70,13 @@ export function ChangeView({ change, path, isService, isLatest }: ChangeViewProp
             {change.author} · <Ago time={change.time} />
           </p>
         </div>
-        <RollBackButton parts={active} change={undoTargetOf(change, path)} />
+        <RollBackButton parts={unfinished} change={undoTargetOf(change, path)} />
         {active.map((part) => (
           <PublishNowButton key={part.namespace} part={part} where={active.length > 1 ? ` in ${leafOf(part.namespace)}` : ''} />
         ))}
         {[...lastParts.values()].map(renderRestore)}
         {revert === null ? null : (
-          <Button variant={active.length > 0 ? 'plain' : 'primary'} onClick={revert}>
+          <Button variant={unfinished.length > 0 ? 'plain' : 'primary'} onClick={revert}>
             <Undo2 aria-hidden />
             Revert
           </Button>
@@ -111,6 +112,9 @@ function Part({ part, change }: PartProps): ReactElement {
   const hiddenCount = kind === 'entries' ? keys.length - pageCount * PAGE_KEYS : 0;
   return (
     <div className="flex flex-col gap-1.5">
+      {part.gaps === undefined ? null : (
+        <Notice variant="warn" title={`The rollout in ${namespace} was published with gaps: ${part.gaps.join('; ')}`} />
+      )}
       {isRolloutPart(part) ? (
         <RolloutDiff part={part} />
       ) : (

@@ -2,7 +2,7 @@ import type { ReactElement } from 'react';
 import { isKey, isNamespace } from '../../lib/contract/names.ts';
 import { paths } from '../shell/paths.ts';
 import { Link } from '../ui/link.tsx';
-import { formerNameIn } from '../../lib/contract/released-text.ts';
+import { formerNameIn } from '../../lib/contract/text-v06.ts';
 
 export interface EarlierHistoryProps {
   readonly namespace: string;

@@ -27,7 +27,7 @@ import { Restore } from './restore-dialog.tsx';
 import { VersionLine } from '../entries/version-line.tsx';
 import { isConfmanError } from '../../lib/client/errors.ts';
 import { lazyPart } from '../ui/lazy-part.ts';
-import { sourceOf } from '../../lib/contract/released-text.ts';
+import { sourceOf } from '../../lib/contract/text-v06.ts';
 
 const PurgeDialog = lazyPart(async () => (await import('./purge-dialog.tsx')).PurgeDialog);
 

@@ -23,7 +23,7 @@ export function LastValue({ deletion }: { readonly deletion: Revision }): ReactE
   const element = useRef<HTMLSpanElement>(null);
   const isSeen = useHasBeenVisible(element);
   const { data, error } = useLastRevision(deletion, isSeen);
-  const isSecret = isSecretKey(useEnvironment(namespace), key, data?.data.value);
+  const isSecret = isSecretKey(useEnvironment(namespace), key, data?.data.value) || data?.data.secret === true;
   const last = data?.data;
   const value = last === undefined ? null : <PlainValue value={last.value ?? ''} type={last.type} />;
   return (

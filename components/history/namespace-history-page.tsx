@@ -13,6 +13,7 @@ import { EarlierHistory } from './earlier-history.tsx';
 import { paths } from '../shell/paths.ts';
 import { Ago, useMomentText } from '../ui/time.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
+import { useCapabilities } from '../entries/review/use-capabilities.ts';
 import { changeQuery, dependsOnTimeline, timelineQuery } from './queries.ts';
 import { PathHeader } from '../entries/path-header.tsx';
 import { VersionLine } from '../entries/version-line.tsx';
@@ -20,6 +21,7 @@ import { PastState, TimeField, timeOf } from './past-state.tsx';
 import { ChangeView } from './change-view.tsx';
 import { HistoryList } from './history-list.tsx';
 import { environmentsOf, leafOf, serviceOf } from '../../lib/contract/stages.ts';
+import { knownExtras } from '../../lib/contract/timeline.ts';
 import type { Timeline } from '../../lib/contract/schemas/timeline.ts';
 import { HostedReview } from '../entries/review/review-host.tsx';
 import { useFirstNamesBelow, useNamesAt } from '../shell/queries/use-namespace-names.ts';
@@ -75,7 +77,7 @@ interface ChangesProps extends NamespaceHistoryPageProps {
 function Changes({ namespace, namespaces, isService, failure }: ChangesProps): ReactElement {
   const { api } = useConsole();
   const momentText = useMomentText();
-  const options = timelineQuery(api, namespace, isService);
+  const options = timelineQuery(api, namespace, isService, knownExtras(useCapabilities()));
   const list = useInfiniteQuery({ ...options, meta: dependsOnTimeline(namespace, isService, useLayers(namespaces)) });
   const more = useLoadMore(list, options.queryKey);
   useEffect(() => HostedReview.preload(), []);
@@ -151,7 +153,7 @@ function OlderChange({
   isService,
   version,
 }: Pick<ChangesProps, 'namespace' | 'isService'> & { readonly version: string }): ReactElement {
-  const options = changeQuery(useConsole().api, namespace, isService, version);
+  const options = changeQuery(useConsole().api, namespace, isService, version, useCapabilities());
   const query = useQuery(options);
   if (query.data === null)
     return <EmptyState title="Change not found" lead="It is not a change of this namespace, or it is older than the history retention." />;

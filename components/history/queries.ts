@@ -1,16 +1,17 @@
 import { type UseQueryOptions, infiniteQueryOptions } from '@tanstack/react-query';
+import type { Capabilities } from '../../lib/changes/capabilities.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
 import type { Answer } from '../../lib/client/types.ts';
 import type { Timeline, TimelineChange } from '../../lib/contract/schemas/timeline.ts';
-import { TIMELINE_EXTRAS } from '../../lib/contract/timeline.ts';
+import { TIMELINE_EXTRAS, type TimelineExtra, knownExtras } from '../../lib/contract/timeline.ts';
 import { POLL_MS } from '../inheritance/queries.ts';
 import { LATEST, type ConsoleApi } from '../shell/queries/console-api.ts';
 import { keys } from '../shell/queries/keys.ts';
 import { isNamed } from './change-name.ts';
-import { type Dependency, dependsOn, isWithin } from '../shell/queries/depends-on.ts';
+import { type Dependency, dependsOnValues, isWithin } from '../shell/queries/depends-on.ts';
 
 /** It is polled, because sources that the user may not read cause no events. */
-export function timelineQuery(api: ConsoleApi, path: string, subtree: boolean) {
+export function timelineQuery(api: ConsoleApi, path: string, subtree: boolean, include: readonly TimelineExtra[] = TIMELINE_EXTRAS) {
   return infiniteQueryOptions({
     queryKey: [...keys.timelines(), path, subtree],
     staleTime: 0,
@@ -18,7 +19,7 @@ export function timelineQuery(api: ConsoleApi, path: string, subtree: boolean) {
     initialPageParam: undefined as string | undefined,
     queryFn: ({ pageParam, signal }): Promise<Answer<Timeline>> =>
       fullClient(api.client)
-        .timeline(path, { ...api.options(), subtree, include: TIMELINE_EXTRAS, cursor: pageParam, signal })
+        .timeline(path, { ...api.options(), subtree, include, cursor: pageParam, signal })
         .page(),
     getNextPageParam: (last: Answer<Timeline>) => last.data.nextCursor ?? undefined,
   });
@@ -26,14 +27,21 @@ export function timelineQuery(api: ConsoleApi, path: string, subtree: boolean) {
 
 /** @param layers the namespaces of a timeline, and their sources */
 export function dependsOnTimeline(path: string, subtree: boolean, layers: readonly string[]): Dependency {
-  return dependsOn(
+  return dependsOnValues(
+    () => [path, ...layers],
     ({ action, namespace }) =>
       /^(?:config|rollout|namespace|policy)\./.test(action) && (layers.includes(namespace) || (subtree && isWithin(namespace, path))),
   );
 }
 
 /** Query for the change with a version; null if the timeline does not have it. */
-export function changeQuery(api: ConsoleApi, path: string, subtree: boolean, version: string): UseQueryOptions<TimelineChange | null> {
+export function changeQuery(
+  api: ConsoleApi,
+  path: string,
+  subtree: boolean,
+  version: string,
+  capabilities: Capabilities,
+): UseQueryOptions<TimelineChange | null> {
   return {
     queryKey: [...keys.pastChange(path, version), subtree],
     staleTime: Number.POSITIVE_INFINITY,
@@ -41,7 +49,7 @@ export function changeQuery(api: ConsoleApi, path: string, subtree: boolean, ver
       for await (const change of fullClient(api.client).timeline(path, {
         ...LATEST,
         subtree,
-        include: ['rollouts', 'restores'],
+        include: knownExtras(capabilities, ['rollouts', 'restores', 'waiting']),
         limit: 100,
         signal,
       }))

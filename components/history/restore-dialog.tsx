@@ -32,6 +32,7 @@ export function Restore({ newest, chosen, onClose, onRestored }: RestoreProps): 
     before: current.deleted ? null : storedContentOf(current),
     after: storedContentOf(chosen),
     restores: chosen.revision,
+    secret: chosen.secret ?? current.secret,
   };
   return (
     <Suspense>

@@ -113,12 +113,12 @@ function Difference({ pair, before, after }: Pick<ComparisonProps, 'pair' | 'bef
     );
   }
   if (before.kind === 'purged') {
-    const { namespace, key, value, revision, deleted } = after.revision;
+    const { namespace, key, value, revision, deleted, secret } = after.revision;
     return (
       <>
         <p className="text-sm font-medium">{revisionLabel(revision, deleted)}</p>
         {deleted ? null : (
-          <Secret namespace={namespace} entryKey={key} values={[value]}>
+          <Secret namespace={namespace} entryKey={key} values={[value]} always={secret}>
             <pre className="rounded-md border bg-surface p-3 font-mono text-xs break-all whitespace-pre-wrap">{value}</pre>
           </Secret>
         )}
@@ -133,6 +133,7 @@ function Difference({ pair, before, after }: Pick<ComparisonProps, 'pair' | 'bef
         namespace={right.namespace}
         entryKey={right.key}
         values={[left?.value, right.value]}
+        always={left?.secret ?? right.secret}
         preview={<MaskedDiff namespace={right.namespace} entryKey={right.key} before={left} after={right} />}
       >
         <DiffView

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { pairFrom } from './revisions.ts';
-import { sourceOf } from '../../lib/contract/released-text.ts';
+import { sourceOf } from '../../lib/contract/text-v06.ts';
 
 describe('what an address compares', () => {
   test.each([

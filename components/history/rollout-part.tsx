@@ -3,7 +3,7 @@
 import { useQuery } from '@tanstack/react-query';
 import { type ReactElement, Suspense, useState } from 'react';
 import type { UndoTarget } from '../../lib/contract/schemas/undo.ts';
-import type { RolloutPart } from '../../lib/contract/timeline.ts';
+import { type RolloutPart, rolloutStateText } from '../../lib/contract/timeline.ts';
 import { editOf } from '../change-requests/change-edits.ts';
 import { EditList } from '../entries/review/edit-list.tsx';
 import { useConsole } from '../shell/console-provider.tsx';
@@ -19,6 +19,14 @@ import { useRollback } from './use-rollback.ts';
 
 const ActionDialog = lazyPart(async () => (await import('../change-requests/action-dialog.tsx')).ActionDialog);
 
+const SELECTED_NOTE = 'Its values are not published, but the selected instances run them.';
+const VALUE_NOTES = {
+  waiting: 'No instance has its values yet.',
+  running: SELECTED_NOTE,
+  paused: SELECTED_NOTE,
+  'rolled-back': 'It did not publish its values.',
+} as const;
+
 interface RolloutProps {
   readonly part: RolloutPart;
 }
@@ -33,7 +41,7 @@ export function RollBackButton({ parts, change }: RollBackProps): ReactElement |
   if (rollback === null) return null;
   return (
     <Button variant="primary" aria-disabled={rollback.isPending} onClick={rollback.run}>
-      Roll back
+      {rollback.label}
     </Button>
   );
 }
@@ -78,11 +86,11 @@ export function RolloutDiff({ part: { namespace, request, rollout } }: RolloutPr
   );
   const query = useQuery({ ...options, enabled: isEditor });
   const found = query.data?.data;
-  const state = isOver ? 'was rolled back' : `is ${rollout.state}`;
+  const state = isOver ? 'was rolled back' : `is ${rolloutStateText(rollout)}`;
   return (
     <>
       <Notice variant={isOver ? 'info' : 'warn'} title={`The rollout in ${namespace} ${state}${rollout.reason && `: ${rollout.reason}`}`}>
-        {isOver ? 'It did not publish its values.' : 'Its values are not published, but the selected instances run them.'}
+        {VALUE_NOTES[rollout.state]}
         {isEditor ? null : ' Only editors see them here.'}
       </Notice>
       {isEditor ? <ReadNotices state={readState(query, null)} queryKey={options.queryKey} /> : null}

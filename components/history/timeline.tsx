@@ -8,7 +8,7 @@ import type { RevisionPair } from './revisions.ts';
 import { RevisionValue } from '../entries/revision-value.tsx';
 import { HistoryItem, HistoryList, type Paging } from './history-list.tsx';
 import { TYPE_LABELS } from '../entries/labels.ts';
-import type { WriteSource } from '../../lib/contract/released-text.ts';
+import type { WriteSource } from '../../lib/contract/text-v06.ts';
 
 const SOURCE_LABELS = { console: 'console', cli: 'command line', sdk: 'client library', api: 'the API' } as const;
 

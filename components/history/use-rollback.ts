@@ -2,6 +2,7 @@ import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { readUndoPlan, undoesMoreThan } from '../../lib/changes/undo.ts';
 import type { UndoTarget } from '../../lib/contract/schemas/undo.ts';
 import type { RolloutPart } from '../../lib/contract/timeline.ts';
+import { applyAdvice } from '../change-requests/apply-advice.ts';
 import { openReview } from '../entries/review/proposal.ts';
 import { refreshAfterWrite } from '../entries/review/submit.ts';
 import { useConsole } from '../shell/console-provider.tsx';
@@ -10,12 +11,16 @@ import { LATEST } from '../shell/queries/console-api.ts';
 import { toast } from '../ui/toast.ts';
 
 interface Rollback {
+  readonly label: string;
   readonly isPending: boolean;
   readonly run: () => void;
 }
 
+const isWaiting = ({ rollout }: RolloutPart): boolean => rollout.state === 'waiting';
+
 /**
- * Rolls back the rollouts that the user may control; null if there are none. A failure of one does not stop the others.
+ * Ends the rollouts that the user may control; null if there are none. A failure of one does not stop the others. Waiting ones are
+ * cancelled first, because a rollback would start them.
  *
  * @param change if it has published entries or other open requests, their revert is offered afterwards
  */
@@ -24,12 +29,23 @@ export function useRollback(parts: readonly RolloutPart[], change?: UndoTarget):
   const queries = useQueryClient();
   const may = useRoleCheck();
   const allowed = parts.filter(({ namespace }) => may('editor', namespace));
-  const rollBack = async ({ namespace, request: { number }, rollout }: RolloutPart): Promise<void> => {
+  const end = async (part: RolloutPart): Promise<void> => {
+    const {
+      namespace,
+      request: { number },
+      rollout,
+    } = part;
+    const { changeRequests } = api.client;
+    const done = isWaiting(part) ? 'cancelled and closed' : 'rolled back';
     try {
-      await api.client.changeRequests.controlRollout({ namespace, number }, { id: rollout.id ?? '', action: 'rollback' });
-      toast({ title: `${namespace} #${number} was rolled back` });
+      await (isWaiting(part)
+        ? changeRequests.close({ namespace, number }, { iteration: rollout.iteration ?? undefined })
+        : changeRequests.controlRollout({ namespace, number }, { id: rollout.id ?? '', action: 'rollback' }));
+      // The request is closed, so a failure of this read must not be reported as that of the step.
+      const closed = isWaiting(part) ? await changeRequests.get({ namespace, number }, { restricted: 'omit' }).catch(() => null) : null;
+      toast({ title: `${namespace} #${number} was ${done}`, detail: closed === null ? undefined : applyAdvice(closed.data) });
     } catch (error) {
-      toast({ variant: 'bad', title: `${namespace} #${number} could not be rolled back`, detail: (error as Error).message });
+      toast({ variant: 'bad', title: `${namespace} #${number} could not be ${done}`, detail: (error as Error).message });
     }
     refreshAfterWrite(queries, [namespace]);
   };
@@ -41,10 +57,12 @@ export function useRollback(parts: readonly RolloutPart[], change?: UndoTarget):
   };
   const { isPending, mutate } = useMutation({
     mutationFn: async () => {
-      await Promise.all(allowed.map(rollBack));
+      await Promise.all(allowed.filter(isWaiting).map(end));
+      await Promise.all(allowed.filter((part) => !isWaiting(part)).map(end));
       if (change !== undefined) await offerRest(change);
     },
     onError: (error) => toast({ variant: 'bad', title: 'The rest of the change could not be checked', detail: error.message }),
   });
-  return allowed.length === 0 ? null : { isPending, run: () => (isPending ? undefined : mutate()) };
+  const label = allowed.every(isWaiting) ? 'Cancel rollout' : 'Roll back';
+  return allowed.length === 0 ? null : { label, isPending, run: () => (isPending ? undefined : mutate()) };
 }

@@ -3,8 +3,7 @@ import type { Answer } from '../../lib/client/types.ts';
 import type { InheritedList } from '../../lib/contract/schemas/entries.ts';
 import { keys } from '../shell/queries/keys.ts';
 import { LATEST_LISTED, type ConsoleApi } from '../shell/queries/console-api.ts';
-import { changesEntries, dependsOn } from '../shell/queries/depends-on.ts';
-import { keyPrefixBelow } from '../../lib/contract/coverage.ts';
+import { changesEntries, dependsOnValues } from '../shell/queries/depends-on.ts';
 
 /** Inherited values are polled if the user cannot read a source, and so gets no events from it. */
 export const POLL_MS = 5000;
@@ -22,10 +21,9 @@ export function inheritedQuery(
 ): Pick<UseQueryOptions<InheritedRead>, 'queryKey' | 'queryFn' | 'meta'> {
   return {
     queryKey: [...keys.inherited(), namespace, kind, sources],
-    meta: dependsOn((change) =>
-      change.action.startsWith('policy.')
-        ? [namespace, ...sources].some((layer) => keyPrefixBelow(change.namespace, layer) !== null)
-        : changesEntries(change, kind === 'offered' ? sources : [namespace, ...sources]),
+    meta: dependsOnValues(
+      () => [namespace, ...sources],
+      (change) => changesEntries(change, kind === 'offered' ? sources : [namespace, ...sources]),
     ),
     queryFn: async ({ signal }) => {
       const options = kind === 'review' ? LATEST_LISTED : api.options();

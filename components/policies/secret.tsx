@@ -17,7 +17,7 @@ export interface SecretProps {
   readonly onReveal?: (() => void) | undefined;
   /** A further button on the mask. */
   readonly action?: ReactNode;
-  /** What is shown below the button while the values are masked. */
+  /** What is shown below the button while the values are masked, except with `always`. */
   readonly preview?: ReactNode;
   readonly children: ReactNode;
 }
@@ -49,7 +49,7 @@ export function Secret(props: SecretProps): ReactElement {
           </Button>
           {action}
         </div>
-        {preview}
+        {always === true ? null : preview}
       </>
     );
   }

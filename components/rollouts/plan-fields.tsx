@@ -2,6 +2,7 @@
 
 import type { ReactElement } from 'react';
 import { planEffect, gapLines, obstacleLines, serviceLines } from '../../lib/changes/rollout-text.ts';
+import { windowWarnings } from '../../lib/contract/rollout-metrics.ts';
 import { MAX_UNAVAILABLE_DEFAULT } from '../../lib/contract/instances.ts';
 import { planMs } from '../../lib/contract/rollouts.ts';
 import type { RolloutPlan, RolloutPreview } from '../../lib/contract/schemas/rollouts.ts';
@@ -9,6 +10,8 @@ import { parseLimit, parseStages, planText } from '../policies/plan-input.ts';
 import { Button } from '../ui/button.tsx';
 import { countOf } from '../../lib/kernel/count-of.ts';
 import { TextField } from '../ui/form-fields.tsx';
+
+export const UNLISTED_INSTANCES = 'The instances could not be listed. Those that are connected get the change in stages.';
 
 const LABELS = {
   stages: 'Stages',
@@ -92,6 +95,11 @@ export function PlanChoice({ preview, input, readOnly = false, onChange }: PlanC
           </Button>
         )}
       </div>
+      {windowWarnings(preview.plan.metrics).map((warning) => (
+        <p key={warning} className="text-xs break-words text-ink-soft">
+          Warning: {warning}.
+        </p>
+      ))}
       {preview.required ? (
         <p className="text-xs text-ink-soft">A policy requires a rollout with this plan. {planText(preview.plan)}</p>
       ) : null}

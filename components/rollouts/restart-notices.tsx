@@ -2,7 +2,7 @@
 
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
-import { conditionLine, downOnHold, fixText, unavailableLine } from '../../lib/changes/restart-text.ts';
+import { IDLE_TEXT, conditionLine, downOnHold, fixText, unavailableLine } from '../../lib/changes/restart-text.ts';
 import type { RestartHold, Restarts, SourceRestarts } from '../../lib/contract/schemas/restarts.ts';
 import { joinTruncated } from '../../lib/kernel/truncate.ts';
 import { useOpenRequests } from '../shell/queries/use-open-requests.ts';
@@ -72,7 +72,7 @@ function SourceNotice({
   if (heldServices.length > 0)
     return (
       <Notice variant="bad" title={`On hold after a change of ${namespace}: ${joinTruncated(heldServices, HOLDS_SHOWN_MAX)}`}>
-        <UndoCommand command={holds[0]?.undo} />
+        <UndoCommand command={holds.find(({ idle }) => idle !== true)?.undo} />
       </Notice>
     );
   if (rollout === null || isListed) return null;
@@ -80,7 +80,7 @@ function SourceNotice({
 }
 
 function HoldNotice({
-  hold: { namespace, service, status, keys: heldKeys, undo },
+  hold: { namespace, service, status, keys: heldKeys, undo, idle },
   isBlocked,
 }: {
   readonly hold: RestartHold;
@@ -100,9 +100,9 @@ function HoldNotice({
   );
   return (
     <Notice variant="bad" title={`${namespace}: ${status}`} actions={useHasRole('editor', namespace) ? releaseButton : undefined}>
-      {fixText(heldKeys)}, so that another instance tries the published values.
+      {idle === true ? `${IDLE_TEXT}.` : `${fixText(heldKeys)}, so that another instance tries the published values.`}
       {isBlocked ? ' None does while too many instances are down (Maximum unavailable).' : null}
-      <UndoCommand command={undo} />
+      <UndoCommand command={idle === true ? undefined : undo} />
       <p role="alert" className="font-medium text-bad empty:hidden">
         {error?.message}
       </p>

@@ -17,19 +17,22 @@ export function RolloutStages({ rollout }: { readonly rollout: Rollout }): React
   const { state, total } = rollout;
   return (
     <ol aria-label="Progress" className="grid grid-cols-[repeat(auto-fit,minmax(7rem,1fr))] gap-3 text-xs empty:hidden">
-      {effectiveStages(rollout).map(({ stage, reach, selected, accepted }) => (
+      {effectiveStages(rollout).map(({ stage, reach, pending, selected, accepted }) => (
         <li key={stage} aria-current={stage === rollout.stage ? 'step' : undefined} className="flex flex-col gap-1">
           <span className="font-medium">
-            {reach} of {countOf(Math.max(reach, total), 'instance')}
+            {reach - pending} of {countOf(Math.max(reach, total), 'instance')}
           </span>
           <span aria-hidden className="h-2 overflow-hidden rounded-full bg-line">
             <span
               className={cx('block h-full transition-[width]', stage === rollout.stage ? STATE_COLOURS[state] : 'bg-ok-mark')}
-              style={{ width: `${isActive(state) ? (100 * accepted) / Math.max(1, selected) : 100}%` }}
+              style={{ width: `${isActive(state) ? (100 * accepted) / Math.max(1, selected + pending) : 100}%` }}
             />
           </span>
           {isActive(state) ? (
-            <span className="text-ink-soft">{selected === 0 ? 'Not reached' : `${accepted} of ${selected} accepted`}</span>
+            <span className="text-ink-soft">
+              {selected === 0 ? 'Not reached' : `${accepted} of ${selected} accepted`}
+              {pending > 0 ? `, ${pending} more to come` : ''}
+            </span>
           ) : null}
         </li>
       ))}

@@ -14,7 +14,7 @@ import { Notice } from '../ui/notice.tsx';
 import { toast } from '../ui/toast.ts';
 import { withSettingsLabels } from '../policies/settings-terms.ts';
 import { isConfmanError } from '../../lib/client/errors.ts';
-import { linkConflictOf } from '../../lib/contract/released-text.ts';
+import { linkConflictOf } from '../../lib/contract/text-v06.ts';
 import { isWithin } from '../../lib/contract/hierarchy.ts';
 
 /** Why the policy of a path is refused. If a source has to change first, it offers that step. */

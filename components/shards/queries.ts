@@ -5,7 +5,7 @@ import type { Registry } from '../../lib/contract/schemas/shards.ts';
 import { newestEvents } from '../audit/newest-events.ts';
 import { keys } from '../shell/queries/keys.ts';
 import type { ConsoleApi } from '../shell/queries/console-api.ts';
-import { subjectOf } from '../../lib/contract/released-text.ts';
+import { subjectOf } from '../../lib/contract/text-v06.ts';
 import { changesShards, dependsOn } from '../shell/queries/depends-on.ts';
 
 /** Interval between reads while a move is under way, in case the event stream is lost. */

@@ -10,6 +10,7 @@ import { useConsole } from '../shell/console-provider.tsx';
 import { usePolicies } from '../policies/environment.tsx';
 import { paths } from '../shell/paths.ts';
 import { agentExamplesOf } from './agent-examples.ts';
+import { MissingSecrets } from './missing-secrets.tsx';
 import { snippetsOf } from './code-snippets.ts';
 import { Button, buttonStyle } from '../ui/button.tsx';
 import { copyText } from '../ui/copy-text.ts';
@@ -140,6 +141,7 @@ export function ConnectDialog({ environments, onClose }: ConnectDialogProps): Re
             </Link>
           ) : null}
         </div>
+        <MissingSecrets namespace={namespace} />
         {create.error === null ? null : <Notice variant="bad" live="assertive" title={create.error.message} />}
         {create.data === key ? <Notice variant="info" live="polite" title={newKeyHint(reveals, sources)} /> : null}
         <CodeBlock name="credentials" code={snippets.credentials} onCopied={() => setUncopied(uncopied.filter((one) => one !== key))} />

@@ -14,16 +14,19 @@ import { useNeedsApproval, useNeedsRollout, usePolicies, usePolicyOf } from '../
 import { paths } from '../../shell/paths.ts';
 import { CheckField, NameField } from '../../ui/form-fields.tsx';
 import { Notice } from '../../ui/notice.tsx';
-import { droppedRules } from './dropped-rules.ts';
+import { copiedSettings, droppedRules } from './dropped-rules.ts';
 import { toast } from '../../ui/toast.ts';
 import { namespaceError } from '../../../lib/contract/names.ts';
 import type { Entry, Namespace } from '../../../lib/contract/model.ts';
 import { isRestrictedKey, type PolicyContent, type PolicyInForce } from '../../../lib/contract/policy.ts';
 import { isSecretKey, masksAmong } from '../../../lib/contract/secrets.ts';
+import { mayReveal } from '../../../lib/contract/restricted.ts';
+import { joinTruncated } from '../../../lib/kernel/truncate.ts';
+import { useConsole } from '../../shell/console-provider.tsx';
 import { unlessMissing } from '../queries/change.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import { NAMESPACE_EXISTS, UNMASKED_WARNING } from './action-messages.ts';
-import { linkConflictOf } from '../../../lib/contract/released-text.ts';
+import { linkConflictOf } from '../../../lib/contract/text-v06.ts';
 import { reachText } from '../../../lib/contract/reach-text.ts';
 import { LATEST, type ConsoleApi } from '../../shell/queries/console-api.ts';
 import { showAcknowledged } from '../../shell/writes/show-acknowledged.ts';
@@ -73,10 +76,12 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
     obstacle ??
     namespaceError(target) ??
     (isTaken ? NAMESPACE_EXISTS : may(rename ? 'admin' : 'editor', target) ? null : `You do not have permission to create ${target}`);
+  const canReveal = mayReveal(useConsole().session.grants, namespace);
   const allEdits = useMemo((): readonly Edit[] => {
     if (data === undefined || error !== null) return [];
-    return copyEdits(data.entries, { namespace, target, isAdmin, rename }, policyOf);
-  }, [data, error, policyOf, namespace, target, isAdmin, rename]);
+    const entries = data.entries.filter(({ restricted }) => rename || canReveal || restricted !== true);
+    return copyEdits(entries, { namespace, target, isAdmin, rename }, policyOf);
+  }, [data, error, policyOf, namespace, target, isAdmin, rename, canReveal]);
   const edits = useMemo(() => allEdits.filter(({ secret }) => rename || withSecrets || secret !== true), [allEdits, rename, withSecrets]);
 
   const prepare = async (report: (done: string) => void, api: ConsoleApi): Promise<void> => {
@@ -86,10 +91,12 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
     const lost = (list: 'own' | 'secret' | 'restricted'): string[] =>
       (source[list] ?? []).filter(({ from }) => !(destination[list] ?? []).some((rule) => rule.from === from)).map(({ value }) => value);
     const sourcePolicy = rename ? data.policy.own?.policy : null;
+    const settings = rename ? {} : copiedSettings(namespace, target, byPath.get);
     const mergePolicy = (policy: Policy): Policy => ({
       ...sourcePolicy,
       // The target's own policy may already protect namespaces below it.
       ...policy,
+      ...settings,
       ...(policy.schemas && sourcePolicy?.schemas ? { schemas: distinct([...policy.schemas, ...sourcePolicy.schemas]) } : {}),
       except: policy.except,
       review: policy.review ?? (sourcePolicy?.review && { ...sourcePolicy.review, except: undefined }),
@@ -104,7 +111,7 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
     });
     recordWrite(meta, { namespace: target, revisions: [], record });
     report(`Created ${target}.`);
-    if (!sourcePolicy && lost('own').length + lost('secret').length + lost('restricted').length === 0) return;
+    if (!sourcePolicy && [...Object.keys(settings), ...lost('own'), ...lost('secret'), ...lost('restricted')].length === 0) return;
     await updatePolicy(api, target, mergePolicy);
     report('Copied its settings.');
     await showAcknowledged(queries, keys.policies());
@@ -128,15 +135,32 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
       onClose={onClose}
     >
       <NameField first label="New path" value={target} error={target === prefix && obstacle === null ? null : error} onChange={setTarget} />
+      <UncopiedValues source={data} rename={rename} canReveal={canReveal} />
       {rename ? null : (
         <CheckField checked={withSecrets} onChange={setWithSecrets}>
           Include secrets{edits.length < allEdits.length ? ` (${allEdits.length - edits.length} left out)` : null}
         </CheckField>
       )}
-      {rename || error !== null ? null : <DroppedRules source={namespace} target={target} edits={allEdits} />}
+      {rename || error !== null ? null : <CopiedRules source={namespace} target={target} edits={allEdits} />}
       {notice}
       {existing.notice}
     </Review>
+  );
+}
+
+interface UncopiedValuesProps {
+  readonly source: { readonly entries: readonly Entry[] } | undefined;
+  readonly rename: boolean;
+  readonly canReveal: boolean;
+}
+
+function UncopiedValues({ source, rename, canReveal }: UncopiedValuesProps): ReactElement | null {
+  const names = (source?.entries ?? []).flatMap(({ key, restricted }) => (restricted === true ? key : []));
+  if (rename || canReveal || names.length === 0) return null;
+  return (
+    <Notice variant="info" title={`Restricted values cannot be copied without the reveal permission: ${joinTruncated(names, 10)}`}>
+      The copy will lack these keys.
+    </Notice>
   );
 }
 
@@ -170,18 +194,27 @@ function copyEdits(
   });
 }
 
-function DroppedRules({
-  source,
-  target,
-  edits,
-}: Readonly<{ source: string; target: string; edits: readonly Edit[] }>): ReactElement | null {
+function CopiedRules({ source, target, edits }: Readonly<{ source: string; target: string; edits: readonly Edit[] }>): ReactElement | null {
   const policies = usePolicies([source, target]);
-  const keepsPatterns = useRoleCheck()('admin', target);
-  const dropped = droppedRules({ source, target, keepsPatterns, keys: edits.map(({ key }) => key) }, (path) => policies.get(path));
-  return !policies.isLoaded || dropped.length === 0 ? null : (
-    <Notice variant="warn" title={`Rules that are not copied: ${dropped.join(', ')}`}>
-      An administrator can add them in the Settings of the copy.
-    </Notice>
+  const isAdmin = useRoleCheck()('admin', target);
+  if (!policies.isLoaded) return null;
+  const dropped = droppedRules({ source, target, isAdmin, keys: edits.map(({ key }) => key) }, policies.get);
+  const copied = isAdmin ? copiedSettings(source, target, policies.get) : {};
+  const gains = [
+    copied.protected === true ? 'protected against deletions' : '',
+    copied.label === undefined ? '' : `labelled ${copied.label}`,
+  ]
+    .filter(Boolean)
+    .join(' and ');
+  return (
+    <>
+      {gains === '' ? null : <p className="text-sm text-ink-soft">The copy is {gains} too.</p>}
+      {dropped.length === 0 ? null : (
+        <Notice variant="warn" title={`Rules that are not copied: ${dropped.join(', ')}`}>
+          An administrator can add them in the Settings of the copy.
+        </Notice>
+      )}
+    </>
   );
 }
 

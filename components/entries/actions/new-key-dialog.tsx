@@ -35,12 +35,13 @@ export function NewKey({ environments, onClose }: NewKeyProps): ReactElement {
   const inherited = targets.flatMap((namespace) => entries.get(editId({ namespace, key })) ?? []);
   const typedValues = targets.map((namespace) => values.get(namespace));
   const { isLoaded } = usePolicies(targets);
-  const { isRaised, isAdmin, restrictedIn, control: visibilityField, prepare } = useNewVisibility(targets, key, typedValues);
+  const { isRaised, isUnmasked, isAdmin, restrictedIn, prepare, ...visibility } = useNewVisibility(targets, key, typedValues);
+  const isChecking = !isLoaded || visibility.isChecking;
   const samples = typedValues.some(Boolean) ? typedValues.filter(Boolean) : [''];
   const isSecret =
     isRaised ||
     inherited.some(({ secret }) => secret) ||
-    targets.some((one) => samples.some((value) => suggestsSecret(policyOf(one), { key, value })));
+    (!isUnmasked && targets.some((one) => samples.some((value) => suggestsSecret(policyOf(one), { key, value }))));
   const valueIn = (namespace: string): string => values.get(namespace) || (isSecret ? '' : (values.get(firstTarget) ?? ''));
   const filled = isSecret && targets.length > 1 ? targets.filter((namespace) => valueIn(namespace) !== '') : targets;
   const [suggestion = 'text', ...others] = new Set(filled.map((namespace) => suggestType(valueIn(namespace))));
@@ -54,12 +55,13 @@ export function NewKey({ environments, onClose }: NewKeyProps): ReactElement {
         before: null,
         after: { value: valueIn(namespace), type },
         secret: isRaised || undefined,
+        isPlain: isUnmasked || undefined,
         ifRestricted: restrictedIn.includes(namespace) || undefined,
         description: description.trim() || undefined,
       }))
     : [];
   return (
-    <Review split title="New key" edits={edits} isChecking={!isLoaded} hasVisibility={isAdmin} prepare={prepare} onClose={onClose}>
+    <Review split title="New key" edits={edits} isChecking={isChecking} hasVisibility={isAdmin} prepare={prepare} onClose={onClose}>
       <NameField first label="Key" placeholder="db/pool-size" value={key} error={key === '' ? null : keyError(key)} onChange={setKey} />
       <div className={cx('grid gap-3', environments.length > 1 && 'sm:grid-cols-3')}>
         {environments.map((namespace) => (
@@ -86,7 +88,7 @@ export function NewKey({ environments, onClose }: NewKeyProps): ReactElement {
         ))}
       </div>
       {isSecret ? <p className="text-xs text-ink-soft">A secret is saved only where you enter it.</p> : null}
-      {visibilityField}
+      {visibility.control}
       <div className="grid gap-3 sm:grid-cols-3">
         <SelectField label="Type" value={chosenType} onChange={(event) => setType(event.target.value as EntryType | '')}>
           <option value="">{TYPE_LABELS[suggestedType]} (suggested)</option>

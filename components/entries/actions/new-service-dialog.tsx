@@ -17,10 +17,13 @@ import { byStage, isProduction, leafOf } from '../../../lib/contract/stages.ts';
 import { paths } from '../../shell/paths.ts';
 import { CheckField, NameField } from '../../ui/form-fields.tsx';
 import { namespaceError } from '../../../lib/contract/names.ts';
+import { useRoleCheck } from '../../shell/permissions.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import type { ConsoleApi } from '../../shell/queries/console-api.ts';
 import { showAcknowledged } from '../../shell/writes/show-acknowledged.ts';
 import { PoliciesNotice } from '../../policies/policies-notice.tsx';
+
+const LISTED_MAX = 100;
 
 /** Creates the environments of a service, optionally from a file, and continues to the Connect dialog. */
 export function NewService({ parent, onClose }: { readonly parent: string; readonly onClose: () => void }): ReactElement {
@@ -38,11 +41,16 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
   );
   const production = environments.filter(isProduction);
   const policies = usePolicies(environments);
+  const may = useRoleCheck();
   // An attempt that has stopped halfway may have left empty environments.
   const conflict = existing?.find(
     ({ namespace, entries }) => (entries > 0 || policies.get(namespace)?.inherits !== undefined) && environments.includes(namespace),
   );
-  const nameError = namespaceError(service) ?? (conflict === undefined ? null : `${conflict.namespace} already exists`);
+  const forbidden = environments.find((name) => !may('admin', name));
+  const nameError =
+    namespaceError(service) ??
+    (conflict === undefined ? null : `${conflict.namespace} already exists`) ??
+    (forbidden === undefined ? null : `You do not have permission to create ${forbidden}`);
   const listError =
     environments.length === 0
       ? 'Name at least one environment'
@@ -50,16 +58,21 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
         ? (environments.map(namespaceError).find(Boolean) ?? null)
         : null;
   const valid = nameError === null && listError === null;
-  const { edits, marks, secretFields, secretsSummary } = useStartingValues(environments, valid ? preview.plan : null, preview.separator);
+  const { data: within, notice: withinNotice } = useExisting(service, { within: service, count: LISTED_MAX });
+  // A pattern of the service would also change who can read the namespaces that it has already, at any depth.
+  const hasOthers = within?.some(({ namespace }) => !environments.includes(namespace)) === true;
+  const { edits, marks, secretFields, secretsSummary } = useStartingValues(
+    environments,
+    valid ? preview.plan : null,
+    preview.separator,
+    may('admin', service) && !hasOthers,
+  );
   const recordWrite = useOwnWrite();
   const prepare = async (report: (done: string) => void, api: ConsoleApi): Promise<void> => {
     // This comes first, because the node may refuse the keys as patterns.
-    for (const list of ['restricted', 'secret'] as const) {
-      if (marks[list].length === 0) continue;
-      await markKeys(api, list, marks[list]);
-      report(
-        `${list === 'secret' ? 'Masked' : 'Restricted'} the secrets of ${[...new Set(marks[list].map(({ namespace }) => namespace))].join(', ')}.`,
-      );
+    if (marks.length > 0) {
+      await markKeys(api, marks);
+      report(`Set the visibility of the keys in ${[...new Set(marks.map(({ path }) => path))].join(', ')}.`);
       await showAcknowledged(queries, keys.policies());
     }
     // Production is protected before it exists, in case a later step fails.
@@ -87,7 +100,7 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
       submit="Create service"
       done={`${service} created`}
       ready={valid && !preview.comparing && preview.fault === null}
-      isChecking={existing === undefined || !policies.isLoaded}
+      isChecking={existing === undefined || within === undefined || !policies.isLoaded}
       undoable={false}
       prepare={prepare}
       onDone={() => router.push(`${paths.service(service)}?connect=1`)}
@@ -112,7 +125,7 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
       <ImportSourceFields source={source} onSource={setSource} />
       <ImportPreview {...preview} />
       {edits.length === 0 ? <PoliciesNotice policies={policies} /> : null}
-      {notice}
+      {notice ?? withinNotice}
     </Review>
   );
 }

@@ -6,16 +6,16 @@ import { isNamespace } from '../../../lib/contract/names.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { LATEST } from '../../shell/queries/console-api.ts';
 import { keys } from '../../shell/queries/keys.ts';
-import { type ListedNamespace, readNamespaces, selectionAt } from '../../shell/queries/namespace-lists.ts';
+import { type ListedNamespace, type Selection, readNamespaces, selectionAt } from '../../shell/queries/namespace-lists.ts';
 import type { Snapshot } from '../../shell/queries/use-snapshot.tsx';
 import { Notice } from '../../ui/notice.tsx';
 
-/** Reads the namespaces at and directly below a typed path, once per path: what the dialog then creates is no conflict. */
-export function useExisting(path: string): Snapshot<readonly ListedNamespace[]> {
+/** Reads namespaces once per typed path, by default those at and directly below it: what the dialog then creates is no conflict. */
+export function useExisting(path: string, selection: Selection = selectionAt(path)): Snapshot<readonly ListedNamespace[]> {
   const { api } = useConsole();
   const { data, error } = useQuery({
     queryKey: [...keys.snapshot(useId()), path],
-    queryFn: async ({ signal }) => (await readNamespaces(api, selectionAt(path), { ...LATEST, signal })).data.items,
+    queryFn: async ({ signal }) => (await readNamespaces(api, selection, { ...LATEST, signal })).data.items,
     enabled: isNamespace(path),
     staleTime: 'static',
     gcTime: 0,

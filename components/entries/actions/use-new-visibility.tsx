@@ -7,13 +7,14 @@ import { isMarked, isSecretKey, suggestsSecret } from '../../../lib/contract/sec
 import { isProduction, leafOf } from '../../../lib/contract/stages.ts';
 import { usePolicyOf } from '../../policies/environment.tsx';
 import { addPattern } from '../../policies/policy-writes.ts';
+import { useServiceWide } from '../../policies/use-service-wide.ts';
 import { type Visibility, VISIBILITY_HINTS } from '../../policies/visibility.ts';
 import type { ConsoleApi } from '../../shell/queries/console-api.ts';
 import { useRoleCheck } from '../../shell/permissions.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import { showAcknowledged } from '../../shell/writes/show-acknowledged.ts';
 import { Notice } from '../../ui/notice.tsx';
-import { requireNewKeys } from '../review/restrictions.ts';
+import { isLiteralKey, requireNewKeys } from '../review/restrictions.ts';
 import { SelectField, Options } from '../../ui/form-fields.tsx';
 
 /** `Mixed` restricts the key in the environments that restrict other keys, and masks it elsewhere. */
@@ -28,7 +29,10 @@ function scrollIntoView(element: HTMLElement | null): void {
 interface NewVisibility {
   /** Whether the user has chosen to mask or restrict the key. */
   readonly isRaised: boolean;
+  /** Whether the user has chosen to show a key that would be masked. */
+  readonly isUnmasked: boolean;
   readonly isAdmin: boolean;
+  readonly isChecking: boolean;
   /** The namespaces in which the key is or becomes restricted. */
   readonly restrictedIn: readonly string[];
   readonly control: ReactElement;
@@ -36,7 +40,7 @@ interface NewVisibility {
   readonly prepare: (report: (done: string) => void, api: ConsoleApi) => Promise<void>;
 }
 
-/** The visibility of a new key in some namespaces. An administrator can raise it above what policies and detection give. */
+/** The visibility of a new key in some namespaces. An administrator can change what detection gives, but not go below a policy's pattern. */
 export function useNewVisibility(namespaces: readonly string[], key: string, values: readonly (string | undefined)[]): NewVisibility {
   const queries = useQueryClient();
   const policyOf = usePolicyOf(namespaces);
@@ -51,13 +55,20 @@ export function useNewVisibility(namespaces: readonly string[], key: string, val
   const isPlain = namespaces.length === 0 || namespaces.some((one) => !isSecretKey(policyOf(one), key, ...values));
   const given = isPlain ? 'Plain' : covered.length < namespaces.length ? 'Masked' : 'Restricted';
   const isMixed = restricting.length > 0 && restricting.length < namespaces.length;
-  const offered = CHOICES.slice(CHOICES.indexOf(given)).filter((one) => one !== 'Mixed' || isMixed);
+  const lowest = isLiteralKey(key) && namespaces.every((one) => isMarked(policyOf(one), key) !== true) ? 'Plain' : given;
+  const offered = CHOICES.slice(CHOICES.indexOf(lowest)).filter((one) => one !== 'Mixed' || isMixed);
   const typed = values.some(Boolean) ? values.filter(Boolean) : [''];
   const isSuggested = restricting.some((one) => typed.some((value) => suggestsSecret(policyOf(one), { key, value })));
   const wanted = isAdmin ? (chosen ?? (isSuggested ? 'Mixed' : 'Plain')) : 'Plain';
   const choice = wanted === 'Mixed' && !isMixed ? 'Restricted' : wanted;
-  const shown = offered.includes(choice) ? choice : given;
-  const restrictedIn = { Plain: covered, Masked: covered, Mixed: restricting, Restricted: widest }[choice];
+  const shown = offered.includes(choice) && (choice !== 'Plain' || chosen !== null) ? choice : given;
+  const isUnmasked = chosen === 'Plain' && shown === 'Plain' && given !== 'Plain';
+  const names = namespaces.map((namespace) => ({ namespace, key }));
+  const { pathOf, isChecking } = useServiceWide(isUnmasked || (choice === 'Restricted' && given !== 'Restricted') ? names : []);
+  const service = names.map(pathOf).find((path) => !namespaces.includes(path));
+  const restrictedIn = { Plain: covered, Masked: covered, Mixed: restricting, Restricted: service === undefined ? widest : namespaces }[
+    choice
+  ];
   const toRestrict = restrictedIn.filter((one) => !covered.includes(one));
   const needsMask = (one: string): boolean =>
     choice === 'Masked'
@@ -68,12 +79,19 @@ export function useNewVisibility(namespaces: readonly string[], key: string, val
   const prepare: NewVisibility['prepare'] = async (report, api) => {
     const exempt = toMask.find((one) => isMarked(policyOf(one), key) === false);
     if (exempt !== undefined) throw new Error(`A pattern unmasks ${key} in ${exempt}. Remove it in Settings first.`);
-    const names = [...toRestrict, ...toMask].map((namespace) => ({ namespace, key }));
-    await requireNewKeys(api, names);
-    for (const { namespace } of names) {
-      const isMask = toMask.includes(namespace);
-      await addPattern(api, namespace, isMask ? 'secret' : 'restricted', key);
-      report(`${isMask ? 'Masked' : 'Restricted'} ${key} in ${namespace}.`);
+    const patterns = [
+      ...toRestrict.map((namespace) => ({ namespace, list: 'restricted', pattern: key, done: 'Restricted' }) as const),
+      ...toMask.map((namespace) => ({ namespace, list: 'secret', pattern: key, done: 'Masked' }) as const),
+      ...(isUnmasked ? namespaces : []).map((namespace) => ({ namespace, list: 'secret', pattern: `!${key}`, done: 'Unmasked' }) as const),
+    ];
+    await requireNewKeys(
+      api,
+      patterns.map(({ namespace }) => ({ namespace, key })),
+    );
+    for (const { namespace, list, pattern, done } of service === undefined ? patterns : patterns.slice(0, 1)) {
+      const path = service ?? namespace;
+      await addPattern(api, path, list, pattern);
+      report(`${done} ${key} in ${path}.`);
       await showAcknowledged(queries, keys.policies());
     }
   };
@@ -84,6 +102,7 @@ export function useNewVisibility(namespaces: readonly string[], key: string, val
         hint={`${hintOf(
           shown,
           namespaces.filter((one) => !restrictedIn.includes(one)),
+          service,
         )}${isAdmin ? '' : ' An administrator can change it.'}`}
         value={shown}
         disabled={!isAdmin}
@@ -99,7 +118,10 @@ export function useNewVisibility(namespaces: readonly string[], key: string, val
           }}
         />
       </SelectField>
-      {toRestrict.some((one) => !restricting.includes(one)) ? (
+      {toRestrict.some(
+        (one) =>
+          !restricting.includes(one) || (service !== undefined && policyOf(one).restricted?.some(({ from }) => from !== one) !== true),
+      ) ? (
         <div ref={scrollIntoView}>
           <Notice variant="warn" live="polite" title="Grant the reveal permission to your services first">
             Without it, they get no more updates from these environments, and cannot start.
@@ -108,11 +130,12 @@ export function useNewVisibility(namespaces: readonly string[], key: string, val
       ) : null}
     </>
   );
-  return { isRaised: chosen !== null && choice !== 'Plain', isAdmin, restrictedIn, control, prepare };
+  return { isRaised: chosen !== null && choice !== 'Plain', isUnmasked, isAdmin, isChecking, restrictedIn, control, prepare };
 }
 
-function hintOf(choice: Choice, unrestricted: readonly string[]): string {
+function hintOf(choice: Choice, unrestricted: readonly string[], service: string | undefined): string {
   if (choice === 'Plain' || choice === 'Masked') return VISIBILITY_HINTS[choice];
+  if (service !== undefined) return `${VISIBILITY_HINTS.Restricted} Services need it too, in every environment of ${service}.`;
   const rest = unrestricted.length === 0 ? '' : ` Not restricted in ${unrestricted.map(leafOf).join(', ')}.`;
   return `${VISIBILITY_HINTS.Restricted} Services need it too.${rest}`;
 }

@@ -26,7 +26,7 @@ import { useHasRole } from '../../shell/permissions.ts';
 import { useActionDialog } from '../actions/use-action-dialog.tsx';
 import { NOTHING_READABLE } from '../labels.ts';
 import { VersionFooter } from '../../shell/console-page.tsx';
-import { requestOf } from '../../../lib/contract/released-text.ts';
+import { requestOf } from '../../../lib/contract/text-v06.ts';
 
 type ConfigHomeProps = ActivityProps & { readonly attention: ReactNode; readonly offer: ReactNode };
 

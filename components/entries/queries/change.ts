@@ -9,6 +9,7 @@ import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
 import { changesNothing } from '../../../lib/changes/edit.ts';
 import type { TimelinePart } from '../../../lib/contract/schemas/timeline.ts';
 import type { ShownEdit } from '../../inheritance/resolve-edits.ts';
+import { dependsOnValues } from '../../shell/queries/depends-on.ts';
 import { keys } from '../../shell/queries/keys.ts';
 
 const CONCURRENCY = 6;
@@ -44,7 +45,7 @@ export async function currentEntries(
   return mapConcurrently(names, CONCURRENCY, async ({ namespace, key }) => unlessMissing(client.config.get(namespace, key, LATEST_LISTED)));
 }
 
-type RetainedValue = Pick<Revision, 'type' | 'version' | 'purged'> & Withheld & { readonly value: string };
+type RetainedValue = Pick<Revision, 'type' | 'version' | 'purged' | 'secret'> & Withheld & { readonly value: string };
 
 /** The response for a purged revision has neither its type nor its version. */
 const PURGED: RetainedValue = { purged: true, value: '', type: 'text', version: '' };
@@ -59,6 +60,7 @@ interface PastWrite {
 export function pastWriteQuery(api: ConsoleApi, write: TimelinePart, sourceWrites: readonly TimelinePart[]): UseQueryOptions<PastWrite> {
   return {
     queryKey: [...keys.pastChange(write.namespace, write.version), write.keys, sourceWrites.length],
+    meta: dependsOnValues(() => [write, ...sourceWrites].map(({ namespace }) => namespace)),
     staleTime: Number.POSITIVE_INFINITY,
     queryFn: async ({ signal }) => {
       const options = { ...api.options(), signal };
@@ -70,7 +72,9 @@ export function pastWriteQuery(api: ConsoleApi, write: TimelinePart, sourceWrite
         });
         if (found === 'purged') return PURGED;
         if (found === null) return 'expired';
-        return found.deleted ? null : { ...withheldOf(found), value: found.value ?? '', type: found.type, version: found.version };
+        return found.deleted
+          ? null
+          : { ...withheldOf(found), value: found.value ?? '', type: found.type, version: found.version, secret: found.secret };
       };
       const expired: string[] = [];
       const { namespace } = write;
@@ -85,7 +89,16 @@ export function pastWriteQuery(api: ConsoleApi, write: TimelinePart, sourceWrite
         const { source = '', newRevision: sharedRevision = null } = shared.get(key) ?? {};
         const moved = after === null ? await valueAt(source, key, sharedRevision) : null;
         const isMove = moved !== null && moved !== 'expired' && changesNothing({ before, after: moved });
-        return [{ namespace, key, before, after, ...(isMove && { after: moved, origin: `Moved to ${source}` }) }];
+        return [
+          {
+            namespace,
+            key,
+            before,
+            after,
+            secret: before?.secret ?? after?.secret,
+            ...(isMove && { after: moved, origin: `Moved to ${source}` }),
+          },
+        ];
       });
       return { edits: edits.flat(), expired };
     },

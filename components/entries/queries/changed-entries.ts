@@ -1,6 +1,6 @@
 import type { Entry } from '../../../lib/contract/model.ts';
 import type { ConsoleApi } from '../../shell/queries/console-api.ts';
-import { type Dependency, type LiveChange, changesEntries, dependsOn } from '../../shell/queries/depends-on.ts';
+import { type Dependency, type LiveChange, changesEntries, dependsOnValues } from '../../shell/queries/depends-on.ts';
 import { precedesVersion } from '../../shell/queries/newest.ts';
 
 /** Maximum number of keys that are read one by one. */
@@ -13,7 +13,10 @@ export interface ChangedEntry {
 }
 
 export function dependsOnEntry(namespace: string, key: string): Dependency {
-  return dependsOn((change) => changesEntries(change, [namespace]) && (change.key ?? key) === key);
+  return dependsOnValues(
+    () => [namespace],
+    (change) => changesEntries(change, [namespace]) && (change.key ?? key) === key,
+  );
 }
 
 /** Reads only the changed entries of a long list. @returns null if the whole list has to be read */

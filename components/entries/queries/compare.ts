@@ -4,7 +4,7 @@ import type { Answer } from '../../../lib/client/types.ts';
 import type { Entry } from '../../../lib/contract/model.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import type { ConsoleApi } from '../../shell/queries/console-api.ts';
-import { changesEntries, dependsOn } from '../../shell/queries/depends-on.ts';
+import { changesEntries, dependsOnValues } from '../../shell/queries/depends-on.ts';
 import { type ChangedEntry, readChanged } from './changed-entries.ts';
 
 const PAGE_SIZE = 1000;
@@ -13,10 +13,11 @@ const PAGE_SIZE = 1000;
  * Query for all entries of a namespace with their whole values, from one state.
  *
  * @param at a version or a time, to read the entries as they were then; null for the present ones. The past does not change, so it is read
- * only once
+ * again only after a change of a policy
  */
 export function allEntriesQuery(api: ConsoleApi, namespace: string, at: string | null = null) {
-  const meta = dependsOn<Answer<readonly Entry[]>>(
+  const meta = dependsOnValues<Answer<readonly Entry[]>>(
+    () => [namespace],
     (change) => changesEntries(change, [namespace]),
     async (changes, before) => {
       const found = await readChanged(api, namespace, changes);
@@ -26,7 +27,7 @@ export function allEntriesQuery(api: ConsoleApi, namespace: string, at: string |
   return queryOptions({
     queryKey: at === null ? keys.whole(namespace) : keys.past(namespace, at),
     queryFn: async ({ signal }) => allEntries(api, namespace, { ...api.options(), at: at ?? undefined, signal }),
-    ...(at === null ? { meta } : { staleTime: Number.POSITIVE_INFINITY }),
+    ...(at === null ? { meta } : { meta: dependsOnValues(() => [namespace]), staleTime: Number.POSITIVE_INFINITY }),
   });
 }
 

@@ -5,7 +5,7 @@ import { previewOf } from '../../../lib/contract/preview.ts';
 import type { EntryList } from '../../../lib/contract/schemas/entries.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import type { ConsoleApi } from '../../shell/queries/console-api.ts';
-import { changesEntries, dependsOn } from '../../shell/queries/depends-on.ts';
+import { changesEntries, dependsOnValues } from '../../shell/queries/depends-on.ts';
 import { dependsOnEntry, readChanged } from './changed-entries.ts';
 import { type EntryPages, withEntry } from './patch-entries.ts';
 
@@ -29,7 +29,8 @@ export function toListedEntry(entry: Entry): ListedEntry {
 export function entriesQuery(api: ConsoleApi, namespace: string) {
   return infiniteQueryOptions({
     queryKey: keys.entries(namespace),
-    meta: dependsOn<EntryPages>(
+    meta: dependsOnValues<EntryPages>(
+      () => [namespace],
       (change) => changesEntries(change, [namespace]),
       async (changes, list) => {
         // A short list is as cheap to read as a single key.

@@ -3,7 +3,7 @@ import type { Answer } from '../../../lib/client/types.ts';
 import type { DeletedList, History } from '../../../lib/contract/schemas/entries.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import type { ConsoleApi } from '../../shell/queries/console-api.ts';
-import { changesEntries, dependsOn } from '../../shell/queries/depends-on.ts';
+import { changesEntries, dependsOnValues } from '../../shell/queries/depends-on.ts';
 import { dependsOnEntry } from './changed-entries.ts';
 
 /** Revisions per page. There are few, because each includes its value. */
@@ -26,7 +26,10 @@ export function historyQuery(api: ConsoleApi, namespace: string, key: string) {
 export function deletedQuery(api: ConsoleApi, namespace: string) {
   return infiniteQueryOptions({
     queryKey: keys.deleted(namespace),
-    meta: dependsOn((change) => changesEntries(change, [namespace])),
+    meta: dependsOnValues(
+      () => [namespace],
+      (change) => changesEntries(change, [namespace]),
+    ),
     initialPageParam: undefined as string | undefined,
     queryFn: ({ pageParam, signal }): Promise<Answer<DeletedList>> =>
       api.client.config.deleted(namespace, { ...api.options(), limit: DELETED_PAGE, cursor: pageParam, signal }).page(),

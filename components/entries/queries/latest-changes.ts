@@ -5,7 +5,7 @@ import type { AuditEvent } from '../../../lib/contract/model.ts';
 import { dependsOn } from '../../shell/queries/depends-on.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import type { ConsoleApi } from '../../shell/queries/console-api.ts';
-import { isSharing } from '../../../lib/contract/released-text.ts';
+import { isSharing } from '../../../lib/contract/text-v06.ts';
 
 /** Maximum number of namespaces in the list. */
 const NAMESPACES_MAX = 8;
@@ -13,6 +13,7 @@ const FIRST_PAGE_SIZE = 50;
 const PAGE_SIZE = 200;
 /** Maximum number of pages of events that are read, because an import of ten thousand entries causes as many events. */
 const PAGES_MAX = 5;
+const COUNTED_MAX = 1000;
 
 /** Purges and the events of secrets name a key, but do not change it. */
 function isChange({ action }: AuditEvent): boolean {
@@ -54,12 +55,25 @@ export function latestChanges(events: readonly AuditEvent[], hasOlder = false): 
   }));
 }
 
+/** Counts the keys of a change in a namespace by its id, because other writes may lie between its batches. */
+function keyCountQuery(api: ConsoleApi, namespace: string, { change, version }: AuditEvent) {
+  return queryOptions({
+    queryKey: [...keys.pastChange(namespace, version), 'count'],
+    staleTime: Number.POSITIVE_INFINITY,
+    queryFn: async (): Promise<Pick<LatestChange, 'entries' | 'isTruncated'>> => {
+      const options = { ...api.options(), namespace, subtree: false, change, limit: COUNTED_MAX };
+      const { items, nextCursor } = (await fullClient(api.client).audit(options).page()).data;
+      return { entries: new Set(items.filter(isChange).flatMap(({ key }) => key ?? [])).size, isTruncated: nextCursor !== null };
+    },
+  });
+}
+
 /** Query for the namespaces that were changed last. */
 export function latestChangesQuery(api: ConsoleApi) {
   return queryOptions({
     queryKey: keys.latest(),
     meta: dependsOn(({ action }) => /^(?:config|namespace|request|rollout)\.|^policy\.weakened$/.test(action)),
-    queryFn: async ({ signal }): Promise<Answer<readonly LatestChange[]>> => {
+    queryFn: async ({ signal, client: queries }): Promise<Answer<readonly LatestChange[]>> => {
       const client = fullClient(api.client);
       const options = { ...api.options(), limit: PAGE_SIZE, signal };
       const first = await client.audit({ ...options, limit: FIRST_PAGE_SIZE }).page();
@@ -71,7 +85,12 @@ export function latestChangesQuery(api: ConsoleApi) {
         events.push(...data.items);
         cursor = data.nextCursor;
       }
-      return { data: latestChanges(events, cursor !== null).slice(0, NAMESPACES_MAX), meta: first.meta };
+      const hasOlder = cursor !== null;
+      const completed = async (one: LatestChange): Promise<LatestChange> =>
+        hasOlder && one.entries > 0 && one.event.change !== undefined
+          ? { ...one, ...(await queries.query(keyCountQuery(api, one.namespace, one.event))) }
+          : one;
+      return { data: await Promise.all(latestChanges(events, hasOlder).slice(0, NAMESPACES_MAX).map(completed)), meta: first.meta };
     },
   });
 }

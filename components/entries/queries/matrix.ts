@@ -3,7 +3,7 @@ import type { Answer } from '../../../lib/client/types.ts';
 import type { Comparison } from '../../../lib/contract/schemas/compare.ts';
 import type { ConsoleApi } from '../../shell/queries/console-api.ts';
 import { keys } from '../../shell/queries/keys.ts';
-import { changesEntries, changesPolicy, dependsOn } from '../../shell/queries/depends-on.ts';
+import { changesEntries, dependsOnValues } from '../../shell/queries/depends-on.ts';
 
 /** A window starts at a multiple of this many rows and is twice as long, so that it covers the screen. */
 export const MATRIX_STEP = 100;
@@ -21,12 +21,10 @@ export type Matrix = Answer<Comparison> & { readonly offset: number };
 /** Query for a window of keys across namespaces, with the start of each value. */
 export function matrixQuery(api: ConsoleApi, namespaces: readonly string[], view: MatrixView): UseQueryOptions<Matrix> {
   const { search, differences, offset, inherited } = view;
+  const layersOf = (matrix: Matrix | undefined): readonly string[] => [...namespaces, ...(matrix?.data.sources?.flat() ?? [])];
   return {
     queryKey: keys.matrix(namespaces, view),
-    meta: dependsOn<Matrix>((change, matrix) => {
-      const layers = [...namespaces, ...(matrix?.data.sources?.flat() ?? [])];
-      return changesEntries(change, layers) || changesPolicy(change, layers);
-    }),
+    meta: dependsOnValues<Matrix>(layersOf, (change, matrix) => changesEntries(change, layersOf(matrix))),
     queryFn: async ({ signal }) => ({
       offset,
       ...(await api.client.namespaces.compare(namespaces, {

@@ -1,8 +1,9 @@
-import { infiniteQueryOptions } from '@tanstack/react-query';
+import { type InfiniteData, infiniteQueryOptions } from '@tanstack/react-query';
 import type { Answer } from '../../../lib/client/types.ts';
 import type { SearchPage } from '../../../lib/contract/schemas/entries.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import type { ConsoleApi } from '../../shell/queries/console-api.ts';
+import { dependsOnValues } from '../../shell/queries/depends-on.ts';
 import { fullClient } from '../../../lib/client/create-client.ts';
 
 export const SEARCH_PAGE = 50;
@@ -14,6 +15,9 @@ export type SearchScope = 'both' | 'key' | 'value';
 export function searchQuery(api: ConsoleApi, search: string, where: SearchScope, limit = SEARCH_PAGE) {
   return infiniteQueryOptions({
     queryKey: keys.search(search, where, limit),
+    meta: dependsOnValues<InfiniteData<Answer<SearchPage>>>(
+      (found) => found?.pages.flatMap(({ data }) => data.items.map(({ namespace }) => namespace)) ?? [],
+    ),
     initialPageParam: undefined as string | undefined,
     queryFn: ({ pageParam, signal }): Promise<Answer<SearchPage>> =>
       fullClient(api.client)

@@ -26,8 +26,8 @@ export function CheckedReviewDialog(props: CheckedReviewProps): ReactElement {
     const links = new Map([...policies.byPath].flatMap(([path, { inherits }]) => (inherits === undefined ? [] : [[path, inherits]])));
     return { links, entries, policyOf: (path: string) => policies.get(path) };
   }, [policies, entries]);
-  const { toRestrict, notices } = useNewSecrets(props.edits, props.hasVisibility !== true, props.locked);
-  const edits = useMemo(() => withRestrictions(props.edits, toRestrict, context.policyOf), [props.edits, toRestrict, context]);
+  const { marks, isChecking, notices } = useNewSecrets(props.edits, props.hasVisibility !== true, props.locked);
+  const edits = useMemo(() => withRestrictions(props.edits, marks, context.policyOf), [props.edits, marks, context]);
   const needsParser = edits.some((edit) => mayHaveRestrictedFields(edit, context));
   const { data: leavesOf, isError } = useQuery({ queryKey: ['parser'], queryFn: loadParser, enabled: needsParser });
   const reasons = useMemo(() => {
@@ -54,19 +54,22 @@ export function CheckedReviewDialog(props: CheckedReviewProps): ReactElement {
   );
   const shown = useMemo(() => {
     const restricted = new Map(edits.filter(({ after }) => after !== null).map((edit) => [editId(edit), edit.ifRestricted === true]));
+    const plain = new Set(marks.filter(({ visibility }) => visibility === 'Plain').map(editId));
     return resolution.edits.map((edit) => ({
       ...edit,
+      isPlain: edit.isPlain ?? plain.has(editId(edit)),
       isRestricted: restricted.get(editId(edit)),
       warning: reasons.get(editId(edit)) ?? edit.warning,
     }));
-  }, [edits, resolution.edits, reasons]);
+  }, [edits, marks, resolution.edits, reasons]);
   const ready = props.ready && isAccepted && (!needsParser || leavesOf !== undefined);
   return (
     <ReviewDialog
       {...props}
       resolution={{ ...resolution, edits: shown }}
       ready={ready}
-      onSubmit={(choices) => props.onSubmit({ ...choices, toRestrict })}
+      isChecking={props.isChecking === true || isChecking}
+      onSubmit={(choices) => props.onSubmit({ ...choices, marks })}
       notices={
         <>
           {props.notices}

@@ -28,7 +28,7 @@ export interface Proposal {
   /** false if undoing the edits would not undo the whole change. */
   readonly undoable?: boolean | undefined;
   /** Idempotent steps before and after the edits. `report` takes a sentence for each that is done. Writes through `api` join the change. */
-  readonly prepare?: ((report: (done: string) => void, api: ConsoleApi) => Promise<void>) | undefined;
+  readonly prepare?: ((report: (done: string) => void, api: ConsoleApi, message: string) => Promise<void>) | undefined;
   readonly finish?: ((api: ConsoleApi) => Promise<void>) | undefined;
   /** Called for edits that are saved or skipped, even if others fail later. */
   readonly onSettled?: ((edits: readonly Edit[]) => void) | undefined;

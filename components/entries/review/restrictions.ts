@@ -7,19 +7,31 @@ import { type ConfmanError, isConfmanError } from '../../../lib/client/errors.ts
 import { type PolicyOf, isRestrictedKey } from '../../../lib/contract/policy.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { updatePolicy } from '../../policies/policy-writes.ts';
+import type { Visibility } from '../../policies/visibility.ts';
 import type { ConsoleApi } from '../../shell/queries/console-api.ts';
 import { currentEntries } from '../queries/change.ts';
 import { latestPolicies } from '../../policies/queries.ts';
 
 export type EntryName = Pick<Edit, 'namespace' | 'key'>;
 
+/** A key that is restricted, or exempted from masking, by the policy of `path`. */
+export interface KeyMark extends EntryName {
+  readonly path: string;
+  readonly visibility: Exclude<Visibility, 'Masked'>;
+}
+
+/** Whether a key, used as a pattern, has no wildcard or negation. */
+export function isLiteralKey(key: string): boolean {
+  return !/^!|\*/.test(key);
+}
+
 export function isRestrictedEntry({ namespace, key }: EntryName, policyOf: PolicyOf): boolean {
   return isRestrictedKey({ origin: { namespace, policyOf } }, key);
 }
 
 /** Sets `ifRestricted` on the edits of keys that are or become restricted. The review shows that, and the write requires it. */
-export function withRestrictions(edits: readonly Edit[], toRestrict: readonly EntryName[], policyOf: PolicyOf): readonly Edit[] {
-  const ids = new Set(toRestrict.map(editId));
+export function withRestrictions(edits: readonly Edit[], marks: readonly KeyMark[], policyOf: PolicyOf): readonly Edit[] {
+  const ids = new Set(marks.filter(({ visibility }) => visibility === 'Restricted').map(editId));
   return edits.map((edit) =>
     ids.has(editId(edit)) || edit.before?.restricted === true || isRestrictedEntry(edit, policyOf) ? { ...edit, ifRestricted: true } : edit,
   );
@@ -27,19 +39,22 @@ export function withRestrictions(edits: readonly Edit[], toRestrict: readonly En
 
 /** Throws if a pattern for one of these new keys would also cover other entries, whose readers could lose access. */
 export async function requireNewKeys(api: ConsoleApi, names: readonly EntryName[]): Promise<void> {
-  const wildcard = names.find(({ key }) => /^!|\*/.test(key));
+  const wildcard = names.find(({ key }) => !isLiteralKey(key));
   if (wildcard) throw new Error(`No pattern matches only ${wildcard.key}. Choose a key without * or a leading !.`);
   const existing = (await currentEntries(api, names)).find((entry) => entry !== null);
   if (existing) throw new Error(`${existing.key} already exists in ${existing.namespace}. Set its visibility in the menu of its row.`);
 }
 
-/** Adds the keys to a list in the policies of their namespaces. */
-export async function markKeys(api: ConsoleApi, list: 'secret' | 'restricted', names: readonly EntryName[]): Promise<void> {
-  for (const [namespace, group] of groupBy(names, (name) => name.namespace))
-    await updatePolicy(api, namespace, (policy) => ({
-      ...policy,
-      [list]: [...new Set([...(policy[list] ?? []), ...group.map(({ key }) => key)])],
-    }));
+/** Adds the patterns for keys to policies, with one write for each. */
+export async function markKeys(api: ConsoleApi, marks: readonly KeyMark[]): Promise<void> {
+  for (const [path, group] of groupBy(marks, (mark) => mark.path))
+    await updatePolicy(api, path, (policy) => {
+      const added = (list: 'secret' | 'restricted', visibility: Visibility, prefix = ''): string[] => [
+        ...new Set([...(policy[list] ?? []), ...group.flatMap((mark) => (mark.visibility === visibility ? prefix + mark.key : []))]),
+      ];
+      const [restricted, secret] = [added('restricted', 'Restricted'), added('secret', 'Plain', '!')];
+      return { ...policy, ...(restricted.length > 0 && { restricted }), ...(secret.length > 0 && { secret }) };
+    });
 }
 
 /** Whether an edit's `ifRestricted` cannot be sent: an older cluster lacks it, as do the routes for a restore and for a very large value. */

@@ -15,7 +15,9 @@ import { EditList, Effects, confirmDeletionLabel } from './edit-list.tsx';
 import { type Edit, type EditBatch, changesNothing, editId } from '../../../lib/changes/edit.ts';
 import type { ReviewChoices } from '../../../lib/changes/delivery.ts';
 import { countBatches } from '../../../lib/changes/edit-batches.ts';
-import { RolloutNotices, type RolloutPreviews } from '../../rollouts/rollout-notice.tsx';
+import type { RolloutPreviews } from '../../rollouts/rollout-notice.tsx';
+import { useKeyPreviews } from '../../rollouts/use-key-previews.ts';
+import { OtherRollouts, OverlapNotice } from './other-requests.tsx';
 import { OutageNotice } from '../../shell/writes/outage-notice.tsx';
 import { ReachNotice } from '../../inheritance/reach.tsx';
 import { type Resolution, guardsDeletions } from '../../inheritance/use-resolution.ts';
@@ -25,38 +27,9 @@ import { type SaveOrder, useSaveOrder } from './use-save-order.ts';
 import { useCapabilities } from './use-capabilities.ts';
 import { useMinWidth } from '../../ui/use-min-width.ts';
 import { useSettled } from '../../ui/use-settled.ts';
-import { isActive } from '../../../lib/contract/rollouts.ts';
-import { paths } from '../../shell/paths.ts';
-import { useOpenRequests } from '../../shell/queries/use-open-requests.ts';
-import { Link } from '../../ui/link.tsx';
 import { whiteSpaceHints } from '../../../lib/values/masked-hints.ts';
 import { useRolloutChoice } from './use-rollout-choice.tsx';
 import { usePoliciesWithConsumers } from '../../policies/environment.tsx';
-
-const SHOWN_MAX = 5;
-
-/** Names the open change requests that change the same entries. Rollouts have their own notice. */
-function OverlapNotice({ edits }: { readonly edits: readonly Edit[] }): ReactElement | null {
-  const ids = new Set(edits.map(editId));
-  const requests = useOpenRequests().filter(
-    ({ namespace, keys = [], rollout }) => !isActive(rollout?.state) && keys.some((key) => ids.has(editId({ namespace, key }))),
-  );
-  if (requests.length === 0) return null;
-  return (
-    <Notice variant="warn" title="Open change requests change the same keys. Whichever is published second has to be merged.">
-      {requests.slice(0, SHOWN_MAX).map((request) => (
-        <Link
-          key={paths.request(request)}
-          href={paths.request(request)}
-          target="_blank"
-          className="block break-words underline underline-offset-2"
-        >
-          {request.namespace} #{request.number}: {request.title}
-        </Link>
-      ))}
-    </Notice>
-  );
-}
 
 const NAMED_MAX = 5;
 const PANE = 'scroll-thin relative flex min-h-0 flex-1 flex-col overflow-auto p-4 -outline-offset-2 *:shrink-0';
@@ -99,7 +72,8 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
   const { edits, resolution, children, split = false, saving, locked, onClose } = props;
   const form = useRef<HTMLFormElement>(null);
   const message = useRef<HTMLInputElement>(null);
-  const { groups, namespaces: proposed, waiting, obstacle } = useSaveOrder(resolution, props.deletes);
+  const order = useSaveOrder(resolution, props.deletes);
+  const { groups, namespaces: proposed, requiredIn, waiting, obstacle } = order;
   const capabilities = useCapabilities();
   const batches = useMemo(() => countBatches(edits, capabilities), [edits, capabilities]);
   const { guarded, unconfirmed, fields } = useConfirmation(props);
@@ -109,23 +83,26 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
   const isDraft = draft && mayDraft && proposed.length > 0;
   const namespaces = [...new Set(edits.map(({ namespace }) => namespace))];
   const fits = batches === namespaces.length && resolution.order.after.size === 0 && props.deletes === undefined && !isDraft;
-  const { plan, gradualIn, isLoading, skipsRollout, control, effect } = useRolloutChoice(props.rollouts, {
+  const rollouts = useKeyPreviews(props.rollouts, groups);
+  const { plan, gradualIn, isLoading, skipsRollout, control, effect } = useRolloutChoice(rollouts, {
     namespaces,
     fits,
     isSame: edits.length > 0 && resolution.edits.every(changesNothing),
     proposed,
+    requiredIn,
     sent: locked ? { plan: sentPlan } : null,
   });
-  const label = submitLabel(plan === undefined ? props.submit : 'Roll out gradually', proposed.length, groups.length);
+  const rolledOut = rolledOutIn(requiredIn, plan, gradualIn);
+  const label = submitLabel(rolledOut.length === 0 ? props.submit : 'Roll out gradually', proposed.length, groups.length);
   // The policies of a typed name are part of its check, for which an early Enter waits.
   const mayQueue = [!resolution.isLoading, props.isChecking].includes(true);
   const isValid = [props.ready, mayQueue, obstacle === null, unconfirmed === -1, !saving, plan !== null].every(Boolean);
   const isWaiting = [isLoading, props.isChecking].includes(true);
   const ready = isValid && !isWaiting;
   // The label's count follows the user's typing, and changes no meaning.
-  const isSettled = useSettled(submitLabel(plan === undefined ? 'Save' : 'Roll out', proposed.length, groups.length));
+  const isSettled = useSettled(submitLabel(rolledOut.length === 0 ? 'Save' : 'Roll out', proposed.length, groups.length));
   const steps = useSteps(props, form);
-  const setQueued = useQueuedSubmit(form, isWaiting, plan === undefined && skipsRollout !== true);
+  const setQueued = useQueuedSubmit(form, isWaiting, rolledOut.length === 0 && skipsRollout !== true);
   const trim = (edit: Edit): void => {
     props.onTrim(edit);
     message.current?.focus();
@@ -166,19 +143,14 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
           {groups.map((group) => (
             <ReachNotice key={group.namespace} namespace={group.namespace} changes={group.edits} outcomes={resolution.outcomes} />
           ))}
-          <ProposalNote
-            namespaces={proposed}
-            waiting={waiting}
-            draft={mayDraft ? draft : null}
-            onDraft={locked ? () => undefined : setDraft}
-          />
+          <ProposalNote {...order} draft={mayDraft ? draft : null} onDraft={locked ? () => undefined : setDraft} />
           {effect}
         </ReviewBody>
         <DialogNotices>
           {props.notices}
           <OutageNotice namespaces={namespaces} />
           {obstacle === null ? null : <Notice variant="bad" live="polite" title={obstacle} />}
-          <RolloutNotices previews={props.rollouts} entries={edits} isGradual={plan !== undefined} />
+          <OtherRollouts previews={rollouts} order={order} rolledOut={rolledOut} startsNone={[locked, isDraft].includes(true)} />
         </DialogNotices>
         {/* The message is outside the scrolling part, so that focusing it never hides the first changes. */}
         <div className="border-t px-4 py-3 group-data-[step=fields]/review:hidden">
@@ -284,6 +256,14 @@ function ProposalNote({ namespaces, waiting, draft, onDraft }: ProposalNoteProps
       )}
     </div>
   );
+}
+
+function rolledOutIn(
+  requiredIn: readonly string[],
+  plan: RolloutPlan | null | undefined,
+  gradualIn: readonly string[] = [],
+): readonly string[] {
+  return plan === undefined ? requiredIn : [...requiredIn, ...gradualIn];
 }
 
 function submitLabel(direct: string, proposed: number, namespaces: number): string {

@@ -21,7 +21,7 @@ export function SaveFailure({ outcome, type, role, onRetry }: SaveFailureProps):
     outcome.kind === 'unknown'
       ? {
           title: 'No response in time. Check whether it was saved',
-          body: 'Check again retries the save. Your change is never saved twice.',
+          body: `Check again retries the save. Your change is never saved twice.${outcome.refusal}`,
         }
       : describeRefusal(outcome, type, role);
   return (

@@ -1,6 +1,7 @@
 import type { Entry } from '../../../lib/contract/model.ts';
 import type { Problem } from '../../../lib/contract/schemas/problem.ts';
 import { ConfmanError } from '../../../lib/client/errors.ts';
+import { refusalBeside } from '../../shell/writes/write-failure.ts';
 
 /** State of a save. The text that was typed stays unchanged in every state except `saved`. */
 export type SaveOutcome =
@@ -13,7 +14,7 @@ export type SaveOutcome =
   /** The entry was definitely not saved. */
   | { readonly kind: 'refused'; readonly code: string; readonly message: string; readonly problem: Problem | null }
   /** It is unknown whether the entry was saved. The same request may be sent again, and is carried out at most once. */
-  | { readonly kind: 'unknown'; readonly message: string }
+  | { readonly kind: 'unknown'; readonly message: string; readonly refusal: string }
   /** The session has ended. */
   | { readonly kind: 'signed-out' };
 
@@ -31,7 +32,7 @@ export function outcomeOf(error: unknown): SaveOutcome {
   if (!(error instanceof ConfmanError))
     return { kind: 'refused', code: 'unknown', message: error instanceof Error ? error.message : String(error), problem: null };
   const { code, message, problem } = error;
-  if (error.outcomeUnknown) return { kind: 'unknown', message };
+  if (error.outcomeUnknown) return { kind: 'unknown', message, refusal: refusalBeside(error) };
   switch (code) {
     case 'version-conflict':
       return { kind: 'conflict', current: problem?.current ?? null };

@@ -2,7 +2,7 @@
 
 import { type ReactElement, useMemo, useState } from 'react';
 import { undoTitle } from '../../../lib/changes/undo-text.ts';
-import { endRequest, endedRequests, readUndoPlan } from '../../../lib/changes/undo.ts';
+import { commentOn, endRequests, endedRequests, endsRollout, readUndoPlan } from '../../../lib/changes/undo.ts';
 import { fullClient } from '../../../lib/client/create-client.ts';
 import type { UndoPlan, UndoRequest, UndoTarget } from '../../../lib/contract/schemas/undo.ts';
 import { SecretsProvider } from '../../policies/secret-masking.tsx';
@@ -22,8 +22,9 @@ export function StandaloneReview({ undo, ...props }: ReviewProps): ReactElement 
 /** Texts for an undo that only ends requests. */
 function labelsOf({ edits }: UndoPlan, ended: readonly UndoRequest[]): Pick<ReviewProps, 'submit' | 'done'> {
   if (edits.length > 0 || ended.length === 0) return {};
-  return ended.some(({ rollsBack }) => rollsBack)
-    ? { submit: 'Roll back', done: 'Rolled back' }
+  if (ended.some(({ rollsBack }) => rollsBack)) return { submit: 'Roll back', done: 'Rolled back' };
+  return ended.some(endsRollout)
+    ? { submit: 'Cancel rollout', done: 'Rollout cancelled' }
     : { submit: 'Close requests', done: 'Requests closed' };
 }
 
@@ -32,6 +33,7 @@ function UndoReview({ undo, ...props }: ReviewProps & { readonly undo: UndoTarge
   const [isAccepted, setAccepted] = useState(false);
   const { data: plan, notice } = useSnapshot(async ({ client }) => readUndoPlan(fullClient(client), undo, LATEST));
   const ended = useMemo(() => (plan === undefined ? NO_REQUESTS : endedRequests(plan)), [plan]);
+  const edits = useMemo(() => plan?.edits.map((edit) => ({ ...edit, secret: edit.wasRestricted })) ?? [], [plan]);
   if (plan === undefined)
     return (
       <UndoContext value={ended}>
@@ -42,8 +44,10 @@ function UndoReview({ undo, ...props }: ReviewProps & { readonly undo: UndoTarge
     );
   const hasWork = plan.edits.length + ended.length > 0;
   const isBlocked = plan.obstacles.length > 0 && !isAccepted;
-  const prepare: ReviewProps['prepare'] = async (report, api) => {
-    for (const request of ended) report(await endRequest(fullClient(api.client), request));
+  const prepare: ReviewProps['prepare'] = async (report, api, message) => {
+    await endRequests(fullClient(api.client), ended, report);
+    // Without edits, no write has the message.
+    if (plan.edits.length === 0) for (const request of ended) await commentOn(fullClient(api.client), request, message);
   };
   return (
     <UndoContext value={ended}>
@@ -51,7 +55,7 @@ function UndoReview({ undo, ...props }: ReviewProps & { readonly undo: UndoTarge
         hasVisibility
         {...props}
         {...labelsOf(plan, ended)}
-        edits={plan.edits}
+        edits={edits}
         message={undoTitle('to' in undo ? 'Restore' : 'Revert', plan)}
         ready={isBlocked ? false : ended.length > 0 || undefined}
         prepare={ended.length > 0 ? prepare : undefined}

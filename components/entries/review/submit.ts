@@ -12,7 +12,8 @@ import { usePolicies } from '../../policies/environment.tsx';
 import type { CoreClient } from '../../../lib/client/core-client.ts';
 import type { Answer } from '../../../lib/client/types.ts';
 import type { Entry } from '../../../lib/contract/model.ts';
-import type { PolicyOf } from '../../../lib/contract/policy.ts';
+import { type PolicyOf, policyInForce } from '../../../lib/contract/policy.ts';
+import { isMarked } from '../../../lib/contract/secrets.ts';
 import type { BatchAnswer, WriteAnswer } from '../../../lib/contract/schemas/entries.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import { invalidateMatrices } from '../queries/matrix.ts';
@@ -20,7 +21,7 @@ import { type SavedRevision, entryOf } from '../queries/own-writes.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { showAcknowledged } from '../../shell/writes/show-acknowledged.ts';
 import {
-  type EntryName,
+  type KeyMark,
   createRestrictionGuard,
   isRestrictedEntry,
   lacksPrecondition,
@@ -37,8 +38,8 @@ import { POLICIES_FAILED } from '../../policies/policies-notice.tsx';
 const TIMEOUT_MS = 15_000;
 
 export interface SaveChoices extends ReviewChoices {
-  /** New keys that are restricted before their values are written. */
-  readonly toRestrict?: readonly EntryName[] | undefined;
+  /** New keys that are restricted or unmasked before their values are written. */
+  readonly marks?: readonly KeyMark[] | undefined;
 }
 
 interface Submission extends SaveChoices {
@@ -65,15 +66,20 @@ export function useSubmit(client: CoreClient, targets: readonly string[]): (subm
   const api = { ...useConsole().api, client };
   const queries = useQueryClient();
   const policyOf: PolicyOf = (path) => policies.get(path);
-  return async ({ edits: reviewed, toRestrict = [], message, after, last, beforeBatch, onSaved, ...choices }) => {
+  return async ({ edits: reviewed, marks = [], message, after, last, beforeBatch, onSaved, ...choices }) => {
     if (!policies.isLoaded && unfinished.current === null) throw new Error(POLICIES_FAILED);
-    const unrestricted = toRestrict.filter((name) => !isRestrictedEntry(name, policyOf));
-    if (unrestricted.length > 0) {
-      await requireNewKeys(api, unrestricted);
-      await markKeys(api, 'restricted', unrestricted);
+    // An earlier attempt may have marked some.
+    const unmarked = marks.filter((mark) =>
+      mark.visibility === 'Plain'
+        ? isMarked(policyInForce(mark.namespace, policyOf), mark.key) !== false
+        : !isRestrictedEntry(mark, policyOf),
+    );
+    if (unmarked.length > 0) {
+      await requireNewKeys(api, unmarked);
+      await markKeys(api, unmarked);
       await showAcknowledged(queries, keys.policies());
     }
-    const edits = withRestrictions(reviewed, toRestrict, policyOf);
+    const edits = withRestrictions(reviewed, marks, policyOf);
     const unguarded = new Set(edits.filter((edit) => lacksPrecondition(edit, capabilities)));
     const sent = edits.map((edit) => (unguarded.has(edit) ? { ...edit, ifRestricted: undefined } : edit));
     const editsById = new Map(edits.map((edit) => [editId(edit), edit]));

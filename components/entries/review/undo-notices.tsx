@@ -39,7 +39,7 @@ export function UndoNotices({ plan, consent }: { readonly plan: UndoPlan; readon
       {requests.map((request) => (
         <Notice
           key={paths.request(request)}
-          variant={request.rollout === null ? 'info' : 'warn'}
+          variant={request.rollout === null && request.waiting !== true ? 'info' : 'warn'}
           title={
             <Link href={paths.request(request)} target="_blank" className="break-words underline underline-offset-2">
               {request.detail}

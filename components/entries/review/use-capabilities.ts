@@ -1,9 +1,9 @@
 'use client';
 
-import { type Capabilities, RELEASED_CAPABILITIES } from '../../../lib/changes/capabilities.ts';
+import { type Capabilities, CAPABILITIES_V06 } from '../../../lib/changes/capabilities.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 
 /** What the cluster supported when the console was loaded. An upgrade only adds to that. */
 export function useCapabilities(): Capabilities {
-  return useConsole().session.capabilities ?? RELEASED_CAPABILITIES;
+  return useConsole().session.capabilities ?? CAPABILITIES_V06;
 }

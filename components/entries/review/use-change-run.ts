@@ -89,9 +89,10 @@ export function useChangeRun(proposal: Proposal): ChangeRun {
     try {
       const edits = await revealEdits(api.client, remaining);
       const isFirst = done.length === 0;
-      const isStepwise = hasSeveralSteps(proposal, limits) || (choices.toRestrict ?? []).length > 0;
+      const isStepwise = hasSeveralSteps(proposal, limits) || (choices.marks ?? []).length > 0;
       if (isFirst && isStepwise && outcome.kind !== 'unknown' && !(await isValid(edits))) return halt();
-      if (isFirst) await proposal.prepare?.((step) => setPrepared((before) => [...new Set([...before, step])]), { ...api, client });
+      if (isFirst)
+        await proposal.prepare?.((step) => setPrepared((before) => [...new Set([...before, step])]), { ...api, client }, message);
       const isComplete = await submit({
         ...choices,
         edits,

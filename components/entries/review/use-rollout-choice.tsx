@@ -5,18 +5,17 @@ import { isActive } from '../../../lib/contract/rollouts.ts';
 import type { RolloutPlan, RolloutPreview } from '../../../lib/contract/schemas/rollouts.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import { useReach } from '../../rollouts/use-reach.ts';
-import { useNeedsRollout } from '../../policies/environment.tsx';
-import { PlanChoice, type PlanInput, planOf } from '../../rollouts/plan-fields.tsx';
+import { PlanChoice, type PlanInput, UNLISTED_INSTANCES, planOf } from '../../rollouts/plan-fields.tsx';
 import type { RolloutPreviews } from '../../rollouts/rollout-notice.tsx';
 import { UndoContext } from './undo-context.ts';
+import { useCapabilities } from './use-capabilities.ts';
 
 const AT_ONCE = 'Reaches all instances that use it, with no stages and no automatic rollback.';
-const UNKNOWN = 'The instances could not be listed. Those that are connected get the change in stages.';
 
 interface RolloutChoice {
   /** Whether the instances of a production environment are not known yet. */
   readonly isLoading?: boolean;
-  /** undefined for all at once; null while the rollout cannot start. */
+  /** undefined for all at once; null while the plan is invalid, or a cluster without a queue is busy. */
   readonly plan?: RolloutPlan | null | undefined;
   /** Whether production's instances get the change at once, because it fits into no rollout. */
   readonly skipsRollout?: boolean;
@@ -34,25 +33,28 @@ interface ReviewState {
   /** Whether programs get the same values as before, so that a rollout would prove nothing. */
   readonly isSame: boolean;
   readonly proposed: readonly string[];
+  /** The namespaces whose policies require a rollout of these edits. */
+  readonly requiredIn: readonly string[];
   /** Set once the change may be saved: a retry must not turn a rollout into a direct write, or the reverse. */
   readonly sent: Pick<RolloutChoice, 'plan'> | null;
 }
 
 /** The choice between a rollout and a direct write, where instances are connected. */
-export function useRolloutChoice(rollouts: RolloutPreviews, { namespaces, fits, isSame, proposed, sent }: ReviewState): RolloutChoice {
+export function useRolloutChoice(rollouts: RolloutPreviews, state: ReviewState): RolloutChoice {
+  const { namespaces, fits, isSame, proposed, requiredIn, sent } = state;
   const [input, setInput] = useState<PlanInput | null>(null);
   const [chosen, setChosen] = useState<boolean | null>(null);
   // Instances drop out while their nodes are unreachable, which must not turn the rollout into a direct write.
   const [offeredIn, setOfferedIn] = useState<readonly string[]>([]);
   const { isUrgent, rolledBackIn } = useUndo(rollouts);
-  const needsRollout = useNeedsRollout(namespaces);
+  const { hasRolloutQueue = false } = useCapabilities();
   const { reachOf, reachesProduction } = useReach(namespaces);
   const changesProduction = (one: string): boolean => !isSame && reachesProduction(one);
-  const isPreselected = (one: string): boolean => needsRollout(one) || changesProduction(one);
+  const isPreselected = (one: string): boolean => requiredIn.includes(one) || changesProduction(one);
   // Rollouts that run side by side must not share instances.
   const reached = namespaces.flatMap(reachOf);
   const canRollOut = fits && new Set(reached).size === reached.length;
-  if (!canRollOut && sent?.plan === undefined) return withoutRollout(rollouts, { proposed, sent }, changesProduction);
+  if (!canRollOut && sent?.plan === undefined) return withoutChoice(rollouts, state, changesProduction);
 
   const gradualIn = namespaces.filter((one) => offeredIn.includes(one));
   const others = namespaces.filter((one) => !offeredIn.includes(one));
@@ -62,14 +64,16 @@ export function useRolloutChoice(rollouts: RolloutPreviews, { namespaces, fits, 
   const isLoading = undecided.some((one) => isPreselected(one) && rollouts.get(one) === undefined);
   if (gradualIn.length === 0) return { isLoading };
 
-  const isRequired = (one: string): boolean => rollouts.get(one)?.required ?? needsRollout(one);
+  const isRequired = (one: string): boolean => rollouts.get(one)?.required ?? requiredIn.includes(one);
   const required = gradualIn.some(isRequired);
   // Several rollouts each follow the plan of their own policy.
   const isFixed = required || gradualIn.length > 1;
   const edited = isFixed ? null : input;
-  const isBusy = gradualIn.some(
-    (one) => !isRequired(one) && ![...proposed, ...rolledBackIn].includes(one) && isActive(rollouts.get(one)?.latest?.state),
-  );
+  const isBusy =
+    !hasRolloutQueue &&
+    gradualIn.some(
+      (one) => !isRequired(one) && ![...proposed, ...rolledBackIn].includes(one) && isActive(rollouts.get(one)?.latest?.state),
+    );
   const gradualPlan = (): RolloutPlan | null => (isBusy ? null : edited === null ? {} : planOf(edited));
   const prefersGradual = (): boolean => chosen ?? (!isUrgent && gradualIn.some(isPreselected));
   const { plan } = sent ?? { plan: required || prefersGradual() ? gradualPlan() : undefined };
@@ -79,7 +83,7 @@ export function useRolloutChoice(rollouts: RolloutPreviews, { namespaces, fits, 
     const stages = preview ? (
       <PlanChoice preview={preview} input={edited} readOnly={isFixed || sent !== null} onChange={setInput} />
     ) : (
-      UNKNOWN
+      UNLISTED_INSTANCES
     );
     return (
       <Effect key={one} name={namespaces.length > 1 ? one : null} isProposed={proposed.includes(one)} stages={isGradual ? stages : null} />
@@ -117,20 +121,30 @@ function useUndo(rollouts: RolloutPreviews): { readonly isUrgent: boolean; reado
 const isOffered = (preview?: RolloutPreview | null): boolean =>
   Boolean(preview && (preview.instances > 0 || preview.required || isActive(preview.latest?.state)));
 
-function withoutRollout(
+/** Only the rollouts that policies require take place. */
+function withoutChoice(
   rollouts: RolloutPreviews,
-  { proposed, sent }: Pick<ReviewState, 'proposed' | 'sent'>,
+  { proposed, requiredIn, sent }: ReviewState,
   changesProduction: (namespace: string) => boolean,
 ): RolloutChoice {
-  const direct = [...rollouts].filter(([name]) => !proposed.includes(name));
+  const direct = [...rollouts].filter(([name]) => !proposed.includes(name) && !requiredIn.includes(name));
   const production = direct.filter(([name]) => changesProduction(name)).map(([, preview]) => preview);
   const skipsRollout = production.some((preview) => preview === null || isOffered(preview));
   const reachesInstances = skipsRollout || direct.some(([, preview]) => isOffered(preview));
   return {
     isLoading: sent === null && production.includes(undefined),
     skipsRollout,
-    effect: reachesInstances && (
-      <p className="text-sm text-ink-soft">{AT_ONCE} For a rollout, save one environment at a time, in one batch.</p>
+    effect: (
+      <>
+        {requiredIn.length === 0 ? null : (
+          <p className="text-sm break-words text-ink-soft">
+            A policy requires a rollout in {joinTruncated(requiredIn, 6)}. Each batch gets its own.
+          </p>
+        )}
+        {reachesInstances ? (
+          <p className="text-sm text-ink-soft">{AT_ONCE} For a rollout, save one environment at a time, in one batch.</p>
+        ) : null}
+      </>
     ),
   };
 }

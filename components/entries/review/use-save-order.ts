@@ -21,11 +21,14 @@ export interface SaveOrder extends ProposedNamespaces {
 export function useSaveOrder({ edits: all, order: { after }, obstacle, policies }: Resolution, last: string | undefined): SaveOrder {
   const { hasChangeRecords } = useCapabilities();
   const groups = useMemo(() => inWriteOrder(byNamespace(all, last), after), [all, last, after]);
-  const { namespaces, waiting } = useMemo(() => proposedNamespaces(groups, after, (path) => policies.get(path)), [groups, after, policies]);
+  const { namespaces, requiredIn, waiting } = useMemo(
+    () => proposedNamespaces(groups, after, (path) => policies.get(path)),
+    [groups, after, policies],
+  );
   // A node of version 0.4.0 would publish a request whatever it waits for.
   const isMixed = hasMixedBuilds(useLive().status?.nodes ?? []);
   const [[second, first] = []] = isMixed && !hasChangeRecords ? waiting : [];
   const advice = `Propose the changes of ${first?.join(', ')} first, and those of ${second} once they are published.`;
   const upgradeObstacle = first === undefined ? null : `Until all nodes are upgraded, requests cannot wait for each other. ${advice}`;
-  return { groups, namespaces, waiting, obstacle: obstacle ?? upgradeObstacle };
+  return { groups, namespaces, requiredIn, waiting, obstacle: obstacle ?? upgradeObstacle };
 }

@@ -1,7 +1,7 @@
 import { QueryClient, QueryObserver, dehydrate, hydrate } from '@tanstack/react-query';
 import fc from 'fast-check';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { changesEntries, dependsOn } from '../queries/depends-on.ts';
+import { changesEntries, dependsOn, dependsOnValues } from '../queries/depends-on.ts';
 import { onlyNewer } from '../queries/newest.ts';
 import { createQueryClient } from '../queries/query-client.ts';
 import { refresherOf } from './refresher.ts';
@@ -147,3 +147,23 @@ test('reads again if the response comes from a node that lacks the write', async
   await tab.settle();
   expect([tab.shown, tab.reads]).toEqual([tab.value, 3]);
 });
+
+test.each([
+  ['is not on the screen', false, 'shop', undefined],
+  ['cannot be read again', true, 'shop', undefined],
+  ['is not on the screen, of another namespace', false, 'other', 'secret'],
+])(
+  'after a change of a policy, only the values that it covers are dropped from a query that %s',
+  async (_, isShown, namespace, expected) => {
+    const queries = createQueryClient();
+    const refresher = refresherOf(queries);
+    const queryFn = vi.fn<() => Promise<string>>().mockResolvedValueOnce('secret').mockRejectedValue(new Error('unreachable'));
+    const options = { queryKey, queryFn, meta: dependsOnValues(() => ['shop/prod']) };
+    await queries.query(options);
+    if (isShown) new QueryObserver(queries, options).subscribe(() => undefined);
+    refresher.report([{ action: 'policy.changed', namespace, key: null }]);
+    await vi.advanceTimersByTimeAsync(5000);
+    expect(queries.getQueryData(queryKey)).toBe(expected);
+    expect(queryFn).toHaveBeenCalledTimes(isShown ? 3 : 1);
+  },
+);

@@ -1,5 +1,5 @@
 import type { Query, QueryCacheNotifyEvent, QueryClient } from '@tanstack/react-query';
-import type { Dependency, LiveChange } from '../queries/depends-on.ts';
+import { type Dependency, type LiveChange, isPolicyChange } from '../queries/depends-on.ts';
 import { isOlder, precedesVersion, reachesVersion } from '../queries/newest.ts';
 
 /** Shortest time between two refreshes of a query. */
@@ -22,6 +22,8 @@ interface Progress {
   missing: readonly LiveChange[];
   /** Whether it may lack others too. */
   needsRead: boolean;
+  /** Whether its values were read before a change of a policy, which may have restricted them. */
+  mayBeRestricted: boolean;
   repeats: number;
   isThrottled: boolean;
   isUpdating: boolean;
@@ -32,7 +34,7 @@ type LoggedEvent = readonly LiveChange[] | ((data: unknown) => boolean);
 
 /**
  * Refreshes the queries that declare with `dependsOn` what affects them. It never cancels a read: events wait in a log until the response
- * is there. A query that is not on the screen is only marked as stale.
+ * is there. A query that is not on the screen is only marked as stale, or removed if its values may be restricted by now.
  */
 class Refresher {
   readonly #queries: QueryClient;
@@ -82,6 +84,7 @@ class Refresher {
         isUndated: true,
         missing: [],
         needsRead: false,
+        mayBeRestricted: false,
         repeats: 0,
         isThrottled: false,
         isUpdating: false,
@@ -104,6 +107,7 @@ class Refresher {
       const missing = mayRepeat ? progress.missing.filter(({ version }) => precedesVersion(query.state.data, version)) : [];
       const repeats = missing.length === 0 ? 0 : progress.repeats + 1;
       Object.assign(progress, { seen: progress.readFrom, readFrom: null, isUndated: false, missing, needsRead: repeats > 0, repeats });
+      if (action.type === 'success') progress.mayBeRestricted &&= repeats > 0;
     }
     // The cache also notifies while React renders.
     queueMicrotask(() => this.#check(query));
@@ -115,13 +119,20 @@ class Refresher {
     const { fetchStatus, status } = query.state;
     if (dependency === undefined || fetchStatus !== 'idle' || status === 'pending' || progress.isUpdating) return;
     this.#compare(query.state.data, dependency, progress);
+    if (progress.mayBeRestricted && query.state.data !== undefined && (status === 'error' || query.getObserversCount() === 0))
+      return this.#drop(query);
     if (!progress.needsRead && progress.missing.length === 0) return;
     if (!query.isActive()) query.invalidate();
     else if (!progress.isThrottled) void this.#refresh(query, dependency, progress);
   }
 
+  #drop(query: Query): void {
+    if (query.getObserversCount() === 0) this.#queries.getQueryCache().remove(query);
+    else void this.#queries.resetQueries({ queryKey: query.queryKey, exact: true });
+  }
+
   /** Compares a response with the events that it has not seen. */
-  #compare(data: unknown, { isAffected }: Dependency, progress: Progress): void {
+  #compare(data: unknown, { isAffected, hasValues = false }: Dependency, progress: Progress): void {
     const { isUndated } = progress;
     const start = progress.seen - (this.#count - this.#log.length);
     if (start < 0) progress.needsRead ||= !isUndated || [...this.#forgotten.values()].some((version) => precedesVersion(data, version));
@@ -131,6 +142,7 @@ class Refresher {
       else {
         const missing = [...progress.missing, ...event.filter((change) => isAffected(change, data) && !isIncluded(change))];
         progress.needsRead ||= missing.length > CHANGES_MAX;
+        progress.mayBeRestricted ||= hasValues && missing.some(isPolicyChange);
         progress.missing = missing.slice(-CHANGES_MAX);
       }
     }

@@ -3,7 +3,7 @@
 import { useEffect, useEffectEvent } from 'react';
 
 /** Pause after a change before the address is written, because browsers do not allow to write it after every key. */
-const DEBOUNCE_MS = 150;
+export const DEBOUNCE_MS = 150;
 /**
  * Events that come before a click does anything: a pointer goes down, or the focus leaves a field. The click itself comes last, for software
  * that causes clicks alone. Writing renders the page, and React loses a click on a checkbox if it renders during that click.

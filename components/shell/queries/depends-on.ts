@@ -23,6 +23,8 @@ export type Dependency<Data = unknown> = {
   readonly isAffected: (change: LiveChange, data: Data | undefined) => boolean;
   /** Adds changes to a response more cheaply than a refetch. Returns null if it cannot. */
   readonly update: ((changes: readonly LiveChange[], data: Data) => Promise<Data | null> | Data | null) | undefined;
+  /** Whether the response has values, which a change of a policy may restrict. */
+  readonly hasValues?: boolean;
 };
 
 /**
@@ -36,6 +38,26 @@ export function dependsOn<Data = unknown>(
   return { isAffected, update };
 }
 
+/**
+ * Like `dependsOn`, for a response with values. It also follows the policies of their namespaces, and is dropped if it cannot be read again
+ * after one has changed.
+ */
+export function dependsOnValues<Data = unknown>(
+  namespacesOf: (data: Data | undefined) => readonly string[],
+  isAffected: Dependency<Data>['isAffected'] = () => false,
+  update?: Dependency<Data>['update'],
+): Dependency<Data> {
+  return {
+    isAffected: (change, data) => isAffected(change, data) || (isPolicyChange(change) && changesPolicy(change, namespacesOf(data))),
+    update,
+    hasValues: true,
+  };
+}
+
+export function isPolicyChange({ action }: LiveChange): boolean {
+  return action.startsWith('policy.');
+}
+
 /** Whether `name` is `path` or lies below it. The empty path is the root. */
 export function isWithin(name: string, path: string): boolean {
   return path === '' || name === path || name.startsWith(`${path}/`);
@@ -47,8 +69,8 @@ export function changesEntries({ action, namespace }: LiveChange, namespaces: re
 }
 
 /** Whether a write changes a policy that applies to one of the namespaces, or to a folder of its keys. */
-export function changesPolicy({ action, namespace }: LiveChange, namespaces: readonly string[]): boolean {
-  return action.startsWith('policy.') && namespaces.some((name) => keyPrefixBelow(namespace, name) !== null);
+export function changesPolicy(change: LiveChange, namespaces: readonly string[]): boolean {
+  return isPolicyChange(change) && namespaces.some((name) => keyPrefixBelow(change.namespace, name) !== null);
 }
 
 /** Whether a write is a step of a change request or rollout in one of the namespaces. */

@@ -5,7 +5,7 @@ import type { RequestState } from '../../../lib/contract/change-requests.ts';
 import type { ChangeRequest, RequestList, RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
 import type { ConsoleApi } from './console-api.ts';
 import { keys } from './keys.ts';
-import { type Dependency, changesEntries, changesPolicy, changesRequests, dependsOn } from './depends-on.ts';
+import { type Dependency, changesEntries, changesPolicy, changesRequests, dependsOn, dependsOnValues } from './depends-on.ts';
 import { type RequestPages, withSummaries } from './patch-requests.ts';
 
 export type RequestFilter = 'waiting' | RequestState;
@@ -60,12 +60,13 @@ export function requestQuery(
 ): UseQueryOptions<Answer<ChangeRequest>> {
   return {
     queryKey: keys.request(namespace, number, iteration),
-    meta: dependsOn<Answer<ChangeRequest>>((change, request) => {
-      const awaited = request?.data.dependsOn?.map((one) => one.namespace) ?? [];
-      // An approved rollout may wait for one in any linked namespace.
-      if (request?.data.approved === true && request.data.plan !== undefined && change.action.startsWith('rollout.')) return true;
-      return changesRequests(change, [namespace, ...awaited]) || changesEntries(change, [namespace]) || changesPolicy(change, [namespace]);
-    }),
+    meta: dependsOnValues<Answer<ChangeRequest>>(
+      () => [namespace],
+      (change, request) => {
+        const awaited = request?.data.dependsOn?.map((one) => one.namespace) ?? [];
+        return changesRequests(change, [namespace, ...awaited]) || changesEntries(change, [namespace]);
+      },
+    ),
     queryFn: async ({ signal }) => api.client.changeRequests.get({ namespace, number }, { ...api.options(), iteration, signal }),
   };
 }

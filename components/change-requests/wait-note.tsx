@@ -1,0 +1,26 @@
+import type { ReactElement } from 'react';
+import type { RequestSummary } from '../../lib/contract/schemas/change-requests.ts';
+import { paths } from '../shell/paths.ts';
+import { Link } from '../ui/link.tsx';
+
+/** What a rollout waits for, with a link to the request in front of it; nothing unless it waits. It cannot be inside another link. */
+export function WaitNote({
+  request: { waiting },
+  className,
+}: Readonly<{ request: RequestSummary; className?: string }>): ReactElement | null {
+  if (waiting === undefined) return null;
+  const { text, behind } = waiting;
+  return (
+    <span className={className}>
+      Waiting for{' '}
+      {behind === undefined ? (
+        text
+      ) : (
+        <Link href={paths.request(behind)} className="underline underline-offset-2">
+          {text}
+        </Link>
+      )}
+      .
+    </span>
+  );
+}

@@ -1,0 +1,61 @@
+import { expect } from 'vitest';
+import { paths } from '../../shell/paths.ts';
+import { consoleTest } from '../../testing/console-test.ts';
+import { all, dialog, expectText, fill, find, press, select, the, user } from '../../testing/page.ts';
+import { expectOf, first, strip } from '../../testing/steps.ts';
+
+const test = consoleTest();
+
+const SERVICES = Array.from({ length: 45 }, (_, at) => `teams/svc${at * 5}`);
+const LAST = 'teams/svc220';
+
+test.beforeAll(async ({ api }) => {
+  for (const service of SERVICES) for (const name of ['dev', 'prod']) await api.client.namespaces.put(`${service}/${name}`);
+});
+
+test('a folder has pages in natural order, and a filter', async ({ as }) => {
+  await as('viewer', paths.service('teams'));
+  const cards = () =>
+    [...the('list', 'Services')().querySelectorAll('a')].map(({ textContent }) => textContent).filter((text) => text.startsWith('teams/'));
+  for (const count of [12, 24]) {
+    await expect.poll(cards).toEqual(SERVICES.slice(0, count));
+    await press('Show more services');
+  }
+  await expect.poll(cards).toEqual(SERVICES);
+  await expectOf(the('button', 'End of the list', the('main'))).toHaveFocus();
+  await fill('Filter services', 'SVC220');
+  await expect.poll(cards).toEqual([LAST]);
+});
+
+test('the home page leads with the recent services, and reads the latest changes only on demand', async ({ as, api }) => {
+  const tab = await as('viewer', paths.service(LAST));
+  await expectText(strip, 'live');
+  await tab.visit(paths.home);
+  await expectText(first('a', the('list', 'Recent services')), LAST);
+  await expectText(strip, 'live');
+  const before = tab.sent(/\/api\/v1\/audit/).length;
+  await api.fill('teams/svc200/dev', { pool: 5 });
+  await expectOf(the('button', 'Show newer changes')).not.toHaveClass('invisible');
+  expect(tab.sent(/\/api\/v1\/audit/)).toHaveLength(before);
+  await press('Show newer changes');
+  await find(the('link', /^teams\/svc200\/dev.*pool/));
+});
+
+test('Enter in the palette waits for the service that was typed', async ({ as }) => {
+  const tab = await as('viewer', paths.audit);
+  await expectText(strip, 'live');
+  const release = tab.hold(/\/api\/v1\/namespaces\?.*svc215/);
+  await user.keyboard('{Control>}k{/Control}');
+  await expect.poll(() => all('option', undefined, dialog)).not.toEqual([]);
+  await fill(the('combobox', /^Search, or type a command/), 'teams/svc215');
+  await user.keyboard('{Enter}');
+  release();
+  await expect.poll(() => tab.address).toBe(paths.service('teams/svc215'));
+});
+
+test('a comparison finds a namespace of another service', async ({ as }) => {
+  const tab = await as('viewer', paths.compare(`${LAST}/dev`));
+  await fill('Find other namespaces', 'teams/svc95');
+  await select(/^To/, 'teams/svc95/dev');
+  await expect.poll(() => decodeURIComponent(tab.address)).toContain('to=teams/svc95/dev');
+});

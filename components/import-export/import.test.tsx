@@ -1,0 +1,66 @@
+import { expect } from 'vitest';
+import { BATCH_OPERATIONS_MAX } from '../../lib/contract/batch-limits.ts';
+import { paths } from '../shell/paths.ts';
+import { consoleTest } from '../testing/console-test.ts';
+import { choose, click, dialog, expectNoDialog, expectText, fill, find, press, submitButton, the, user } from '../testing/page.ts';
+
+const test = consoleTest();
+
+const source = the('textbox', /^Document/);
+const preview = the('list', /^Changes in/);
+const documentOf = (length: number): string => Array.from({ length }, (_, at) => `K${at}=new`).join('\n');
+
+test('a save is atomic up to the limit, and a larger one stays one change when a conflict interrupts it', async ({
+  as,
+  api,
+  namespace,
+}) => {
+  await api.fill(namespace, { other: 1 });
+  const tab = await as('editor', paths.namespace(namespace));
+  const writes: { readonly size: number; readonly changeKey: string | null }[] = [];
+  tab.intercept(/\/batch(?!.*dryRun)/, async (request) => {
+    const { operations } = JSON.parse(request.body!) as { operations: { key: string }[] };
+    writes.push({ size: operations.length, changeKey: request.headers.get('x-confman-change-key') });
+    if (writes.length === 2) await api.fill(namespace, { [operations[0]!.key]: 'theirs' });
+  });
+  await choose('More actions', /^Import/);
+  const text = await find(source);
+  await fill(text, documentOf(BATCH_OPERATIONS_MAX));
+  await expectText(dialog, 'Saved together, or not at all.');
+  await fill(text, documentOf(BATCH_OPERATIONS_MAX + 150));
+  await expectText(dialog, 'not atomic');
+  await click(submitButton);
+  await expectText(dialog, 'theirs → new');
+  await click(submitButton);
+  await expectNoDialog();
+  expect(writes.map(({ size }) => size)).toEqual([BATCH_OPERATIONS_MAX, 150, 150]);
+  expect([...new Set(writes.map(({ changeKey }) => changeKey))]).toEqual([expect.any(String)]);
+});
+
+test('an import masks an expanded secret, and warns where flattening escapes a schema', async ({ as, api, namespace }) => {
+  await api.fill(namespace, { name: 'shop' });
+  await api.client.policies.put(namespace, { schemas: [{ keys: 'db', schema: { type: 'object' } }] });
+  await as('editor', paths.namespace(namespace));
+  await choose('More actions', /^Import/);
+  await fill(source, 'DB_PASSWORD=hunter\nLOGIN=app/${DB_PASSWORD}\n');
+  await expectText(preview, 'LOGIN');
+  expect(preview()).not.toHaveTextContent('hunter');
+  await fill(source, 'db:\n  pool: 500\n');
+  await click(the('checkbox', /nested/i));
+  await expectText(preview, 'The schema for db does not cover flattened keys');
+});
+
+test('an import hides a changed secret until it is revealed, and an export says that it has secrets', async ({ as, api, namespace }) => {
+  await api.fill(namespace, { 'db/password': 'hunter-1' });
+  await as('editor', paths.namespace(namespace));
+  await choose('More actions', /^Import/);
+  await fill(source, 'db/password: hunter-2\n');
+  await expectText(preview, '••••');
+  expect(preview()).not.toHaveTextContent('hunter');
+  await press('Show the value of db/password', preview);
+  await expectText(preview, 'hunter-1 → hunter-2');
+  await user.keyboard('{Escape}');
+  await press('Discard input');
+  await choose('More actions', /^Export/);
+  await expectText(dialog, 'passwords and other secrets included');
+});

@@ -1,0 +1,10 @@
+import { expect, test } from 'vitest';
+import { errorOfResponse } from '../../../lib/client/errors.ts';
+import { problem } from '../../../lib/client/testing/scripted-server.ts';
+import { withoutRefusal } from '../../../lib/client/transport/write-outcome.ts';
+import { writeFailure } from './write-failure.ts';
+
+test('an unknown outcome names the refusal of another attempt', () => {
+  const refusal = errorOfResponse(403, JSON.stringify(problem('review-required', { detail: 'shop requires review' }).body), {});
+  expect(writeFailure(withoutRefusal(refusal))?.body).toMatch(/^The change may have been made\..* refused: shop requires review$/);
+});
