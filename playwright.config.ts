@@ -41,10 +41,10 @@ export default defineConfig<object, { readonly setup: object }>({
     screenshot: 'only-on-failure',
   },
   projects: [
-    // The daily path, on one cluster.
-    { name: 'quick', grep: QUICK, workers: 1, use: { setup: { nodes: 3 } } },
+    // A save on a lagging node, which needs a leader and one follower.
+    { name: 'quick', grep: QUICK, workers: 1, use: { setup: { nodes: 2 } } },
     // Holds, cuts and kills. A second worker would start a second cluster.
-    { name: 'failover', testDir: 'e2e/failover', grepInvert: QUICK, workers: 1, use: { setup: { nodes: 5, joining: 2 } } },
+    { name: 'failover', testDir: 'e2e/failover', grepInvert: QUICK, workers: 1, use: { setup: { nodes: 5, joining: 2, sso: true } } },
     // The pages, on one node per worker. It comes last, so that both workers share what is left of it.
     { name: 'console', testDir: 'e2e/console', grepInvert: QUICK },
   ].filter(({ name }) => chosenSuite() === 'all' || (name === 'quick') === (chosenSuite() === 'quick')),

@@ -18,10 +18,12 @@ const shared = { isolate: false };
 
 /** The longest files, which come first, so that no stage ends with one of them alone. Vitest orders the others by their size. */
 const FIRST = [
-  ['disk-space', 'one-bad-node', 'lagging/routes', 'lagging/read-replica', 'recover-during-moves', 'lagging/postgres'],
-  ['faults/external-log', 'faults/inheritance', 'faults/network', 'encryption/rotation', 'faults/upgrade', 'faults/snapshot'],
-  ['rollouts/failures', 'crashes-of-all', 'crashes-of-leader', 'faults/seeded', 'rollouts/credentials', 'faults/kill', 'faults/rollout'],
-  ['inheritance/model-seeds'],
+  ['disk-space', 'faults/upgrade', 'lagging/postgres', 'faults/external-log', 'upgrade-features', 'faults/one-bad-node', 'faults/no-space'],
+  // Two files that leave a cluster in the pool, and those that use one up. A worker's pool ends with a file of another project.
+  ['faults/leader', 'faults/backpressure', 'faults/moves', 'faults/restore', 'faults/rollout', 'shared-pipeline'],
+  ['faults/seeded', 'faults/kill', 'crashes-of-all', 'crashes-of-leader', 'full-batch', 'rollouts/credentials'],
+  ['inheritance/model'],
+  ['lagging-follower', 'lagging-read-replica', 'simulated/inheritance', 'simulated/membership', 'simulated/encryption'],
 ].flatMap((names) => names.map((name) => `/${name}.test.ts`));
 
 function placeOf({ moduleId }: TestSpecification): number {
@@ -36,10 +38,34 @@ class InOrder extends BaseSequencer {
   }
 }
 
+/** V8's defaults suit a long-lived process with idle cores. These save CPU time in test processes. Nodes get none. */
+const V8_FLAGS = [
+  // Nearly all objects of a test are dead when it ends. A small heap copies and marks them before that.
+  '--min-semi-space-size=64',
+  '--max-semi-space-size=64',
+  '--initial-old-space-size=512',
+  '--single-threaded-gc',
+  '--no-flush-bytecode',
+  // Most functions are not called often enough to repay their optimization. Later versions of V8 lack this flag.
+  ...(process.versions.node.startsWith('20.') ? ['--interrupt-budget=1000000'] : []),
+];
+
 const SOURCE_ONLY = ['**/node_modules/**', '**/dist/**', '**/.next/**'];
 /** Setups that build what is stale: everything, or only the server, for tests that need no pages. */
 const BUILT = { globalSetup: ['scripts/build-for-tests.ts'] };
 const SERVER_BUILT = { globalSetup: ['scripts/build-server-for-tests.ts'] };
+
+/** Pages in a DOM, with stand-ins for Next.js. React's production build is the one that ships, and renders several times as fast. */
+const IN_DOM = {
+  setupFiles: ['components/testing/dom.setup.ts'],
+  env: { NODE_ENV: 'production' },
+  alias: Object.fromEntries(
+    ['headers.ts', 'link.tsx', 'navigation.ts', 'server.ts'].map((file) => [
+      `next/${file.split('.')[0]}`,
+      `${import.meta.dirname}/components/testing/next/${file}`,
+    ]),
+  ),
+} satisfies Options;
 
 type Options = NonNullable<UserWorkspaceConfig['test']>;
 
@@ -51,20 +77,20 @@ function project(name: string, include: string[], { exclude = [], ...options }: 
 
 export default defineConfig({
   resolve: { alias: { '@': import.meta.dirname } },
+  // React's production build has no `jsxDEV`.
+  oxc: { jsx: { development: false } },
   test: {
     environment: 'node',
     // The bundles are ready for Node.js. To transform them again would double the time to load the CLI.
-    server: { deps: { external: [/\/dist\//] } },
+    server: { deps: { external: [/\/dist\/.*\.[cm]?js$/] } },
     // All stages import much the same modules: what one has compiled, the next ones take from there. Its names are hashes of the sources.
     experimental: { fsModuleCache: true, fsModuleCachePath: '.build/vitest' },
     pool: 'forks',
     maxWorkers: workers,
-    // Nearly all objects of a test are dead when it ends. In the few megabytes that V8 gives new ones at first, they are copied before: that
-    // takes a sixth of the simulation's time.
-    execArgv: ['--min-semi-space-size=64', '--max-semi-space-size=64'],
+    execArgv: V8_FLAGS,
     // A test that passes because it looked at nothing is not a test.
     expect: { requireAssertions: true, poll: { timeout: 60_000 } },
-    setupFiles: ['scripts/setup-waits.ts', 'scripts/setup-seed.ts'],
+    setupFiles: ['scripts/setup-waits.ts', 'testing/harness/setup-seed.ts'],
     allowOnly: false,
     restoreMocks: true,
     sequence: { sequencer: InOrder },
@@ -72,21 +98,30 @@ export default defineConfig({
     unstubGlobals: true,
     projects: [
       project('architecture', ['testing/architecture/**/*.test.ts'], shared),
-      project('unit', ['{lib,server,app,components,testing}/**/*.test.{ts,tsx}', 'scripts/**/*.test.ts'], {
+      project('unit', ['{lib,server,app,components,testing}/**/*.test.ts', 'scripts/**/*.test.ts'], {
         ...shared,
+        setupFiles: ['testing/harness/setup-client-timers.ts'],
         exclude: ['testing/architecture/**', 'server/cli/**', '**/*.api.test.ts', '**/*.sim.test.ts'],
       }),
+      project('components', ['components/**/*.test.tsx'], { ...shared, ...IN_DOM }),
       // Its tests run the bundle that is shipped.
       project('cli', ['server/cli/**/*.test.ts'], { ...shared, ...SERVER_BUILT }),
       // It runs at a low priority, beside other stages.
       project('sim', ['testing/sim/**/*.sim.test.ts'], { ...shared, testTimeout: 3_600_000 }),
+      // Each file has a simulated host of its own, which replaces globals and built-in modules.
+      project('simulated', ['e2e/simulated/**/*.test.ts'], {
+        globalSetup: ['testing/sim/host/bundle.ts'],
+        setupFiles: ['testing/sim/host/setup.ts'],
+        testTimeout: 3_600_000,
+        hookTimeout: 3_600_000,
+      }),
       project('api', ['{lib,server}/**/*.api.test.ts'], { ...shared, ...BUILT }),
       // The longest take a minute where nothing else runs.
       project('faults', ['e2e/faults/**/*.test.ts'], { ...shared, ...BUILT, testTimeout: 2 * HANGS_MS, hookTimeout: 2 * HANGS_MS }),
       // Rollouts to real programs, through outages of minutes.
-      project('rollouts', ['e2e/rollouts/*.test.ts'], { ...SERVER_BUILT, testTimeout: 2 * HANGS_MS }),
+      project('rollouts', ['e2e/rollouts/*.test.ts'], { ...shared, ...SERVER_BUILT, testTimeout: 2 * HANGS_MS }),
       // Encryption, rotation and purge through upgrades and crashes, on every kind of log.
-      project('encryption', ['e2e/encryption/*.test.ts'], { ...SERVER_BUILT, testTimeout: 2 * HANGS_MS }),
+      project('encryption', ['e2e/encryption/*.test.ts'], { ...shared, ...SERVER_BUILT, testTimeout: 2 * HANGS_MS }),
       // Packages come from the registry when nothing was installed on this machine before.
       project('packages', ['e2e/packages/*.test.ts'], { ...BUILT, hookTimeout: 600_000 }),
       // Trials with heavy outside programs, each by a command of its own.

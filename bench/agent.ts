@@ -1,4 +1,7 @@
-/** Measures the agent with 1,000 entries of 1 KB against a node, Consul and bare `node:http`: reads, memory and start. `npm run bench:agent`. */
+/**
+ * Measures the agent with 1,000 entries of 1 KB against a node, Consul and bare `node:http`: reads, memory and start. `npm run bench --
+ * agent`.
+ */
 import { type ChildProcess, execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';

@@ -1,6 +1,6 @@
 /**
- * `npm run bench:console` checks the console's budgets on a production build and a real cluster: the JavaScript that the first load of an
- * entry list needs, a table of 50 000 entries, the cost of a satisfied token for a page, and pages among thousands of services.
+ * `npm run bench -- console` checks the console's budgets on a production build and a real cluster: the JavaScript that the first load of
+ * an entry list needs, a table of 50 000 entries, the cost of a satisfied token for a page, and pages among thousands of services.
  */
 import { parseArgs } from 'node:util';
 import { gzipSync } from 'node:zlib';
@@ -8,7 +8,6 @@ import { type Browser, type Page, chromium } from '@playwright/test';
 import { paths } from '../components/shell/paths.ts';
 import { Cluster } from '../e2e/support/cluster.ts';
 import { type ConfmanClient, createClient } from '../lib/client/create-client.ts';
-import { ensureBuilt, PARTS } from '../scripts/build.mjs';
 import { systemChromium } from '../scripts/browser.mjs';
 import { spreadOf } from './stats.ts';
 import { measureScale } from './parts/console-scale.ts';
@@ -161,7 +160,6 @@ const sizes = services
 if (!sizes.every((size) => Number.isInteger(size) && size >= 50)) throw new Error('--services takes numbers from 50, such as 50,500');
 if (only !== undefined && only !== 'entries' && only !== 'services') throw new Error('--only takes entries or services');
 
-await ensureBuilt(PARTS);
 const executablePath = systemChromium();
 const browser = await chromium.launch({ args: ['--no-sandbox'], ...(executablePath === null ? {} : { executablePath }) });
 try {

@@ -1,4 +1,4 @@
-/** Measures what a frozen first endpoint adds to a command of the CLI, and to one of etcdctl. `npm run bench:frozen-endpoint`. */
+/** Measures what a frozen first endpoint adds to a command of the CLI, and to one of etcdctl. `npm run bench -- frozen-endpoint`. */
 import { execFile } from 'node:child_process';
 import { dirname, join } from 'node:path';
 import { type CliResult, confman } from '../e2e/cluster/cli.ts';

@@ -1,10 +1,10 @@
 /** `npm run bench` measures Confman on this machine as ratios to other programs on it. See docs/reference/benchmarks.md. */
-import { execFileSync } from 'node:child_process';
 import { join, resolve } from 'node:path';
+import { build } from './build.ts';
 import { expectFleet, measureFleet } from './fleet/fleet.ts';
 import { findGenerator } from './load/generator.ts';
 import { describeMachine } from './machine.ts';
-import { FLEET_PARTS, type Options, parseOptions, type Part, USAGE, UsageError, WORKLOAD_PARTS } from './options.ts';
+import { FLEET_PARTS, parseOptions, type Part, USAGE, UsageError, WORKLOAD_PARTS } from './options.ts';
 import { expectAddedWait, measureAddedWait } from './parts/added-wait.ts';
 import { measureCatchUp } from './parts/catch-up.ts';
 import { expectBlockingQueries, measureBlockingQueries } from './parts/blocking-queries.ts';
@@ -31,14 +31,6 @@ const WEB_PARTS: readonly Part[] = ['http-overhead', 'lateness'];
 
 /** Parts that etcd is a subject of. */
 const ETCD_PARTS: readonly Part[] = [...WORKLOAD_PARTS, ...FLEET_PARTS, 'inserts'];
-
-function build(options: Options): void {
-  const web = options.only.some((part) => WEB_PARTS.includes(part));
-  execFileSync(process.execPath, [join('scripts', 'build.mjs'), ...(web ? [] : ['--only', 'server'])], {
-    cwd: ROOT,
-    stdio: ['ignore', 2, 2],
-  });
-}
 
 function expected<T>(result: T | null, expect: (result: T) => readonly Expectation[]): readonly Expectation[] {
   return result === null ? [] : expect(result);
@@ -107,7 +99,7 @@ async function measure(context: Context): Promise<Report> {
 
 async function run(argv: readonly string[]): Promise<void> {
   const options = parseOptions(argv);
-  if (options.checkout === null) build(options);
+  if (options.checkout === null) build(options.only.some((part) => WEB_PARTS.includes(part)) ? 'all' : 'server');
   const processes = new Processes();
   const end = (): void => {
     void processes.end().then(() => process.exit(130));

@@ -69,6 +69,7 @@ export interface Options {
 }
 
 export const USAGE = `usage: npm run bench -- [options]
+       npm run bench -- NAME [options]    another benchmark; bench/README.md lists them
 
   --only PARTS     separated by commas; bench/README.md describes them
                    by default: ${WORKLOAD_PARTS.join(', ')},

@@ -1,4 +1,6 @@
-/** Measures nodes in another region, behind the proxies of `PeerNetwork`. `npm run bench:regions -- [latency] [partition] [external-log]`. */
+/**
+ * Measures nodes in another region, behind the proxies of `PeerNetwork`. `npm run bench -- regions [latency] [partition] [external-log]`.
+ */
 import { randomBytes } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import { confman } from '../e2e/cluster/cli.ts';

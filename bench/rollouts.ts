@@ -1,4 +1,7 @@
-/** Measures rollouts to 1,000 and 10,000 instances on three real nodes: time to roll back, memory and log entries. `npm run bench:rollouts`. */
+/**
+ * Measures rollouts to 1,000 and 10,000 instances on three real nodes: time to roll back, memory and log entries. `npm run bench --
+ * rollouts`.
+ */
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { type Socket, connect } from 'node:net';

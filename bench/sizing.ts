@@ -1,4 +1,4 @@
-/** Measures what one node needs at a steady load, with TLS, the console and real clients. `npm run bench:sizing`. */
+/** Measures what one node needs at a steady load, with TLS, the console and real clients. `npm run bench -- sizing`. */
 import { execFileSync } from 'node:child_process';
 import { randomBytes, randomInt } from 'node:crypto';
 import { RealCluster } from '../e2e/cluster/cluster.ts';

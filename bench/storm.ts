@@ -9,7 +9,7 @@ import { UsageError, whole } from './options.ts';
 import { Processes } from './processes.ts';
 import { measureStorm, OUTAGES } from './storm/scenario.ts';
 
-const USAGE = `usage: npm run bench:storm -- [options]
+const USAGE = `usage: npm run bench -- storm [options]
 
   --only OUTAGES   separated by commas (restart,freeze,death)
   --keys TYPES     of the nodes' certificates (rsa,ecdsa)

@@ -12,7 +12,7 @@ import { signalGroup } from './process-group.mjs';
 
 /**
  * @typedef {object} Check
- * @property {string} name for `--only` and its files
+ * @property {string} name for the command line and its files
  * @property {string} command a line for the shell
  * @property {readonly Prerequisite[]} [needs]
  * @property {number} [minutesMax] a check that takes longer hangs: it is ended and has failed
@@ -139,10 +139,15 @@ function rowOf(name, attempts) {
  */
 function choiceOf(checks, args) {
   try {
-    const { only, retry } = parseArgs({ args, options: { only: { type: 'string' }, retry: { type: 'boolean', default: false } } }).values;
-    const names = new Set(only?.split(',') ?? checks.map(({ name }) => name));
+    const { values, positionals } = parseArgs({
+      args,
+      allowPositionals: true,
+      options: { only: { type: 'string' }, retry: { type: 'boolean' } },
+    });
+    const named = [...positionals, ...(values.only?.split(',') ?? [])];
+    const names = new Set(named.length > 0 ? named : checks.map(({ name }) => name));
     const chosen = checks.filter(({ name }) => names.has(name));
-    return chosen.length === names.size ? { chosen, retry } : null;
+    return chosen.length === names.size ? { chosen, retry: values.retry === true } : null;
   } catch {
     return null;
   }
@@ -156,7 +161,7 @@ function choiceOf(checks, args) {
 export async function runRelease(checks, { root, args, prepare }) {
   const choice = choiceOf(checks, args);
   if (choice === null) {
-    console.error(`usage: npm run test:release -- [--only CHECK,CHECK] [--retry]\nchecks: ${checks.map(({ name }) => name).join(', ')}`);
+    console.error(`usage: npm run test:release -- [CHECK…] [--retry]\nchecks: ${checks.map(({ name }) => name).join(', ')}`);
     return 2;
   }
   const commit = commitOf(root);

@@ -67,7 +67,12 @@ test('keeps the results of a commit, and shows a failure that was retried', asyn
   expect(await release(swapped, '--retry')).toEqual([0, 'a passed', 'b passed attempts: failed, passed']);
   git('commit', '--allow-empty', '-qm', 'second');
   expect(await release(swapped, '--only', 'a')).toEqual([1, 'a failed ended with 1']);
-  expect(await release(swapped, '--only', 'b,typo')).toEqual([2]);
+  expect(await release(swapped, 'b')).toEqual([0, 'b passed']);
+  for (const args of [
+    ['b', 'typo'],
+    ['--only', 'b,typo'],
+  ])
+    expect(await release(swapped, ...args)).toEqual([2]);
 });
 
 test('a tree that is or becomes dirty does not count for the commit', async () => {

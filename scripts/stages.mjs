@@ -1,4 +1,4 @@
-// The stages of each suite. The cheap ones come first.
+// The stages of each suite, in the order in which they begin.
 
 /**
  * @typedef {object} Stage
@@ -21,7 +21,7 @@ const vitest = (name, title, needs) => ({ name, title, kind: 'vitest', command: 
 /** @type {(name: string, title: string, ...command: string[]) => Stage} */
 const check = (name, title, ...command) => ({ name, title, kind: 'check', command, needs: 'packages' });
 
-/** The build, needed by the stages that start nodes. The stages between it and the first of those run while it is made. */
+/** The build, needed by the stages that start nodes. It begins first, and the stages before the first of those run meanwhile. */
 export const BUILD = check('build', 'build', 'node', 'scripts/build.mjs');
 
 /** Static analysis, which takes minutes. */
@@ -41,7 +41,10 @@ const CHECKS = [
 
 /** @type {Stage} */
 const SIM = { ...vitest('sim', 'simulation', 'installation'), beside: 'computes' };
+/** With the whole nodes on the simulated host. @type {Stage} */
+const LONG_SIM = { ...SIM, projects: ['sim', 'simulated'] };
 const UNIT = vitest('unit', 'unit tests', 'installation');
+const COMPONENTS = vitest('components', 'components', 'installation');
 const CLI = vitest('cli', 'command line', 'build');
 /** No other stage with nodes runs beside it at night, when it packs the product and so writes to dist/. */
 const PACKAGES = vitest('packages', 'packages and manual', 'build');
@@ -52,13 +55,22 @@ const PROCESSES = {
   workers: 5,
 };
 /** @type {Stage} */
-const BROWSER = { name: 'browser', title: 'browser', kind: 'playwright', command: ['playwright', 'test'], needs: 'build' };
+const BROWSER = {
+  name: 'browser',
+  title: 'browser',
+  kind: 'playwright',
+  command: ['playwright', 'test'],
+  needs: 'build',
+  beside: 'waits',
+  ports: 6,
+};
 
-const LONG = [SIM, UNIT, CLI, PACKAGES, PROCESSES, BROWSER];
+/** The browser begins early, so that most of it runs beside tests that a busy machine cannot disturb. */
+const LONG = [PACKAGES, BROWSER, UNIT, COMPONENTS, CLI, PROCESSES];
 
 /** @type {Readonly<Record<import('./suites.mjs').Suite, readonly Stage[]>>} */
 export const STAGES = {
-  quick: [...CHECKS, SIM, UNIT, CLI, { ...BROWSER, beside: 'waits', ports: 6 }, { ...PROCESSES, projects: ['faults', 'packages'] }],
-  long: [...ANALYSIS, BUILD, ...LONG],
-  all: [...ANALYSIS, ...CHECKS, ...LONG],
+  quick: [...CHECKS, SIM, UNIT, CLI, BROWSER, { ...PROCESSES, projects: ['faults', 'packages'] }],
+  long: [LONG_SIM, BUILD, ...ANALYSIS, ...LONG],
+  all: [LONG_SIM, ...ANALYSIS, ...CHECKS, ...LONG],
 };

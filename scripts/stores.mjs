@@ -40,7 +40,7 @@ export const ETCD = {
   advice: 'install the package `etcd-server`',
 };
 
-/** Lines on which `npm run test:stores` runs these tests. `docs/operating/external-log.md` names them. */
+/** Lines on which `npm run test:release -- stores` runs these tests. `docs/operating/external-log.md` names them. */
 export const TESTED = {
   /** Versions of conda-forge. */
   postgresql: { 14: '14.23', 15: '15.18', 16: '16.14', 17: POSTGRES.version, 18: '18.6' },

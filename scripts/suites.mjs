@@ -7,18 +7,15 @@
 export const QUICK = {
   unit: [
     ...['changes', 'client', 'contract'].map((folder) => `lib/${folder}/**/*.test.ts`),
-    ...['auth', 'clock', 'consistency', 'http', 'log', 'raft', 'replica', 'services', 'shards', 'state'].map(
+    ...['auth', 'clock', 'consistency', 'features', 'http', 'log', 'raft', 'replica', 'services', 'shards', 'state'].map(
       (folder) => `server/${folder}/**/*.test.ts`,
     ),
-    'server/features/*.test.ts',
-    // These five features take as long as all other unit tests here.
-    'server/features/!(audit|identity|inheritance|rollouts|shards)/**/*.test.ts',
     'scripts/suites.test.ts',
     'server/libraries/config/settings-doc.test.ts',
   ],
   cli: ['server/cli/commands/applications/applications.test.ts', 'server/cli/help/reference.test.ts'],
   sim: ['testing/sim/determinism.sim.test.ts', 'testing/sim/quick-seeds.sim.test.ts'],
-  faults: ['tokens', 'leader', 'moves'].map((name) => `e2e/faults/${name}.test.ts`),
+  faults: ['e2e/faults/tokens.test.ts'],
   packages: ['e2e/packages/manual.test.ts'],
 };
 
@@ -26,11 +23,15 @@ export const QUICK = {
 export const NIGHTLY = {
   'testing/sim/mutations.sim.test.ts': 'it tests the checkers, not the product',
   'testing/sim/rollouts/mutants.sim.test.ts': 'it tests the checkers, not the product',
-  'e2e/rollouts/upgrade.test.ts': 'it builds and upgrades a release; the API tests of permits send its requests',
+  'e2e/encryption/stores.test.ts': 'it repeats e2e/simulated/encryption.test.ts on PostgreSQL and etcd',
+  'e2e/rollouts/upgrade.test.ts': 'it builds and upgrades a release; the API tests of permits and of the queue cover its cases',
+  'e2e/faults/external-log-inheritance.test.ts': 'it repeats e2e/simulated/inheritance.test.ts on PostgreSQL',
+  'e2e/faults/external-log-agent-routes.test.ts': 'the same, for the routes of the agent',
   'e2e/faults/status-advice.test.ts': 'it starts five clusters to follow the advice of the status',
   'e2e/faults/status-advice-changes.test.ts': 'the same, for changes of members and versions',
   'e2e/faults/status-warnings.test.ts': 'the same, for warnings',
-  'e2e/failover/lagging-journey.spec.ts': 'the tutorial on a lagging node; held-follower and acknowledged-steps test that promise',
+  'e2e/failover/lagging-journey.spec.ts':
+    'the tutorial on a lagging node; held-follower and components/shell/lagging-node test that promise',
   'e2e/failover/shared-values.spec.ts': 'it combines sharing with a second group and lag, on its own cluster',
   'e2e/failover/demo.spec.ts': 'the demo data; other files test its reviews and rollouts',
   'e2e/console/activity-accessibility.spec.ts': 'layout and axe on the pages of history and audit',

@@ -18,6 +18,15 @@ import { stripVTControlCharacters } from 'node:util';
  * @property {number} [ms]
  */
 
+/**
+ * @param {string} text what `reporter.mjs` has written. Its last line is empty, or was cut off by a kill
+ * @returns {TestEvent[]}
+ */
+export function parseEvents(text) {
+  const lines = text.split('\n').slice(0, -1);
+  return lines.map((line) => /** @type {TestEvent} */ (JSON.parse(line)));
+}
+
 /** Most failed tests that are named at the end of a stage. Its output has all of them. */
 const NAMED_MAX = 20;
 

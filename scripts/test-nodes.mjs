@@ -1,5 +1,5 @@
-// `npm run test:nodes [-- 22 24]` runs the main parts of the suite on other versions of Node.js, one after the other. Without a list, it
-// uses all supported lines except that of the running version.
+// `node scripts/test-nodes.mjs [22 24]` runs the main parts of the suite on other versions of Node.js, one after the other. Without a list,
+// it uses all supported lines except that of the running version.
 
 import { spawnSync } from 'node:child_process';
 import { delimiter, dirname, join } from 'node:path';
@@ -30,7 +30,7 @@ try {
   const requested = process.argv.slice(2).map(Number);
   const lines = requested.length > 0 ? LINES.filter((line) => requested.includes(line)) : OTHER_LINES;
   if (requested.length > 0 && lines.length < requested.length)
-    throw new SetupError(`usage: npm run test:nodes [-- LINE…]; the lines are ${LINES.join(', ')}`);
+    throw new SetupError(`usage: node scripts/test-nodes.mjs [LINE…]; the lines are ${LINES.join(', ')}`);
   await ensureBuilt(PARTS);
   const failed = [];
   for (const line of lines) if (!(await passesOn(line))) failed.push(line);

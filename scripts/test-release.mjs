@@ -27,6 +27,7 @@ const pythonConsul = probe('python3-consul', '/usr/bin/python3', '-c', 'import c
 // The seeds lie beyond those of the suites. They are fixed, so that a new commit does not escape one that fails.
 const SIM = 'npm run sim -- --from 100001';
 const FAULTS = 'npm run faults -- --from 101 --runs 10';
+const TRIALS = 'npx vitest run --project trials';
 
 /** @type {readonly import('./release-runner.mjs').Check[]} */
 const CHECKS = [
@@ -37,6 +38,7 @@ const CHECKS = [
   { name: 'sim-read-replicas', command: `${SIM} --seeds 200 --read-replicas` },
   { name: 'sim-log-honest', command: `${SIM} --seeds 200 --external-log honest` },
   { name: 'sim-log-losses', command: `${SIM} --seeds 200 --external-log losses` },
+  { name: 'sim-log-moves', command: `${SIM} --seeds 200 --external-log moves` },
   { name: 'sim-log-wrong-states', command: `${SIM} --seeds 200 --external-log wrong-states` },
   { name: 'sim-rollouts', command: `${SIM} --seeds 500 --rollouts` },
   { name: 'sim-holds', command: 'npm run sim -- --from 10100001 --seeds 200 --rollouts' },
@@ -50,23 +52,30 @@ const CHECKS = [
   { name: 'faults-mistakes', command: 'npm run faults -- --mistakes --seconds 12' },
   { name: 'all-faults', command: 'npm test -- --suite all --only faults', needs: [postgres, etcd, userNamespaces] },
   { name: 'all-rollouts', command: 'npm test -- --suite all --only rollouts', needs: [postgres] },
-  { name: 'all-sim', command: 'npm test -- --suite all --only sim' },
+  { name: 'all-sim', command: 'CONFMAN_SEED_DATE=2027-01-01 npm test -- --suite all --only sim' },
   { name: 'all-packages', command: 'npm test -- --suite all --only packages' },
   { name: 'all-browser', command: 'npm test -- --suite all --only browser' },
-  { name: 'encryption', command: 'npm run test:encryption', needs: [postgres, etcd] },
-  { name: 'nodes', command: 'npm run test:nodes', needs: [postgres, etcd, ...OTHER_LINES.map(node), ...Object.values(PARSERS).map(tool)] },
-  { name: 'stores', command: 'npm run test:stores', needs: [root, ...commands('micromamba', 'debootstrap')] },
-  { name: 'install', command: 'npm run test:install', needs: [node(24)] },
-  { name: 'upgrade', command: 'npm run test:upgrade' },
-  { name: 'image', command: 'npm run test:image', needs: [root, ...commands('buildah', 'debootstrap')] },
-  { name: 'kubernetes', command: 'npm run test:kubernetes', needs: [postgres, etcd, ...commands('micromamba')] },
+  { name: 'encryption', command: 'npx vitest run --project encryption --project simulated encryption', needs: [postgres, etcd] },
+  {
+    name: 'nodes',
+    command: 'node scripts/test-nodes.mjs',
+    needs: [postgres, etcd, ...OTHER_LINES.map(node), ...Object.values(PARSERS).map(tool)],
+  },
+  { name: 'stores', command: 'node scripts/test-stores.mjs', needs: [root, ...commands('micromamba', 'debootstrap')] },
+  { name: 'postgres-moves', command: `${TRIALS} postgres-moves`, needs: [postgres, ...commands('micromamba')] },
+  { name: 'install', command: `${TRIALS} install`, needs: [node(24)] },
+  { name: 'upgrade', command: `${TRIALS} upgrade` },
+  { name: 'image', command: `${TRIALS} image`, needs: [root, ...commands('buildah', 'debootstrap')] },
+  { name: 'kubernetes', command: `${TRIALS} kubernetes`, needs: [postgres, etcd, ...commands('micromamba')] },
   {
     name: 'agent',
-    command: 'npm run test:agent',
+    command: `${TRIALS} agent`,
     needs: [root, pythonConsul, ...commands('micromamba', 'java', 'curl', 'patchelf', 'tini', 'musl-gcc')],
   },
-  { name: 'tools', command: 'npm run test:tools', needs: [postgres, userNamespaces, ...commands('micromamba')] },
-  { name: 'proxies', command: 'npm run test:proxies', needs: commands('apt-get', 'dpkg-deb') },
+  { name: 'tools', command: `${TRIALS} tools`, needs: [postgres, userNamespaces, ...commands('micromamba')] },
+  { name: 'opentofu', command: `${TRIALS} opentofu`, needs: commands('micromamba') },
+  { name: 'sso', command: `${TRIALS} sso`, needs: commands('apt-get', 'dpkg-deb') },
+  { name: 'proxies', command: `${TRIALS} proxies`, needs: commands('apt-get', 'dpkg-deb') },
   { name: 'soak-raft', command: 'npm run soak -- raft', needs: [linux] },
   { name: 'soak-postgres', command: 'npm run soak -- postgres', needs: [linux, postgres] },
   { name: 'soak-etcd', command: 'npm run soak -- etcd', needs: [linux, etcd] },

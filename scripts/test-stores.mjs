@@ -1,5 +1,5 @@
-// `npm run test:stores [-- 17 18]` runs the tests of a log in a store on the tested lines of PostgreSQL, one after the other, and each with
-// one of those of etcd. This needs micromamba, and for etcd root and Debian's `debootstrap`.
+// `node scripts/test-stores.mjs [17 18]` runs the tests of a log in a store on the tested lines of PostgreSQL, one after the other, and
+// each with one of those of etcd. This needs micromamba, and for etcd root and Debian's `debootstrap`.
 
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
@@ -71,7 +71,7 @@ try {
   const lines = Object.keys(TESTED.postgresql);
   const requested = process.argv.slice(2);
   if (requested.some((line) => !lines.includes(line)))
-    throw new SetupError(`usage: npm run test:stores [-- LINE…]; the lines of PostgreSQL are ${lines.join(', ')}`);
+    throw new SetupError(`usage: node scripts/test-stores.mjs [LINE…]; the lines of PostgreSQL are ${lines.join(', ')}`);
   const etcds = [await fromConda(ETCD, TESTED.etcd['3.4']), etcdOfDebian(TESTED.etcd['3.5'])];
   await ensureBuilt(PARTS);
   const failed = [];

@@ -3,30 +3,31 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, closeSync, existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { constants, setPriority } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 
 import { NOT_RUN } from './audit.mjs';
 import { ensureChromium } from './browser.mjs';
-import { checkNode, ensureInstalled, ensurePackages, isInstalled as isCompiled, ROOT, SetupError, WORK_DIR } from './install.mjs';
+import { checkNode, ensureInstalled, ensurePackages, isInstalled as isCompiled, ROOT, SetupError } from './install.mjs';
 import { ANALYSIS, BUILD, STAGES } from './stages.mjs';
+import { watchNodeStarts } from './node-starts.mjs';
 import { ensureParsers } from './parsers.mjs';
 import { signalGroup } from './process-group.mjs';
 import { ensureStores } from './stores.mjs';
 import { chosenSuite } from './suites.mjs';
-import { closingLine, failSkipped, reconcile, tallyEvents } from './tally.mjs';
+import { closingLine, failSkipped, parseEvents, reconcile, tallyEvents } from './tally.mjs';
+import { REPORTS } from './timings.mjs';
 
 /** @typedef {import('./stages.mjs').Stage} Stage */
 /** @typedef {import('./tally.mjs').Tally} Tally */
 /** @typedef {{ title: string, seconds: number, tally: Tally }} Outcome */
 
-const REPORTS = join(WORK_DIR, 'reports');
 const REPORTER = join(ROOT, 'scripts', 'reporter.mjs');
 
 /** Time after which a run hangs. `.ci/run` gives its two suites one deadline, in CONFMAN_TEST_DEADLINE. */
-const MINUTES_MAX = { quick: 75, long: 75, all: 240 };
+const MINUTES_MAX = { quick: 30, long: 65, all: 240 };
 /** Aborted at the deadline. */
 const deadline = new AbortController();
 
@@ -34,6 +35,9 @@ const deadline = new AbortController();
 const PASSED = { passed: 1, failed: 0, skipped: 0, notes: [] };
 /** @param {string} note @returns {Tally} */
 const failed = (note) => ({ passed: 0, failed: 1, skipped: 0, notes: [note] });
+
+/** @type {(stage: Stage, extension: 'jsonl' | 'log' | 'nodes') => string} */
+const reportOf = ({ name }, extension) => join(REPORTS, `${chosenSuite()}-${name}.${extension}`);
 
 /** Process groups of running stages: each is ended with the runner. @type {Set<number>} */
 const groups = new Set();
@@ -60,7 +64,7 @@ let isCompiling = false;
  * @param {number | 'inherit'} output
  * @returns {Promise<number | string>} exit status, or what ended it
  */
-async function run([program = '', ...args], env, { beside: mode }, output) {
+async function run([program = '', ...args], env, stage, output) {
   const path = program === 'node' ? process.execPath : join(ROOT, 'node_modules', '.bin', program);
   // A group of its own, so that a stage that hangs is ended with all the nodes it has started.
   const child = spawn(path, args, { cwd: ROOT, stdio: ['ignore', output, output], detached: true, env: { ...process.env, ...env } });
@@ -71,12 +75,15 @@ async function run([program = '', ...args], env, { beside: mode }, output) {
   }
   groups.add(group);
   // CPU-bound background stages get the lowest priority.
-  if (mode === 'computes' && output !== 'inherit') prioritize(group, constants.priority.PRIORITY_LOW);
+  if (stage.beside === 'computes' && output !== 'inherit') prioritize(group, constants.priority.PRIORITY_LOW);
   else if (isCompiling && output === 'inherit') prioritize(group, constants.priority.PRIORITY_BELOW_NORMAL);
+  writeFileSync(reportOf(stage, 'nodes'), '');
+  const endWatch = watchNodeStarts(group, (pid) => appendFileSync(reportOf(stage, 'nodes'), `${pid}\n`));
   try {
     const [status, signal] = /** @type {[number | null, string | null]} */ (await once(child, 'exit'));
     return deadline.signal.aborted ? 'the deadline' : (status ?? signal ?? 'no status');
   } finally {
+    endWatch();
     signalGroup(group, 'SIGKILL');
     groups.delete(group);
   }
@@ -90,9 +97,7 @@ let isStrict = false;
  * @param {number | string} exitStatus
  */
 function tallyOf(file, exitStatus) {
-  // The last line is empty, or was cut off by a kill.
-  const lines = readFileSync(file, 'utf8').split('\n').slice(0, -1);
-  const tally = reconcile(tallyEvents(lines.map((line) => /** @type {import('./tally.mjs').TestEvent} */ (JSON.parse(line)))), exitStatus);
+  const tally = reconcile(tallyEvents(parseEvents(readFileSync(file, 'utf8'))), exitStatus);
   return isStrict ? failSkipped(tally) : tally;
 }
 
@@ -103,7 +108,7 @@ function tallyOf(file, exitStatus) {
  */
 async function runStage(stage, output) {
   if (deadline.signal.aborted) return failed('not run before the deadline');
-  const file = join(REPORTS, `${chosenSuite()}-${stage.name}.jsonl`);
+  const file = reportOf(stage, 'jsonl');
   const ports = output === 'inherit' || stage.ports === undefined ? {} : { TEST_PORTS: String(stage.ports) };
   const env = { CONFMAN_BUILD: 'none', CONFMAN_TEST_EVENTS: file, ...ports };
   writeFileSync(file, '');
@@ -160,18 +165,22 @@ async function runAndPrint(title, work) {
 /**
  * Runs a stage beside those after it, and buffers its output until it is awaited.
  * @param {Stage} stage
- * @returns {() => Promise<Outcome>} waits for its end
+ * @param {Promise<string | null>} obstacle the stage begins when this resolves to null; otherwise it says why the stage cannot run
+ * @returns {{ ended: Promise<Outcome>, print: () => Promise<Outcome> }}
  */
-function startInBackground(stage) {
-  const file = join(REPORTS, `${chosenSuite()}-${stage.name}.log`);
+function startInBackground(stage, obstacle) {
+  const file = reportOf(stage, 'log');
   const output = openSync(file, 'w');
-  const ended = timed(stage.title, () => runStage(stage, output)).finally(() => closeSync(output));
-  return async () => {
+  const ended = obstacle
+    .then(async (reason) => timed(stage.title, async () => (reason === null ? runStage(stage, output) : failed(reason))))
+    .finally(() => closeSync(output));
+  const print = async () => {
     console.log(`\n── ${stage.title}, begun beside the stages above`);
     const outcome = await ended;
     console.log(`${readFileSync(file, 'utf8')}${describe(outcome)}`);
     return outcome;
   };
+  return { ended, print };
 }
 
 /** @param {Outcome} outcome */
@@ -223,53 +232,52 @@ const installed = async (installation) =>
   Promise.race([installation.then(() => PASSED), once(deadline.signal, 'abort').then(() => failed('it ended with the deadline'))]);
 
 /**
+ * Says why a stage cannot run after the steps that it needs.
+ * @param {(Promise<Outcome> | undefined)[]} steps
+ */
+async function obstacleAfter(...steps) {
+  for (const step of steps) {
+    const outcome = await step;
+    if (outcome !== undefined && outcome.tally.failed > 0) return `not run, because of a failure in: ${outcome.title}`;
+  }
+  return null;
+}
+
+/**
  * @param {readonly Stage[]} stages
  * @returns {Promise<Outcome[]>}
  */
 async function runAll(stages) {
-  // npm waits for the network for much of its time.
-  const packages = await runAndPrint('installation', async () =>
-    installed(Promise.all([ensurePackages(), ...(chosenSuite() === 'quick' ? [] : [ensureStores(), ensureParsers()])])),
-  );
+  // Downloads mostly wait for the network, so only the stages that need the programs wait for them.
+  const programs =
+    chosenSuite() === 'quick' ? undefined : timed('other programs', async () => installed(Promise.all([ensureStores(), ensureParsers()])));
+  const packages = await runAndPrint('installation', async () => installed(ensurePackages()));
   if (packages.tally.failed > 0) return [packages];
 
-  const outcomes = [packages];
-  /** Ends of the stages that run beside others. @type {(() => Promise<Outcome>)[]} */
-  const background = [];
   // SQLite is compiled on one processor while the other does what can be done without it.
   isCompiling = !isCompiled();
   const compilation = timed('compiled packages', async () => installed(ensureInstalled())).finally(() => {
     isCompiling = false;
   });
-  let isInstalled = false;
-  /** @type {(() => Promise<Outcome>) | null} */
-  let building = null;
-  let isBuilt = true;
-  for (const stage of stages) {
-    if (!isInstalled && stage.needs !== 'packages') {
-      const installation = await compilation;
-      outcomes.push(installation);
-      console.log(`\n${describe(installation)}`);
-      if (installation.tally.failed > 0) return [...outcomes, ...(building === null ? [] : [await building()])];
-      isInstalled = true;
+  const build = stages.includes(BUILD) ? startInBackground(BUILD, obstacleAfter()) : undefined;
+  const obstacles = {
+    packages: obstacleAfter(),
+    installation: obstacleAfter(compilation, programs),
+    build: obstacleAfter(compilation, programs, build?.ended),
+  };
+
+  const outcomes = [];
+  const background = build === undefined ? [] : [build];
+  for (const stage of stages.filter((each) => each !== BUILD)) {
+    if (stage.beside !== undefined && stage !== stages.at(-1)) {
+      background.push(startInBackground(stage, obstacles[stage.needs]));
+      continue;
     }
-    if (stage.needs === 'build' && building !== null) {
-      const build = await building();
-      building = null;
-      isBuilt = build.tally.failed === 0;
-      outcomes.push(build);
-    }
-    const runnable = isBuilt || stage.needs !== 'build';
-    if (stage === BUILD) building = startInBackground(stage);
-    else if (stage.beside !== undefined && runnable && stage !== stages.at(-1)) background.push(startInBackground(stage));
-    else
-      outcomes.push(
-        await runAndPrint(stage.title, async () => (runnable ? runStage(stage, 'inherit') : failed('not run, because the build failed'))),
-      );
+    const reason = await obstacles[stage.needs];
+    outcomes.push(await runAndPrint(stage.title, async () => (reason === null ? runStage(stage, 'inherit') : failed(reason))));
   }
-  if (!isInstalled) outcomes.push(await compilation);
-  for (const end of [...(building === null ? [] : [building]), ...background]) outcomes.push(await end());
-  return outcomes;
+  for (const { print } of background) outcomes.push(await print());
+  return [packages, await compilation, ...(programs === undefined ? [] : [await programs]), ...outcomes];
 }
 
 for (const signal of /** @type {const} */ (['SIGINT', 'SIGTERM', 'SIGHUP'])) {

@@ -111,23 +111,27 @@ export const debian = (name, folder = 'usr/bin') =>
   hasCommands('apt-get', 'dpkg-deb') ? [async (_tool, home) => unpackFromDebian(['download', name], folder, home)] : [];
 
 /**
- * Returns the Debian installer for a program that needs libraries which this machine may lack. They are unpacked beside it, and a script
- * takes the program's place to name their folder.
- * @param {string} name
+ * Returns the Debian installer for a program that needs libraries or Perl modules which this machine may lack. They are unpacked beside it,
+ * and a script takes the program's place to name their folders.
+ * @param {string | readonly string[]} names
  * @param {string} folder
+ * @param {{ withRecommends?: boolean }} [options]
  * @returns {readonly Way[]}
  */
-export function debianWithLibraries(name, folder) {
+export function debianWithLibraries(names, folder, { withRecommends = false } = {}) {
   /** @type {Way} */
   const installer = async ({ program }, home) => {
     const options = ['-o', `Dir::Cache::archives=${home}`, '-o', 'Debug::NoLocking=true'];
-    const request = [...options, 'install', '--download-only', '--reinstall', '--no-install-recommends', name];
+    const recommends = withRecommends ? '--install-recommends' : '--no-install-recommends';
+    const request = [...options, 'install', '--download-only', '--reinstall', recommends, ...[names].flat()];
     const programs = await unpackFromDebian(request, folder, home);
     if (programs === null) return null;
     const path = join(programs, program);
     renameSync(path, `${path}.real`);
-    const libraries = `$(echo "${join(home, 'root')}"/usr/lib/*-linux-gnu*)`;
-    writeFileSync(path, `#!/bin/sh\nLD_LIBRARY_PATH=${libraries} exec "${path}.real" "$@"\n`, { mode: 0o755 });
+    const usr = `"${join(home, 'root', 'usr')}"`;
+    const libraries = `LD_LIBRARY_PATH=$(echo ${usr}/lib/*-linux-gnu*)`;
+    const modules = `PERL5LIB=${usr}/share/perl5:$(echo ${usr}/lib/*-linux-gnu*/perl5/*)`;
+    writeFileSync(path, `#!/bin/sh\n${libraries} ${modules} exec "${path}.real" "$@"\n`, { mode: 0o755 });
     return programs;
   };
   return hasCommands('apt-get', 'dpkg-deb') ? [installer] : [];

@@ -60,7 +60,7 @@ jobs:
         # The nightly tests pack the product for all versions, which only the oldest can do.
         node: ${{ fromJSON(github.event_name == 'schedule' && '["oldest"]' || '["oldest", "image"]') }}
     # Above the runner's own deadlines, at which it prints its results.
-    timeout-minutes: ${{ github.event_name == 'schedule' && 250 || 95 }}
+    timeout-minutes: ${{ github.event_name == 'schedule' && 250 || 85 }}
     steps:
       - uses: actions/checkout@v4
         with:
@@ -84,3 +84,10 @@ jobs:
         run: .ci/run
       - if: github.event_name == 'schedule'
         run: npm test -- --suite all --strict
+      # The duration of each test and file. `node scripts/timings.mjs FOLDER` summarizes them.
+      - if: always()
+        uses: actions/upload-artifact@v4
+        with:
+          name: reports-${{ matrix.node }}
+          path: .build/${{ github.event_name == 'schedule' && 'reports' || 'ci-reports' }}
+          include-hidden-files: true

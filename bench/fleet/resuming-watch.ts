@@ -4,7 +4,8 @@
  */
 import { connect, type Socket } from 'node:net';
 import { backoffOf, pauseBefore, retryAfter } from '../../lib/client/transport/backoff.ts';
-import { Endpoints, type Ticket } from '../../lib/client/transport/endpoints.ts';
+import { EndpointList } from '../../lib/client/transport/failover/endpoint-list.ts';
+import type { Target } from '../../lib/client/transport/failover/endpoints.ts';
 import { HISTORY_PROBLEMS } from '../../lib/contract/problem-types.ts';
 import { headerOf } from '../load/connection.ts';
 import { type RequestTemplate, requestText } from '../load/plan.ts';
@@ -25,28 +26,28 @@ export class ResumingWatch {
   /** Value of the last change; null before the first. */
   value: string | null = null;
   readonly #request: RequestTemplate;
-  readonly #endpoints: Endpoints;
+  readonly #endpoints: EndpointList;
   readonly #events: WatchEvents;
   #token: string | null = null;
   #failures = 0;
 
   constructor(ports: readonly number[], request: RequestTemplate, events: WatchEvents) {
     this.#request = request;
-    this.#endpoints = new Endpoints(ports.map(String), Infinity);
+    this.#endpoints = new EndpointList(ports.map(String), Infinity);
     this.#events = events;
     this.#connect();
   }
 
   #connect(): void {
-    const ticket = this.#endpoints.begin(Date.now());
-    const endpoint = ticket.url;
+    const target = this.#endpoints.begin(Date.now());
+    const endpoint = target.url;
     const headers = { ...this.#request.headers, ...(this.#token === null ? {} : { 'Last-Event-ID': this.#token }) };
     const socket = connect({ host: '127.0.0.1', port: Number(endpoint), timeout: OPENING_MS_MAX }).setEncoding('latin1');
     socket.write(requestText({ ...this.#request, headers }, Number(endpoint)));
     this.#events.onAttempt();
     let retryAfterMs: number | null = null;
     socket.once('data', (head: string) => {
-      if (head.startsWith('HTTP/1.1 200')) return this.#follow(socket, ticket, head);
+      if (head.startsWith('HTTP/1.1 200')) return this.#follow(socket, target, head);
       const code = /"code":"([\w-]+)"/.exec(head)?.[1] ?? head.slice(0, head.indexOf('\r'));
       this.#events.onRefusal(code);
       if ((HISTORY_PROBLEMS as ReadonlySet<string>).has(code)) this.#list();
@@ -61,8 +62,8 @@ export class ResumingWatch {
     });
   }
 
-  #follow(socket: Socket, ticket: Ticket, first: string): void {
-    this.#endpoints.recordSuccess(ticket, Date.now());
+  #follow(socket: Socket, target: Target, first: string): void {
+    this.#endpoints.recordSuccess(target, Date.now());
     let [rest, count] = ['', 0];
     const take = (chunk: string): void => {
       const events = (rest + chunk).split('\n\n');

@@ -8,9 +8,10 @@ import { until } from '../../testing/harness/until.ts';
 
 export type Nodes = [NodeProcess, NodeProcess, NodeProcess, NodeProcess];
 
-export async function prepare(options: RealClusterOptions) {
+/** @param onEnd registers the cleanup, by default for the end of the current test */
+export async function prepare(options: RealClusterOptions, onEnd: (stop: () => Promise<void>) => void = onTestFinished) {
   const cluster = await RealCluster.prepare(options);
-  onTestFinished(async () => cluster.stop());
+  onEnd(async () => cluster.stop());
   const reasonsAt = async (node: NodeProcess): Promise<readonly Reason[]> => (await cluster.status(node)).cluster.reasons;
   return {
     cluster,

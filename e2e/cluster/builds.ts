@@ -3,11 +3,14 @@
  * so that they find the packages that they need.
  */
 import { execFile, spawnSync } from 'node:child_process';
-import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { hash } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { mkdir, mkdtemp, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Plugin } from 'esbuild';
 import { bundleServer } from '../../scripts/bundle.mjs';
+import { withLock } from '../../scripts/lock.mjs';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 /** Folder for builds and sources. Packages can be found from there, and its content can be deleted. */
@@ -55,7 +58,7 @@ async function bundle(sources: string, source: string, suffix: string, { plugins
   return { program: join(folder, 'dist', 'node.mjs'), version, source, remove: () => rm(folder, { recursive: true, force: true }) };
 }
 
-/** Commit of the pre-release at command level 3, which has neither rollouts nor encryption. */
+/** Commit of a pre-release, whose clients know neither rollouts nor restricted values. No upgrade starts from its nodes. */
 export const PRE_RELEASE = '14b631a';
 /** The commit of each release. The architecture test compares the versions with those in `docs/operating/upgrades.md`. */
 export const RELEASES = {
@@ -65,6 +68,7 @@ export const RELEASES = {
   '0.4.0': '1939e9a',
   '0.5.0': '9ae5689',
   '0.6.0': 'c2c7700',
+  '0.7.0': '0c4f662',
 } as const;
 
 /** False in a checkout without the git history. */
@@ -84,6 +88,29 @@ export async function buildOfCommit(revision: string, options: BundleOptions = {
   } finally {
     await rm(sources, { recursive: true, force: true });
   }
+}
+
+export interface Release {
+  /** Paths of the node's program and of the CLI. */
+  readonly program: string;
+  readonly cli: string;
+}
+
+/** Returns the build of a released commit. All tests share it, until the packages or the way of bundling change. */
+export async function releaseOf(commit: string): Promise<Release> {
+  const inputs = ['package-lock.json', 'scripts/bundle.mjs', 'e2e/cluster/builds.ts'].map(async (file) => readFile(join(ROOT, file)));
+  const { stdout: id } = await run('git', ['rev-parse', '--verify', `${commit}^{commit}`], { cwd: ROOT });
+  const key = hash('sha256', Buffer.concat([Buffer.from(ROOT + id), ...(await Promise.all(inputs))]));
+  const folder = join(CACHE, `confman-release-${key.slice(0, 16)}`);
+  await mkdir(CACHE, { recursive: true });
+  await withLock(
+    `${folder}.lock`,
+    () => undefined,
+    async () => {
+      if (!existsSync(folder)) await rename(dirname(dirname((await buildOfCommit(commit)).program)), folder);
+    },
+  );
+  return { program: join(folder, 'dist', 'node.mjs'), cli: join(folder, 'dist', 'cli.mjs') };
 }
 
 function replaced(text: string, pairs: readonly (readonly [string, string])[]): string {

@@ -3,22 +3,16 @@
  * A cluster has the data of the files before, so each file needs names of its own.
  */
 import { rmSync } from 'node:fs';
-import { RealCluster, type RealClusterOptions } from './cluster.ts';
+import { RealCluster } from './cluster.ts';
 import type { NodeProcess } from './node-process.ts';
 import { until } from '../../testing/harness/until.ts';
 
-/** Retains little log, so that a node that was down for long needs a snapshot. Old history and audit events are pruned. */
-export const SHORT_LOG: RealClusterOptions = {
-  proxied: true,
-  flags: ['--log-tail-entries', '2', '--checkpoint-interval', '500ms', '--history-keep', '3/1h', '--audit-keep', '1h'],
-};
-
-/** Clusters that no test uses at the moment, by their settings as JSON. */
-const idle = new Map<string, RealCluster[]>();
+/** Clusters that no test uses at the moment. */
+const idle: RealCluster[] = [];
 
 /** Vitest ends its processes by this signal. */
 process.once('SIGTERM', () => {
-  for (const { nodes, folder } of [...idle.values()].flat()) {
+  for (const { nodes, folder } of idle) {
     for (const node of nodes) if (node.isRunning) process.kill(node.pid, 'SIGKILL');
     rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
   }
@@ -46,13 +40,12 @@ async function isReusable(cluster: RealCluster): Promise<boolean> {
 }
 
 /** Returns a cluster as `RealCluster.start()` does. Whoever takes it gives it back, or stops it. */
-export async function takeCluster(settings: RealClusterOptions = {}): Promise<RealCluster> {
-  return idle.get(JSON.stringify(settings))?.pop() ?? RealCluster.start(settings);
+export async function takeCluster(): Promise<RealCluster> {
+  return idle.pop() ?? RealCluster.start();
 }
 
-/** Keeps a cluster of three nodes with these settings for the next file. If anything is wrong with it, it is stopped. */
-export async function releaseCluster(cluster: RealCluster, settings: RealClusterOptions = {}): Promise<void> {
-  const key = JSON.stringify(settings);
-  if (await isReusable(cluster)) idle.set(key, [...(idle.get(key) ?? []), cluster]);
+/** Keeps a cluster for the next file. If anything is wrong with it, it is stopped. */
+export async function releaseCluster(cluster: RealCluster): Promise<void> {
+  if (await isReusable(cluster)) idle.push(cluster);
   else await cluster.stop();
 }

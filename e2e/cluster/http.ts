@@ -19,6 +19,7 @@ export interface RawResponse {
   readonly status: number;
   /** Headers with names in lower case. Repeated lines are joined by a comma. */
   readonly headers: Readonly<Record<string, string>>;
+  readonly bytes: Buffer;
   readonly text: string;
   /** Body of the response if it is JSON; an empty object otherwise. */
   readonly json: Readonly<Record<string, unknown>>;
@@ -61,7 +62,8 @@ export async function rawRequest(url: string, options: RawRequest = {}): Promise
 async function collect(response: IncomingMessage): Promise<RawResponse> {
   const chunks: Buffer[] = [];
   for await (const chunk of response) chunks.push(chunk as Buffer);
-  const text = Buffer.concat(chunks).toString('utf8');
+  const bytes = Buffer.concat(chunks);
+  const text = bytes.toString('utf8');
   const headers = Object.fromEntries(
     Object.entries(response.headers).map(([name, value]) => [name, Array.isArray(value) ? value.join(', ') : (value ?? '')]),
   );
@@ -71,6 +73,7 @@ async function collect(response: IncomingMessage): Promise<RawResponse> {
   return {
     status: response.statusCode ?? 0,
     headers,
+    bytes,
     text,
     json,
     code: typeof json['code'] === 'string' ? json['code'] : null,

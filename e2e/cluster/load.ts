@@ -5,13 +5,14 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import { entryPath } from '../../lib/contract/api-paths.ts';
+import { until } from '../../testing/harness/until.ts';
 import type { RealCluster } from './cluster.ts';
 import type { RawResponse } from './http.ts';
 
 const KEYS_PER_WRITER = 4;
 const RETRY_MS = 50;
-/** Pause between two writes. Without it, the writers starve restarting nodes of CPU. */
-const PAUSE_MS = 10;
+/** Pause between two writes. The long one leaves the processors to nodes that restart. */
+const PAUSE_MS = { usual: 100, burst: 10 };
 /** Number of characters that distinguish a value from all others. */
 const VALUE_START = 60;
 
@@ -92,7 +93,7 @@ export class Load {
   readonly #violations: string[] = [];
   #turn = 0;
   isRunning = true;
-  pauseMs = PAUSE_MS;
+  pauseMs = PAUSE_MS.usual;
   /** Number of reads with a token that returned the correct value. */
   readBack = 0;
 
@@ -116,6 +117,14 @@ export class Load {
     let sum = 0;
     for (const { written } of this.#writers) for (const list of written.values()) sum += list.length;
     return sum;
+  }
+
+  /** Writes at a high rate until so many more writes are acknowledged. A fault right after that meets writes in flight. */
+  async burst(count: number): Promise<void> {
+    const [goal, { pauseMs }] = [this.acknowledged + count, this];
+    this.pauseMs = PAUSE_MS.burst;
+    await until(`${goal} writes are acknowledged`, () => this.acknowledged >= goal);
+    this.pauseMs = pauseMs;
   }
 
   /** Returns the writes that every node must contain, for each namespace and key. */

@@ -1,7 +1,7 @@
 /** Runs a `PeerNetwork` in a thread of its own, so that a test that computes, such as a checker, does not partition its cluster. */
 import { MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_threads';
 import { buildSync } from 'esbuild';
-import type { PeerNetwork } from './peer-network.ts';
+import { PeerNetwork } from './peer-network.ts';
 
 type Method = Exclude<keyof PeerNetwork, 'stop'>;
 
@@ -28,6 +28,8 @@ const THREAD = `
 `;
 
 export function startPeerNetwork(): Network {
+  // On the simulated host, no time passes while a test computes.
+  if (process.env['SIMULATED_HOST'] === '1') return new PeerNetwork();
   // Node.js 20 cannot load TypeScript.
   const stdin = { contents: THREAD, resolveDir: import.meta.dirname };
   const [bundle] = buildSync({ stdin, bundle: true, platform: 'node', write: false }).outputFiles;

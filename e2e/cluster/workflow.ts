@@ -42,6 +42,10 @@ export async function shell(script: string, cwd: string, env: Readonly<Record<st
 export class Workflow {
   /** Name of the repository, which is part of the subject of its tokens. */
   repository = 'acme/shop';
+  /** Replaces the time for which a job waits. */
+  wait = '30m';
+  /** Number of tokens that the latest job has fetched. */
+  tokenCount = 0;
   readonly steps: Step[];
   readonly #condition: string | undefined;
   readonly #folder: string;
@@ -86,7 +90,8 @@ export class Workflow {
       for (const step of this.steps.filter((one) => one.name !== 'Install' && evaluate(one.if) === true)) {
         const ref = step.with?.ref === undefined ? event.sha : String(evaluate(step.with.ref));
         const checkout = `git clone -q -n "${this.#origin}" . && git fetch -q origin ${ref} && git checkout -q FETCH_HEAD`;
-        output += await shell(step.uses?.startsWith('actions/checkout') === true ? checkout : (step.run ?? ''), cwd, env);
+        const script = (step.run ?? '').replace('--wait 30m', `--wait ${this.wait}`).replace('sleep 60', 'sleep 2');
+        output += await shell(step.uses?.startsWith('actions/checkout') === true ? checkout : script, cwd, env);
       }
     } finally {
       await tokens.stop();
@@ -96,9 +101,11 @@ export class Workflow {
 
   async #tokenService({ name, ref }: Event): Promise<ScriptedServer> {
     const sub = `repo:${this.repository}:${name === 'push' ? `ref:${ref}` : name}`;
+    this.tokenCount = 0;
     return ScriptedServer.start(async ({ path, headers }) => {
+      this.tokenCount += 1;
       const [aud, iat] = [new URLSearchParams(path.split('?')[1]).get('audience'), Math.floor(Date.now() / 1000)];
-      const claims = { aud, iat, exp: iat + 600, sub, repository_id: '74', repository_owner_id: '65', event_name: name, ref };
+      const claims = { aud, iat, exp: iat + 300, sub, repository_id: '74', repository_owner_id: '65', event_name: name, ref };
       return headers.authorization === 'Bearer job' ? { body: { value: await this.#issuer.token(claims) } } : { status: 401 };
     });
   }

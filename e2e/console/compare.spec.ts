@@ -8,45 +8,14 @@ import { expectUsableEverywhere } from '../support/appearance.ts';
 
 const dialogOf = (page: Page) => page.getByRole('dialog').and(page.locator(':not([aria-modal=false])'));
 
-test('promotes five values from staging to production in one change, unless somebody was faster', async ({ as, api, namespace }) => {
-  test.slow();
+test('a comparison is accessible, on a desktop and on a phone', async ({ as, api, namespace }) => {
   const [staging, production] = [`${namespace}/staging`, `${namespace}/prod`];
-  const { config, policies } = api.client;
-  const put = (key: string, value: string) => ({ op: 'put' as const, key, value });
-  const five = ['db/pool', 'feature/a', 'feature/b', 'feature/c', 'timeout'];
-  await config.batch(staging, { operations: [...five.map((key) => put(key, 'new')), put('db/url', 'staging'), put('same', 'x')] });
-  await config.batch(production, {
-    operations: [put('db/pool', 'old'), put('db/url', 'production'), put('same', 'x'), put('left/over', 'y')],
-  });
-  await policies.put(production, { label: 'production', colour: 'red', own: ['db/url'] });
-
-  const page = await as('editor');
-  await page.goto(paths.compare(staging, production));
-  const table = page.getByRole('table', { name: 'Comparison' });
-  await expect(table.getByRole('button', { name: 'db/url: Environment-specific' })).toBeVisible();
-  await expect(table.getByRole('button', { name: 'left/over: Only in prod' })).toBeVisible();
+  await api.fill(staging, { 'db/pool': 'new', 'db/url': 'staging', timeout: 'new', same: 'x' });
+  await api.fill(production, { 'db/pool': 'old', 'db/url': 'production', same: 'x', 'left/over': 'y' });
+  await api.client.policies.put(production, { label: 'production', colour: 'red', own: ['db/url'] });
+  const page = await as('editor', { at: paths.compare(staging, production) });
+  await expect(page.getByRole('button', { name: 'db/url: Environment-specific' })).toBeVisible();
   await expectUsableEverywhere(page);
-  await page.setViewportSize({ width: 1280, height: 800 });
-
-  // Three clicks: all that production lacks, the review, and the save.
-  await page.getByRole('checkbox', { name: 'Select all differences shown' }).click();
-  await page.getByRole('button', { name: 'Promote 5 changes to prod' }).click();
-  await expect(dialogOf(page)).toContainText('production');
-  await config.put(production, 'db/pool', { value: 'theirs' });
-  await dialogOf(page).getByRole('button', { name: 'Save 5 changes' }).click();
-  await expect(dialogOf(page).getByRole('alert')).toContainText('Somebody else has just changed db/pool');
-  await expect(dialogOf(page)).toContainText('theirs');
-  expect((await api.entry(production, 'db/pool')).value).toBe('theirs');
-  await dialogOf(page).getByRole('button', { name: 'Save 5 changes' }).click();
-  await expect(dialogOf(page)).toHaveCount(0);
-  const saved = await Promise.all(five.map(async (key) => api.entry(production, key)));
-  expect(new Set(saved.map(({ value, version }) => `${value} ${version}`)).size).toBe(1);
-  expect((await api.entry(production, 'db/url')).value).toBe('production');
-
-  const viewer = await as('viewer');
-  await viewer.goto(paths.compare(staging, production));
-  await expect(viewer.getByText('you need the Editor role')).toBeVisible();
-  await expect(viewer.getByRole('checkbox')).toHaveCount(0);
 });
 
 test('compares and edits thousands of keys in three environments by keyboard', async ({ as, api, namespace }) => {

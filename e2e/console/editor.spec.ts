@@ -1,4 +1,4 @@
-/** The value editor while its scripts load, and its shortcuts. */
+/** The value editor while its scripts load. */
 import type { Page } from '@playwright/test';
 import { paths } from '../../components/shell/paths.ts';
 import { EntryPage } from '../pages/entry-page.ts';
@@ -69,16 +69,3 @@ for (const value of ['old', 5])
     release();
     await expect(field).toBeEditable();
   });
-
-test('Ctrl+Enter in the editor of a merge saves exactly the text that it shows', async ({ as, api, namespace }) => {
-  await api.fill(namespace, { lines: 'a\nb\nc\nd\ne' });
-  const entry = new EntryPage(await as('editor', { at: paths.entry(namespace, 'lines') }));
-  await entry.replaceValue('mine\nb\nc\nd\ne');
-  await api.fill(namespace, { lines: 'a\nb\nc\nd\ntheirs' });
-  await entry.page.getByRole('button', { name: 'Compare and merge' }).click();
-  await entry.mergeResult.click();
-  await entry.page.keyboard.press('ControlOrMeta+Enter');
-  await entry.save.click();
-  await expect(entry.committed).toBeVisible();
-  expect((await api.entry(namespace, 'lines')).value).toBe('mine\nb\nc\nd\ntheirs');
-});

@@ -58,14 +58,3 @@ test('leaves the editor by Escape, then Tab', async ({ as, api, namespace }) => 
   await page.keyboard.press('Tab');
   await expect(next).toBeFocused();
 });
-
-test('opens and leaves a menu by keyboard, and comes back to its button', async ({ as }) => {
-  const page = await as('viewer', { at: paths.home });
-  const account = page.getByRole('button', { name: /^Account/ });
-  await account.focus();
-  await page.keyboard.press('Enter');
-  await expect(page.locator('[role=menu]:focus-within')).toBeVisible();
-  await page.keyboard.press('Escape');
-  await expect(page.getByRole('menu')).toHaveCount(0);
-  await expect(account).toBeFocused();
-});

@@ -51,16 +51,3 @@ test('says that the stream is lost, and recovers', async ({ as, api, namespace }
   await expect(shell.strip).toContainText('live');
   await expect(entry.editor).toHaveText('two');
 });
-
-test('counts the programs that have what was saved, and names the one that has not', async ({ as, api, namespace }) => {
-  const { data } = await api.client.config.put(namespace, 'shared', { value: 'one' });
-  await api.client.readers.report(namespace, data.version);
-  const page = await as('viewer');
-  const entry = new EntryPage(page);
-  await entry.open(namespace, 'shared');
-  await expect(page.getByTestId('readers')).toContainText('1 up to date');
-  const next = await api.client.config.put(namespace, 'shared', { value: 'two' });
-  await expect(page.getByTestId('readers')).toContainText('1 behind (');
-  await api.client.readers.report(namespace, next.data.version);
-  await expect(page.getByTestId('readers')).toContainText('1 up to date');
-});

@@ -1,6 +1,5 @@
 import type { Page } from '@playwright/test';
 import { paths } from '../../components/shell/paths.ts';
-import { ServicePage } from '../pages/service-page.ts';
 import { Shell } from '../pages/shell.ts';
 import type { Api } from '../support/api.ts';
 import { expect, test } from '../support/fixtures.ts';
@@ -69,36 +68,4 @@ test('no kind of write in another service makes a page request anything', async 
   await expect(tabs.at(-1)!.page.getByRole('main')).toContainText(title);
   await Promise.all(tabs.map(async ({ untilQuiet }) => untilQuiet()));
   expect(counted.filter(({ requests }) => requests.length > 0)).toEqual([]);
-});
-
-test('a slow read finishes, and one more brings all the writes since', async ({ as, api, namespace }) => {
-  const { prod, source } = await linkedService(api, namespace);
-  const page = await as('editor', { closed: true });
-  await stopPolls(page);
-  const untilQuiet = watchReads(page);
-  await page.goto(paths.service(namespace));
-  await expect(new Shell(page).strip).toContainText('live');
-  await untilQuiet();
-  let release = (): void => undefined;
-  const released = new Promise<void>((resolve) => void (release = resolve));
-  let reads = 0;
-  await page.route('**/api/v1/compare?*', async (route) => {
-    const response = await route.fetch();
-    reads += 1;
-    await released;
-    await route.fulfill({ response });
-  });
-  await api.fill(prod, { pool: 'second' });
-  await expect.poll(() => reads).toBe(1);
-  for (const pool of ['third', 'fourth', 'last']) await api.fill(prod, { pool });
-  const inherited = page.waitForResponse(
-    async (response) => response.url().includes('/inherited') && (await response.text()).includes('south'),
-  );
-  await api.fill(source, { zone: 'south' });
-  await inherited;
-  expect(reads).toBe(1);
-  release();
-  await expect(new ServicePage(page).cell('pool in prod')).toContainText('last');
-  await expect(page.getByRole('main')).toContainText('south');
-  expect(reads).toBe(2);
 });

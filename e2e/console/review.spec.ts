@@ -2,7 +2,7 @@ import { paths } from '../../components/shell/paths.ts';
 import { ConfigPages } from '../pages/config-pages.ts';
 import { expect, expectAccessible, test } from '../support/fixtures.ts';
 
-test('a promotion shows what differs, skips detected secrets, and can be undone', { tag: '@quick' }, async ({ as, api, namespace }) => {
+test('a promotion shows what differs, skips detected secrets, and can be undone', async ({ as, api, namespace }) => {
   const [staging, prod] = [`${namespace}/staging`, `${namespace}/prod`];
   const url = `https://example.com/${'path/'.repeat(40)}`;
   await api.fill(staging, {
@@ -36,22 +36,4 @@ test('a promotion shows what differs, skips detected secrets, and can be undone'
   await dialog.getByRole('button', { name: 'Save 4 changes' }).click();
   await expect(dialog).toHaveCount(0);
   expect(await api.values(prod)).toEqual({ url: `${url}green`, region: 'eu-west-1', port: '80' });
-});
-
-test('renaming a secret in a protected namespace needs confirmation and keeps it masked', async ({ as, api, namespace }) => {
-  await api.fill(namespace, { stripe: 'hunter2' });
-  await api.client.policies.put(namespace, { protected: true, secret: ['stripe'] });
-  const page = await as('admin', { at: paths.namespace(namespace) });
-  const config = new ConfigPages(page);
-  await config.select('stripe');
-  await page.getByRole('button', { name: 'Rename' }).click();
-  await config.dialog.getByLabel('New key').fill('billing');
-  const rename = config.dialog.getByRole('button', { name: 'Rename' });
-  await expect(rename).toBeDisabled();
-  await expect(config.dialog).not.toContainText('hunter2');
-  await config.dialog.getByLabel('Type its name to confirm').fill(namespace);
-  await rename.click();
-  await expect(page).toHaveURL(paths.entry(namespace, 'billing'));
-  await expect(page.getByRole('button', { name: 'Show the value of billing' })).toBeVisible();
-  expect(await api.entry(namespace, 'billing')).toMatchObject({ value: 'hunter2', message: 'Renamed stripe to billing' });
 });

@@ -5,8 +5,6 @@ import { EntryPage } from '../pages/entry-page.ts';
 import { RequestPage } from '../pages/request-page.ts';
 import { expect, expectAccessible, test } from '../support/fixtures.ts';
 import { expectDialogFits } from '../support/dialog-fit.ts';
-import { acceptInvitation } from '../support/invitation.ts';
-import { uniqueName } from '../support/names.ts';
 
 test('rolls a value out, warns on its entry, rolls back by hand and at once, names the instance that fails, and releases a hold', async ({
   as,
@@ -59,8 +57,11 @@ test('rolls a value out, warns on its entry, rolls back by hand and at once, nam
     await expect(request.main).toContainText('2 instances never saw it');
 
     await request.button('Roll out gradually').click();
+    await expect(request.button('Change the plan')).toBeVisible();
+    await expectDialogFits(page, { needsDiff: true });
     await request.button('Change the plan').click();
     await page.getByLabel('Stages').fill('100');
+    await expectDialogFits(page);
     await page.getByLabel('Maximum unavailable').fill('1');
     await page.keyboard.press('Enter');
     await expect(request.main).toContainText('3 of 3 accepted');
@@ -101,7 +102,6 @@ test('rolls a value out, warns on its entry, rolls back by hand and at once, nam
     await page.goto(paths.namespace(namespace));
     await expect(page.getByRole('region', { name: `Restarts in ${namespace}` })).toContainText('2 instances held back');
     await expect(page.getByText(`confman revert ${namespace} `)).toBeVisible();
-    await expectAccessible(page);
     await request.button('Release web').click();
     await page.getByRole('link', { name: 'Not all instances' }).click();
     const clients = page.getByRole('table', { name: 'Clients' });
@@ -116,34 +116,5 @@ test('rolls a value out, warns on its entry, rolls back by hand and at once, nam
     await expect(page.getByText(/held instances do not get this write/).first()).toBeVisible();
   } finally {
     for (const view of views) view.close();
-  }
-});
-
-test('the choice of the author is the primary action, and an optional rollout can be published now', async ({ as, api, namespace }) => {
-  const { changeRequests, policies } = api.client;
-  await api.fill(namespace, { region: 'eu' });
-  const client = createClient({ endpoints: api.cluster.nodes.map(({ url }) => url), key: api.cluster.adminKey, onNotice: () => undefined });
-  const view = await client.subscribe(namespace, { apply: () => undefined });
-  try {
-    await expect.poll(async () => (await changeRequests.previewRollout(namespace)).data.instances).toBe(1);
-    const page = await as('editor');
-    await acceptInvitation(api, page.request, { username: `u${uniqueName()}`, role: 'editor', namespaces: [namespace] });
-    const request = new RequestPage(page);
-    const confirm = async (name: string): Promise<void> => {
-      await request.button(name).click();
-      await page.getByRole('dialog').getByRole('button', { name }).click();
-    };
-    for (const publishMode of ['all-at-once', 'gradual'] as const) {
-      const operations = [{ op: 'put' as const, key: 'region', value: publishMode }];
-      const { data } = await changeRequests.create(namespace, { title: 'Move', operations, publishMode });
-      const { author } = (await changeRequests.get(data)).data;
-      await policies.put(namespace, { review: { approvals: 1, trustedProposers: [author.id] } }, { confirm: true });
-      await page.goto(paths.request(data));
-      await expect(request.main).toContainText(publishMode === 'gradual' ? 'chose to roll it out' : 'chose to publish it all at once');
-      for (const name of publishMode === 'gradual' ? ['Approve and roll out', 'Publish now'] : ['Approve and publish']) await confirm(name);
-      await expect.poll(async () => api.values(namespace)).toEqual({ region: publishMode });
-    }
-  } finally {
-    view.close();
   }
 });

@@ -1,24 +1,13 @@
-import type { Page } from '@playwright/test';
 import { paths } from '../../components/shell/paths.ts';
 import { ConfigPages } from '../pages/config-pages.ts';
 import { EntryPage } from '../pages/entry-page.ts';
 import { ServicePage } from '../pages/service-page.ts';
 import { Shell } from '../pages/shell.ts';
-import { expectDialogFits, MODAL, SMALL_VIEWPORTS } from '../support/dialog-fit.ts';
+import { expectDialogFits, fitsAndCloses, MODAL, SMALL_VIEWPORTS } from '../support/dialog-fit.ts';
 import { expect, expectAccessible, test } from '../support/fixtures.ts';
 import { RequestPage } from '../pages/request-page.ts';
 
 const [LAPTOP, PHONE] = SMALL_VIEWPORTS;
-
-async function fitsAndCloses(page: Page): Promise<void> {
-  await expectDialogFits(page);
-  await page
-    .locator(MODAL)
-    .getByRole('button', { name: /^(?:Cancel|Close)$/ })
-    .last()
-    .click();
-  await expect(page.locator(MODAL)).toHaveCount(0);
-}
 
 test('a new key from the palette shows its diff beside the fields, and on a phone before it is saved', async ({ as, api, namespace }) => {
   for (const name of ['dev', 'staging', 'prod']) await api.fill(`${namespace}/${name}`, { pool: 5 });

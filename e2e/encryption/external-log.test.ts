@@ -55,7 +55,7 @@ for (const log of logsOf(POSTGRES).filter((kind) => kind !== RAFT))
     });
 
     test('a node that fell behind keeps a key that is only in its memory', async () => {
-      const fixture = await EncryptionFixture.start(log, { keys: [OLD_KEY] });
+      const fixture = await EncryptionFixture.start(log, { nodes: 2, keys: [OLD_KEY] });
       const node = await fixture.follower();
       rmSync(join(fixture.cluster.folder, `${node.id}.keys`));
       await fixture.holdApply(node, true);

@@ -1,4 +1,4 @@
-/** A real cluster for one test, with a key file for each node. */
+/** A real cluster with a key file for each node. */
 import { execFile } from 'node:child_process';
 import { randomBytes, randomUUID } from 'node:crypto';
 import { dirname, join } from 'node:path';
@@ -8,6 +8,7 @@ import { entryPath } from '../../lib/contract/api-paths.ts';
 import type { EncryptionStatus } from '../../lib/contract/schemas/encryption.ts';
 import { idOfKey } from '../../server/libraries/encryption/keyring.ts';
 import { STORE_PASSWORD } from '../../server/external-log/testing/credentials.ts';
+import { type CliResult, confman } from '../cluster/cli.ts';
 import { type ApiRequest, RealCluster, type RealClusterOptions } from '../cluster/cluster.ts';
 import { type RawResponse, rawRequest } from '../cluster/http.ts';
 import { writeKeyFile } from '../cluster/key-file.ts';
@@ -24,6 +25,8 @@ export const LATEST = { 'x-confman-consistency': 'linearizable', 'x-confman-max-
 interface FixtureOptions extends RealClusterOptions {
   /** Keys with which the cluster is formed; no key file by default. */
   readonly keys?: readonly Buffer[];
+  /** Registers the cleanup of a cluster that tests share. By default it ends with the current test. */
+  readonly onEnd?: (end: () => Promise<void>) => void;
 }
 
 export class EncryptionFixture {
@@ -38,15 +41,20 @@ export class EncryptionFixture {
   }
 
   /** Starts the log store, but no node. */
-  static async prepare(log: LogKind, { keys, flags = [], ...options }: FixtureOptions = {}): Promise<EncryptionFixture> {
+  static async prepare(log: LogKind, { keys, onEnd, flags = [], ...options }: FixtureOptions = {}): Promise<EncryptionFixture> {
     const store = await log.startStore?.();
     const cluster = await RealCluster.prepare({ ...options, log: store?.url, flags });
-    onTestFinished(async ({ task }) => {
-      if (task.result?.state === 'fail')
-        for (const { id, output } of cluster.nodes) process.stderr.write(`${id}: ${output.slice(-2000)}\n`);
+    const end = async (): Promise<void> => {
       await cluster.stop();
       await store?.remove();
-    });
+    };
+    if (onEnd !== undefined) onEnd(end);
+    else
+      onTestFinished(async ({ task }) => {
+        if (task.result?.state === 'fail')
+          for (const { id, output } of cluster.nodes) process.stderr.write(`${id}: ${output.slice(-2000)}\n`);
+        await end();
+      });
     if (store !== undefined) {
       const create = [join(dirname(options.program ?? PROGRAM), 'cli.mjs'), 'log', 'create', '--log', store.url];
       await promisify(execFile)(process.execPath, create, {
@@ -90,7 +98,10 @@ export class EncryptionFixture {
   /** Kills the nodes with `kill -9` if they run, starts them, and waits until they are ready. */
   async restart(nodes: readonly NodeProcess[] = this.cluster.nodes): Promise<void> {
     await Promise.all(nodes.map(async (node) => node.kill()));
-    for (const node of nodes) node.start();
+    for (const node of nodes) {
+      this.#paused.delete(node);
+      node.start();
+    }
     await this.cluster.ready(nodes);
   }
 
@@ -180,10 +191,15 @@ export class EncryptionFixture {
     return this.until('the phase is idle', ({ phase }) => phase === 'idle');
   }
 
+  async cli(...args: readonly string[]): Promise<CliResult> {
+    const { cluster } = this;
+    return confman([...args, '--endpoint', cluster.node('n1').url], { CONFMAN_KEY: cluster.adminKey, HOME: cluster.folder });
+  }
+
   async backup(): Promise<Buffer> {
     const headers = { authorization: `Bearer ${this.cluster.adminKey}`, ...LATEST };
-    const response = await fetch(`${this.running[0]?.url}/api/v1/backup`, { method: 'POST', headers });
-    const bytes = Buffer.from(await response.arrayBuffer());
+    // A node responds with 408 if a connection stays unused for ten seconds, so this request has a new one and is sent at once.
+    const { bytes } = await rawRequest(`${this.running[0]?.url}/api/v1/backup`, { method: 'POST', headers, timeoutMs: 300_000 });
     expect(bytes.toString('utf8', 0, 500)).toMatch(/^CONFMAN BACKUP/);
     return bytes;
   }

@@ -15,22 +15,24 @@ import { envelopeTraces, findTraces } from './traces.ts';
 const FILLER_BYTES = 4 * 2 ** 30;
 
 test('a node whose disk is too full for a scrub says so, keeps serving, and resumes when there is space', async () => {
-  const fixture = await EncryptionFixture.start(RAFT, { keys: [OLD_KEY, NEW_KEY] });
-  const markers = await Markers.byEveryRoute(fixture, 'shop');
+  const fixture = await EncryptionFixture.prepare(RAFT, { nodes: 2, keys: [OLD_KEY, NEW_KEY] });
   const folder = mkdtempSync(join(tmpdir(), 'confman-filler-'));
   const free = (): void => rmSync(folder, { recursive: true, force: true });
   onTestFinished(free);
-  execFileSync('fallocate', ['--length', String(FILLER_BYTES), join(folder, 'filler')]);
   const { bavail, bsize } = statfsSync(folder);
-  // The first in the order of scrubs, which must not hold up the others.
+  // The first in the order of scrubs, which must not hold up the other.
   const full = fixture.cluster.node('n1');
-  await full.kill();
-  full.start({ '--disk-reserve': `${Math.round((bavail * bsize + FILLER_BYTES / 2) / 2 ** 20)}MiB` });
-  await until('n1 listens', () => full.logged('listening').length > 0);
+  full.start({ '--disk-reserve': `${Math.round((bavail * bsize - FILLER_BYTES / 2) / 2 ** 20)}MiB` });
+  fixture.cluster.node('n2').start();
+  await fixture.cluster.ready();
+  const markers = await Markers.byEveryRoute(fixture, 'shop');
+  execFileSync('fallocate', ['--length', String(FILLER_BYTES), join(folder, 'filler')]);
+  await until('n1 is full', () => full.logged('storage-full').length > 0);
+  await until('it has handed over', async () => (await fixture.cluster.leader()) !== full);
   const load = fixture.load(markers.value('load'));
 
   await fixture.activate(NEW_KEY);
-  const status = await fixture.until('only n1 is left', ({ nodes }) => nodes.map(({ scrub }) => scrub).join() === 'blocked,done,done');
+  const status = await fixture.until('only n1 is left', ({ nodes }) => nodes.map(({ scrub }) => scrub).join() === 'blocked,done');
   expect(status).toMatchObject({ phase: 'scrubbing', keys: [{ state: 'active' }, { state: 'in-use' }] });
   expect(status.waitingFor.join('\n')).toMatch(/The scrub of n1 has not finished: it needs \d+ MiB .* and \d+ MiB are free/);
   await markers.put('meanwhile');

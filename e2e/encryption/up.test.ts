@@ -17,8 +17,8 @@ async function localCluster() {
   const port = await freeClusterPort();
   const common = ['--nodes', '1', '--no-web', '--data', data];
 
-  /** Starts the cluster, runs one command and stops the cluster. */
-  async function during(flags: readonly string[], line: string): Promise<string> {
+  /** Starts the cluster, runs commands and stops the cluster. @returns the output of the last */
+  async function during(flags: readonly string[], ...lines: readonly string[]): Promise<string> {
     const program = join(import.meta.dirname, '../../dist/cli.mjs');
     const up = await launchUp(
       (args) => spawn(process.execPath, [program, ...args, ...common, ...flags], { stdio: ['ignore', 'pipe', 'pipe'] }),
@@ -26,8 +26,9 @@ async function localCluster() {
     );
     try {
       const env = { CONFMAN_ENDPOINT: `http://127.0.0.1:${port}`, CONFMAN_KEY_FILE: join(data, 'admin-key'), XDG_STATE_HOME: folder };
-      const { out, err } = await confman(line.split(' '), env);
-      return out + err;
+      let last = { out: '', err: '' };
+      for (const line of lines) last = await confman(line.split(' '), env);
+      return last.out + last.err;
     } finally {
       await up.stop();
     }
@@ -61,12 +62,11 @@ test('up encrypts an existing cluster, remembers the key file, and refuses to st
 
 test('after a refused activation, up starts the cluster as it was', async () => {
   const { folder, during, refusal } = await localCluster();
-  await during([], 'put shop password hunter2');
   const silent = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
   onTestFinished(() => void silent.close());
   await once(silent, 'listening');
   const address = `127.0.0.1:${(silent.address() as AddressInfo).port}`;
-  await during([], `members add absent --peer ${address} --url http://${address}`);
+  await during([], 'put shop password hunter2', `members add absent --peer ${address} --url http://${address}`);
   expect(await refusal(join(folder, 'keys'))).toMatch(/encryption was not enabled: .*absent does not respond/);
   expect(await during([], 'get shop password')).toBe('hunter2');
 });

@@ -1,8 +1,5 @@
 import type { Page } from '@playwright/test';
-import { createClient } from '../../lib/client/create-client.ts';
 import { ProviderProcess } from '../../server/auth/testing/provider-process.ts';
-import { RealCluster } from '../cluster/cluster.ts';
-import { freePorts } from '../../testing/harness/ports.ts';
 import { publishAndRevert, RequestPage } from '../pages/request-page.ts';
 import { SignInPage } from '../pages/sign-in-page.ts';
 import { expect, expectAccessible, test } from '../support/fixtures.ts';
@@ -12,21 +9,9 @@ import { expectDialogFits } from '../support/dialog-fit.ts';
 const BUTTON = 'Sign in with SSO';
 const ANN = { name: 'Ann', email: 'ann@example.com', email_verified: true, groups: ['platform-team'] };
 
-let cluster: RealCluster;
 let provider: ProviderProcess;
 
-test.beforeAll(async () => {
-  // The provider's address is chosen before it listens, because the nodes need it when they start.
-  const issuer = `http://127.0.0.1:${(await freePorts(1)).join()}`;
-  cluster = await RealCluster.start({
-    nodes: 2,
-    env: {
-      CONFMAN_WEB: 'true',
-      CONFMAN_OIDC_ISSUER: issuer,
-      CONFMAN_OIDC_CLIENT_ID: ProviderProcess.clientId,
-      CONFMAN_OIDC_CLIENT_SECRET: ProviderProcess.clientSecret,
-    },
-  });
+test.beforeAll(async ({ cluster, issuer }) => {
   provider = new ProviderProcess(cluster.nodes.map(({ url }) => `${url}/api/v1/session/callback`));
   provider.issuer = issuer;
   provider.setClaims({
@@ -37,10 +22,7 @@ test.beforeAll(async () => {
   });
   await provider.start();
 });
-test.afterAll(async () => {
-  await provider.close();
-  await cluster.stop();
-});
+test.afterAll(async () => provider.close());
 
 async function passProvider(page: Page, login: string): Promise<void> {
   await page.locator('input[name=login]').fill(login);
@@ -49,7 +31,7 @@ async function passProvider(page: Page, login: string): Promise<void> {
   await page.getByRole('button', { name: 'Continue' }).click();
 }
 
-test('an administrator sees why somebody has no access', async ({ page, browser }) => {
+test('an administrator sees why somebody has no access', async ({ page, browser, cluster }) => {
   const url = cluster.nodes[0]!.url;
   const bob = await (await browser.newContext()).newPage();
   await bob.goto(`${url}/audit`);
@@ -76,9 +58,8 @@ test('an administrator sees why somebody has no access', async ({ page, browser 
   await expectDialogFits(page);
 });
 
-test('SSO users propose, approve, publish and revert a change request', async ({ browser }) => {
+test('SSO users propose, approve, publish and revert a change request', async ({ browser, cluster, api: { client } }) => {
   const url = cluster.nodes[0]!.url;
-  const client = createClient({ endpoints: [url], key: cluster.adminKey });
   await client.config.put('shop/prod', 'pool', { value: '20' });
   await client.accessRules.put('shop', {
     issuer: provider.issuer,
@@ -100,7 +81,7 @@ test('SSO users propose, approve, publish and revert a change request', async ({
   await Promise.all([cy.page.close(), di.page.close()]);
 });
 
-test('people sign in with their account, and stay while their provider is down', async ({ page, browser }) => {
+test('people sign in with their account, and stay while their provider is down', async ({ page, browser, cluster }) => {
   const [first, second] = cluster.nodes.map(({ url }) => url) as [string, string];
   // Signs in with an API key, as on a new cluster.
   await page.goto(`${first}/sign-in?next=/access/rules`);
@@ -114,7 +95,7 @@ test('people sign in with their account, and stay while their provider is down',
   await expect(page.getByLabel('Issuer')).toHaveValue(provider.issuer);
   await page.getByLabel('Conditions').fill('groups = "platform-team"');
   await page.getByRole('radio', { name: 'Admin' }).check();
-  await expectAccessible(page);
+  await expectAccessible(page, 'dialog');
   await page.getByRole('button', { name: 'Save rule' }).click();
   await expect(page.getByRole('cell', { name: 'platform', exact: true })).toBeVisible();
   // One click takes nothing away.

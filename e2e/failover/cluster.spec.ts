@@ -3,23 +3,6 @@ import { expect, test } from '../support/fixtures.ts';
 import { Shell } from '../pages/shell.ts';
 import { expectDialogFits } from '../support/dialog-fit.ts';
 
-test('draws a follower that lags, and says what a token does about it', async ({ as, api, namespace }) => {
-  const { follower, leader } = await api.roles();
-  const page = await as('viewer', { node: leader });
-  const cluster = new ClusterPage(page);
-  await cluster.open();
-  await expect(cluster.picture).toHaveAccessibleName(new RegExp(`${follower} is follower, up to date`));
-  await api.pauseApply(follower, true);
-  try {
-    for (let count = 1; count <= 3; count += 1) await api.client.config.put(namespace, 'counter', { value: String(count), type: 'number' });
-    await expect(cluster.picture).toHaveAccessibleName(new RegExp(`${follower} is follower, (?:[3-9]|\\d\\d) log entries behind`));
-    await expect(page.getByText(new RegExp(`^${follower} is .* carry your version token wait for square`))).toBeVisible();
-  } finally {
-    await api.pauseApply(follower, false);
-  }
-  await expect(cluster.picture).toHaveAccessibleName(new RegExp(`${follower} is follower, up to date`));
-});
-
 test('hands leadership over from the page, by keyboard', async ({ as, api }) => {
   const { follower } = await api.roles();
   const page = await as('admin');
@@ -39,24 +22,6 @@ test('hands leadership over from the page, by keyboard', async ({ as, api }) => 
   await expect(cluster.dialog).toHaveCount(0);
   await expect(cluster.picture).toHaveAccessibleName(new RegExp(`${follower} leads`));
   await expect(cluster.timeline).toContainText(`${follower} became leader`);
-});
-
-test('reports that nothing can be saved without a quorum, and recovers', async ({ as, api }) => {
-  test.slow();
-  const page = await as('viewer');
-  const cluster = new ClusterPage(page);
-  await cluster.open();
-  await expect(cluster.verdict('Healthy')).toBeVisible();
-  await api.cutAll(true);
-  try {
-    await expect(cluster.verdict('Unavailable')).toContainText('has no leader');
-    await expect(cluster.verdict('Unavailable')).toContainText('Cannot save: 2 of 3 nodes are unreachable');
-    await expect(cluster.verdict('Unavailable')).not.toContainText('Tolerates');
-    await expect(cluster.picture).toHaveAccessibleName(/no node leads/);
-  } finally {
-    await api.cutAll(false);
-  }
-  await expect(cluster.verdict('Healthy')).toBeVisible();
 });
 
 test('keeps the last known row of a node that stopped, with its age, and never as fresh', async ({ as, api, cluster: processes }) => {

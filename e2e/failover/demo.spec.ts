@@ -132,6 +132,7 @@ test('a request asks before closing ends its rollout, and forgets a failure that
     'Advance',
     'Pause',
     'Roll back',
+    'Roll back and close',
     'Publish now',
     '',
   ]);
@@ -140,9 +141,6 @@ test('a request asks before closing ends its rollout, and forgets a failure that
   await request.button('Pause').click();
   await request.button('Resume').click();
   await expect(request.button('Advance')).toBeEnabled();
-  await request.choose('Close request');
-  await expectAccessible(page, 'dialog');
-  expect((await changeRequests.rollout(data)).data.state).toBe('running');
   await request.button('Roll back and close').click();
   await request.button('Reopen').click();
   await expect(request.button('Roll out gradually')).toBeVisible();

@@ -3,7 +3,6 @@ import { ClusterPage } from '../pages/cluster-page.ts';
 import { EntryPage } from '../pages/entry-page.ts';
 import { ServicePage } from '../pages/service-page.ts';
 import { Shell } from '../pages/shell.ts';
-import { untilPagesServed } from '../support/cluster.ts';
 import { expect, NODE_DOWN_ERRORS, test } from '../support/fixtures.ts';
 
 test.use({ tolerated: NODE_DOWN_ERRORS });
@@ -32,49 +31,50 @@ test('the cluster page keeps its events while a member is silent, and names only
 
 test('an open page says that its node is stale, whatever the cause, and recovers', async ({ as, api, processes, namespace }) => {
   test.slow();
-  const replica = processes.node('n5');
-  await processes.addReadReplica(processes.node('n1'), replica);
-  await untilPagesServed(replica);
+  const { follower } = await api.roles();
+  const node = processes.node(follower);
   const prod = `${namespace}/prod`;
   await api.fill(prod, { limit: 'old' });
-  const page = await as('editor', { node: 'n5', at: paths.service(namespace) });
+  const page = await as('editor', { node: follower, at: paths.service(namespace) });
   const [{ freshness, fromLeader }, service, shell] = [new EntryPage(page), new ServicePage(page), new Shell(page)];
   const tick = freshness.locator('.text-ok');
   await service.edit('limit in prod', 'mine');
   await service.review.click();
   await service.save.click();
   await expect(tick).toBeVisible();
-  const expectStale = async (text: RegExp): Promise<void> => {
-    await expect(freshness).toHaveText(text);
+  const expectStale = async (cause: string): Promise<void> => {
+    await expect(freshness).toHaveText(new RegExp(`^${follower} ${cause}; values may be \\d+ s old`));
     await expect(tick).toHaveCount(0);
     await expect(shell.strip).not.toContainText('Healthy');
   };
 
-  await processes.lab(replica, { dropPeers: ['n1', 'n2', 'n3'] });
-  await expectStale(/^n5 is cut off; values may be \d+ s old/);
-  await page.reload();
-  await expectStale(/^n5 is cut off; values may be \d+ s old/);
-  await processes.lab(replica, { dropPeers: [] });
+  await api.cut(follower, true);
+  try {
+    await expectStale('(?:is cut off|has no leader)');
+    await page.reload();
+    await expectStale('(?:is cut off|has no leader)');
+  } finally {
+    await api.cut(follower, false);
+  }
   await expect(tick).toBeVisible();
 
-  replica.pause();
+  node.pause();
   try {
-    await expectStale(/^n5 does not respond; values may be \d+ s old/);
+    await expectStale('does not respond');
   } finally {
-    replica.resume();
+    node.resume();
   }
   await expect(tick).toBeVisible();
 
   // This browser has not seen the write, so none of its reads waits.
-  await processes.lab(replica, { holdApply: true });
-  await api.fill(prod, { limit: 'theirs' });
-  await expect(fromLeader).toBeVisible();
-  await expect(service.cell('limit in prod')).toHaveText('theirs');
-  await processes.lab(replica, { holdApply: false });
+  await api.pauseApply(follower, true);
+  try {
+    await api.fill(prod, { limit: 'theirs' });
+    await expect(fromLeader).toBeVisible();
+    await expect(service.cell('limit in prod')).toHaveText('theirs');
+  } finally {
+    await api.pauseApply(follower, false);
+  }
   await expect(fromLeader).toBeHidden();
   await expect(tick).toBeVisible();
-
-  await replica.kill();
-  await expectStale(/^n5 does not respond; values may be \d+ s old/);
-  await api.client.cluster.removeMember('n5');
 });

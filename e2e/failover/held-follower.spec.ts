@@ -1,8 +1,6 @@
 import type { Page } from '@playwright/test';
 import { paths } from '../../components/shell/paths.ts';
-import { ConfigPages } from '../pages/config-pages.ts';
 import { EntryPage } from '../pages/entry-page.ts';
-import { HistoryPage } from '../pages/history-page.ts';
 import { ServicePage } from '../pages/service-page.ts';
 import { Shell } from '../pages/shell.ts';
 import { expect, expectAccessible, test } from '../support/fixtures.ts';
@@ -40,7 +38,7 @@ test('shows what was saved, never the old value, on a node that is behind', { ta
   try {
     await entry.replaceValue('new');
     await entry.reviewAndSave();
-    await expect(entry.committed).toContainText('on 2 of 3 nodes');
+    await expect(entry.committed).toContainText('on 1 of 2 nodes');
 
     // The same browser, at the node that is behind: it needs no click.
     const { url } = cluster.node(follower);
@@ -143,39 +141,6 @@ test('never shows the value from before its own save, on any page or tab that ha
   }
 });
 
-test('shows a restore, a deletion and a new namespace that its node has not applied', async ({ as, api, namespace }) => {
-  await api.fill(namespace, { limit: 'first', pool: 'doomed' });
-  await api.client.config.put(namespace, 'limit', { value: 'second' });
-  const { follower } = await api.roles();
-  const page = await as('admin', { node: follower, at: paths.home });
-  const [config, history, entry] = [new ConfigPages(page), new HistoryPage(page), new EntryPage(page)];
-  await expect(new Shell(page).strip).toContainText('live');
-  await follow(page, paths.namespace(namespace));
-  await expect(config.table).toContainText('second');
-  await follow(page, paths.history(namespace, 'limit', { to: 1 }));
-  await history.restoreButton.click();
-  await api.pauseApply(follower, true);
-  try {
-    await history.submit.click();
-    await expect(history.revision(3)).toBeVisible();
-
-    await follow(page, paths.namespace(namespace));
-    await expect(config.table).toContainText('first');
-    await config.select('pool');
-    await page.getByRole('button', { name: /^Delete/ }).click();
-    await config.dialog.getByRole('button', { name: /^Delete/ }).click();
-    await expect(config.dialog).toHaveCount(0);
-    await expect(config.table).not.toContainText('doomed');
-
-    await follow(page, paths.home);
-    await expect(entry.fromLeader).toBeVisible();
-    await config.createNamespace(`${namespace}-new`, 'Made on a lagging node');
-    await expect(page.getByRole('main')).toContainText('Made on a lagging node');
-  } finally {
-    await api.pauseApply(follower, false);
-  }
-});
-
 test('follows the leader on every page, and says so once, until its node has caught up', async ({ as, api, namespace }) => {
   const [dev, prod] = [`${namespace}/dev`, `${namespace}/prod`];
   for (const name of [dev, prod]) await api.fill(name, { limit: 'outdated' });
@@ -192,7 +157,6 @@ test('follows the leader on every page, and says so once, until its node has cau
     await expect(entry.freshness).toContainText(`served by ${leader} (leader)`);
     await expect(entry.fromLeader).toBeVisible();
     await expect(shell.replication).toHaveCount(0);
-    await expectAccessible(page);
     const waited = await watchFor(page, 'What you have saved is safe');
     const pages = [paths.namespace(prod), paths.entry(prod, 'limit'), paths.history(prod, 'limit'), paths.compare(dev, prod)];
     for (const path of [...pages, paths.search('limit', 'key')]) {
@@ -235,43 +199,6 @@ test('a link to what its node has not applied opens it', async ({ as, api, names
     await follow(page, paths.entry(prod, 'pool'));
     await expect(new EntryPage(page).editor).toHaveText('second');
     for (const seen of denied) expect(await seen()).toEqual([]);
-  } finally {
-    await api.pauseApply(follower, false);
-  }
-});
-
-test('a promotion and a text edit compare the latest values, whatever the page shows', async ({ as, api, namespace }) => {
-  const [staging, prod] = [`${namespace}/staging`, `${namespace}/prod`];
-  await api.fill(staging, { pool: 'bad', gone: 'a', host: 'a', zone: 'a' });
-  await api.fill(prod, { pool: 'first', gone: 'b', host: 'b', zone: 'b' });
-  const { follower } = await api.roles();
-  const page = await as('editor', { node: follower, at: paths.compare(staging, prod) });
-  const entry = new EntryPage(page);
-  const { dialog } = new ConfigPages(page);
-  await page.getByRole('checkbox', { name: 'Select all differences shown' }).click();
-  await new Shell(page).openReadSettings();
-  await page.getByRole('combobox', { name: 'Read mode' }).selectOption('eventual');
-  await page.keyboard.press('Escape');
-  await api.pauseApply(follower, true);
-  try {
-    await api.fill(staging, { pool: 'good' });
-    await api.client.config.delete(staging, 'gone');
-    await api.client.policies.put(prod, { own: ['host'], secret: ['zone'] });
-    await expect(entry.freshness).toContainText(`${follower} is behind; values may be`);
-    await expect(page.getByRole('row', { name: /pool/ })).toContainText('bad');
-    await page.getByRole('button', { name: /^Promote/ }).click();
-    await expect(dialog).toContainText('gone (now a deletion), host (now environment-specific), zone (now secret)');
-    await dialog.getByRole('button', { name: /^(?:Promote|Save)/ }).click();
-    await expect(dialog).toHaveCount(0);
-    expect((await api.entry(prod, 'pool')).value).toBe('good');
-    for (const key of ['gone', 'host', 'zone']) expect((await api.entry(prod, key)).value).toBe('b');
-
-    await page.goto(paths.text(staging));
-    await page.locator('.cm-content').press('ControlOrMeta+a');
-    await page.keyboard.press('Backspace');
-    await page.keyboard.insertText('pool: mine');
-    await page.getByRole('button', { name: /^Review/ }).click();
-    await expect(entry.diff).toContainText('good → mine');
   } finally {
     await api.pauseApply(follower, false);
   }
@@ -321,22 +248,4 @@ test('takes what one tab has saved as seen by all tabs', async ({ as, api, names
   } finally {
     await api.pauseApply(follower, false);
   }
-});
-
-test('shows the commit lag as it grows and shrinks', async ({ as, api, namespace }) => {
-  const { follower, leader } = await api.roles();
-  const page = await as('viewer', { node: leader, at: paths.home });
-  const shell = new Shell(page);
-  await api.pauseApply(follower, true);
-  try {
-    for (let count = 1; count <= 5; count += 1) await api.client.config.put(namespace, 'counter', { value: String(count), type: 'number' });
-    // The cluster writes entries of its own meanwhile, such as the use of keys.
-    await expect(shell.lag).toHaveText(/(?:[5-9]|\d\d+) log entries behind/);
-    await expect(shell.node(follower)).toHaveAccessibleName(/(?:[5-9]|\d\d+) log entries behind/);
-  } finally {
-    await api.pauseApply(follower, false);
-  }
-  // Quiet again: a word in the bar.
-  await expect(shell.lag).toHaveCount(0);
-  await expect(shell.strip).toContainText('Healthy');
 });

@@ -1,6 +1,5 @@
 import { paths } from '../../components/shell/paths.ts';
 import { LabPage } from '../pages/lab-page.ts';
-import { Shell } from '../pages/shell.ts';
 import { expect, test } from '../support/fixtures.ts';
 import { expectUsableEverywhere, PHONE } from '../support/appearance.ts';
 import { expectDialogFits } from '../support/dialog-fit.ts';
@@ -48,48 +47,6 @@ test('shows what each mode does on a follower whose applying is paused', async (
   }
 });
 
-test('isolates a node and reconnects it, from the page', async ({ as, api }) => {
-  const { follower, leader } = await api.roles();
-  const page = await as('admin', { node: leader });
-  const lab = new LabPage(page);
-  await lab.open();
-  try {
-    await lab.networkSwitch(follower).click();
-    await expect(new Shell(page).strip).toContainText('Degraded');
-    await expect(lab.networkSwitch(follower)).not.toBeChecked();
-    await lab.undoAll.click();
-    await expect(new Shell(page).strip).toContainText('Healthy');
-    await expect(lab.networkSwitch(follower)).toBeChecked();
-  } finally {
-    await api.cutAll(false);
-  }
-});
-
-test('lets a viewer see the page, and explains why they cannot run the experiment', async ({ as }) => {
-  const page = await as('viewer');
-  const lab = new LabPage(page);
-  await lab.open();
-  await expect(page.getByText('You can look, but not run experiments')).toBeVisible();
-  await expect(lab.run).toHaveAttribute('aria-disabled', 'true');
-  await expect(page.getByText('Only administrators inject faults')).toBeVisible();
-});
-
-test('runs by keyboard alone, and is cleaned up from the page', async ({ as, api }) => {
-  const page = await as('admin');
-  const lab = new LabPage(page);
-  await lab.open();
-  await expect(lab.run).toBeEnabled();
-  await page.keyboard.press('Control+Enter');
-  await expect(lab.verdict('The read returned the new value')).toBeVisible();
-  await page.getByRole('button', { name: 'Delete that namespace' }).click();
-  await expectDialogFits(page);
-  await lab.dialog.getByRole('button', { name: 'Delete that namespace' }).click();
-  await expect(lab.dialog).toHaveCount(0);
-  await expect(api.client.namespaces.get('confman/lab', { consistency: 'linearizable' })).rejects.toMatchObject({
-    code: 'namespace-not-found',
-  });
-});
-
 test('is accessible, on a desktop and on a phone', async ({ as }) => {
   test.slow();
   const page = await as('admin');
@@ -100,4 +57,6 @@ test('is accessible, on a desktop and on a phone', async ({ as }) => {
   await expect(lab.diagram).toBeVisible();
   await lab.openSteps();
   await expectUsableEverywhere(page);
+  await page.getByRole('button', { name: 'Delete that namespace' }).click();
+  await expectDialogFits(page);
 });

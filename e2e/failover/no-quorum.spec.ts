@@ -2,7 +2,6 @@ import { ClusterPage } from '../pages/cluster-page.ts';
 import { EntryPage } from '../pages/entry-page.ts';
 import { SettingsPage } from '../pages/settings-page.ts';
 import { paths } from '../../components/shell/paths.ts';
-import { ServicePage } from '../pages/service-page.ts';
 import { Shell } from '../pages/shell.ts';
 import { expect, test } from '../support/fixtures.ts';
 
@@ -71,35 +70,18 @@ test('reports the outcome of a save without a quorum, keeps the text, and saves 
   expect(data).toMatchObject({ value: 'new', revision: 2 });
 });
 
-test('offers production a rollout while the nodes of its instances may be unreachable', async ({ as, api, namespace }) => {
-  test.slow();
-  const prod = `${namespace}/prod`;
-  await api.fill(prod, { pool: 5 });
-  const { data } = await api.client.changeRequests.create(prod, { title: 'Idle', operations: [{ op: 'put', key: 'idle', value: '1' }] });
-  const request = await as('admin', { at: paths.request(data) });
-  await expect(request.getByRole('main')).toContainText('Ready to publish');
-  const service = new ServicePage(await as('editor', { at: paths.service(namespace) }));
-  await service.edit('pool in prod', '6');
-  await api.cutAll(true);
-  try {
-    await service.review.click();
-    await expect(service.way('Gradually')).toBeChecked();
-    await request.reload();
-    await expect(request.getByRole('button', { name: 'Roll out gradually' })).toBeVisible();
-  } finally {
-    await api.cutAll(false);
-  }
-  await expect(service.dialog).toContainText('0 instances can take part');
-  await expect(service.way('Gradually')).toBeChecked();
-});
-
-test('offers a backup of what one node has when there is no quorum', async ({ as, api }) => {
+test('the cluster page reports a lost quorum, offers a backup of what one node has, and recovers', async ({ as, api }) => {
   test.slow();
   const page = await as('admin');
   const cluster = new ClusterPage(page);
   await cluster.open();
+  await expect(cluster.verdict('Healthy')).toBeVisible();
   await api.cutAll(true);
   try {
+    await expect(cluster.verdict('Unavailable')).toContainText('has no leader');
+    await expect(cluster.verdict('Unavailable')).toContainText('Cannot save: 2 of 3 nodes are unreachable');
+    await expect(cluster.verdict('Unavailable')).not.toContainText('Tolerates');
+    await expect(cluster.picture).toHaveAccessibleName(/no node leads/);
     await page.getByRole('button', { name: 'Add a node' }).click();
     await expect(cluster.dialog).toContainText('Cannot save');
     await cluster.dialog.getByRole('button', { name: 'Cancel' }).click();
@@ -112,4 +94,6 @@ test('offers a backup of what one node has when there is no quorum', async ({ as
   } finally {
     await api.cutAll(false);
   }
+  await page.keyboard.press('Escape');
+  await expect(cluster.verdict('Healthy')).toBeVisible();
 });

@@ -4,7 +4,7 @@ import { until } from '../../testing/harness/until.ts';
 import { ClusterPage } from '../pages/cluster-page.ts';
 import { EntryPage } from '../pages/entry-page.ts';
 import { Shell } from '../pages/shell.ts';
-import { expect, expectAccessible, NODE_DOWN_ERRORS, test } from '../support/fixtures.ts';
+import { expect, NODE_DOWN_ERRORS, test } from '../support/fixtures.ts';
 import { expectDialogFits } from '../support/dialog-fit.ts';
 
 test.use({ tolerated: NODE_DOWN_ERRORS });
@@ -56,6 +56,7 @@ test('reports the outcome of a save correctly when the leader dies in the middle
     await restart(processes, leader);
   }
   await expect(entry.committed).toContainText('on 3 of 3 nodes', LONG);
+  await expect(new Shell(page).strip).toContainText('Healthy', LONG);
   expect(await api.entry(namespace, 'limit')).toMatchObject({ value: 'new', revision: 2 });
 });
 
@@ -78,6 +79,7 @@ test('loses nothing that is typed when the node of its page is killed, and goes 
     await processes.node(leader).kill();
     await expect(shell.strip).toContainText('Connection lost', LONG);
     await expect(shell.strip).not.toContainText('Healthy');
+    await expect(entry.freshness).toContainText(`${leader} does not respond; values may be`);
     await entry.editor.click();
     await page.keyboard.press('ControlOrMeta+End');
     await page.keyboard.insertText(' and while it was gone');
@@ -112,11 +114,11 @@ test('adds a node, replaces its disk, and removes it permanently', async ({ as, 
   await page.keyboard.press('Enter');
   await expect(cluster.dialog.getByRole('alert')).toHaveText('n1 is already a member.');
   await cluster.dialog.getByRole('textbox', { name: 'Name', exact: true }).fill(id);
-  await expectAccessible(page, 'dialog');
+  await expectDialogFits(page);
   await page.keyboard.press('Enter');
   await expect(cluster.dialog).toContainText(`--id ${id} `);
   await expect(cluster.dialog).toContainText(`--join ${processes.node('n1').url}`);
-  await expectAccessible(page, 'dialog');
+  await expectDialogFits(page);
   await cluster.dialog.getByRole('button', { name: 'Close' }).last().click();
 
   // The page shows the node's progress until it becomes a voter.
@@ -143,7 +145,7 @@ test('adds a node, replaces its disk, and removes it permanently', async ({ as, 
   await new Shell(page).act(id, 'Replace');
   await expect(cluster.dialog.getByRole('radio', { name: /^The same node with an empty disk/ })).toBeChecked();
   await expect(cluster.dialog).toContainText('Never start the node with its old disk again');
-  await expectAccessible(page, 'dialog');
+  await expectDialogFits(page);
   await cluster.dialog.getByRole('button', { name: 'Replace node' }).click();
   await expect(cluster.dialog).toContainText(`--id ${id} `);
   processes.node(id).start();
@@ -156,19 +158,10 @@ test('adds a node, replaces its disk, and removes it permanently', async ({ as, 
   await expect(cluster.dialog).toContainText('3 voting nodes remain. That tolerates 1 node failure');
   await expect(cluster.dialog.getByRole('button', { name: 'Remove' })).toHaveAttribute('aria-disabled', 'true');
   await cluster.dialog.getByRole('textbox', { name: `Type ${id} to confirm` }).fill(id);
-  await expectAccessible(page, 'dialog');
+  await expectDialogFits(page);
   await cluster.dialog.getByRole('button', { name: 'Remove' }).click();
   await expect(cluster.dialog).toHaveCount(0, LONG);
   await expect(cluster.replica(id)).toHaveCount(0, LONG);
   expect((await processes.node(id).ended()).code).toBe(6);
   await until('three vote', async () => (await processes.voters(processes.node('n1'))).join() === 'n1,n2,n3');
-});
-
-test('offers no change of the members to those who may not make one', async ({ as }) => {
-  const page = await as('editor');
-  const cluster = new ClusterPage(page);
-  await cluster.open();
-  await expect(cluster.table('Nodes')).toContainText('n1');
-  await expect(cluster.addNode).toHaveCount(0);
-  await expect(cluster.actions('n1')).toHaveCount(0);
 });

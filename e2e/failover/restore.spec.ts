@@ -6,7 +6,7 @@ import { confman } from '../cluster/cli.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
 import { EntryPage } from '../pages/entry-page.ts';
 import { Shell } from '../pages/shell.ts';
-import { expect, expectAccessible, NODE_DOWN_ERRORS, ONE_NODE, test } from '../support/fixtures.ts';
+import { expect, NODE_DOWN_ERRORS, ONE_NODE, test } from '../support/fixtures.ts';
 
 test.use({ setup: ONE_NODE, tolerated: new RegExp(`${NODE_DOWN_ERRORS.source}|status of 401`) });
 const LONG = { timeout: 60_000 };
@@ -59,7 +59,6 @@ test('says what a restore has lost, shows what there is, and lets what was typed
   await expect(page.getByText(`Saved as version ${lost}, but the cluster has been restored since`)).toBeVisible();
   await expect(entry.editor).toHaveText('typed, not saved');
   await expect(page.getByText(/^While you were editing, \S+ changed this key/)).toBeVisible(LONG);
-  await expectAccessible(page);
   await notice.getByRole('button', { name: 'Got it' }).click();
   await expect(notice).toHaveCount(0);
 

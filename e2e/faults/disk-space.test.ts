@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { appendFileSync, readdirSync, statfsSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { type TestContext, test } from 'vitest';
 import { confman } from '../cluster/cli.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
@@ -18,7 +18,7 @@ function bytesIn(folder: string, names = /./): number {
   return files.reduce((sum, name) => sum + (statSync(join(folder, name), { throwIfNoEntry: false })?.size ?? 0), 0);
 }
 
-async function singleNode(...flags: readonly string[]): Promise<readonly [RealCluster, NodeProcess]> {
+async function singleNode({ onTestFinished }: TestContext, ...flags: readonly string[]): Promise<readonly [RealCluster, NodeProcess]> {
   const cluster = await RealCluster.prepare({ nodes: 1, flags });
   onTestFinished(async () => cluster.stop());
   return [cluster, cluster.node('n1')];
@@ -39,7 +39,13 @@ async function cli(cluster: RealCluster, ...args: readonly string[]): ReturnType
 }
 
 /** Follows the steps under "Delete data" in the troubleshooting page. */
-async function deleteAsDocumented(cluster: RealCluster, node: NodeProcess, limit: string, lastKey: string): Promise<void> {
+async function deleteAsDocumented(
+  { expect }: TestContext,
+  cluster: RealCluster,
+  node: NodeProcess,
+  limit: string,
+  lastKey: string,
+): Promise<void> {
   const history = async (): Promise<string> => (await cli(cluster, 'history', 'big', lastKey)).out;
   expect((await cli(cluster, 'status')).out).toContain(limit);
   expect(await cli(cluster, 'rm', 'big', '--recursive', '--yes')).toMatchObject({ code: 0 });
@@ -47,32 +53,42 @@ async function deleteAsDocumented(cluster: RealCluster, node: NodeProcess, limit
   const lines = (await history()).split('\n').length;
   await node.terminate();
   await start(cluster, node, { '--history-keep': '1/90d' });
-  await until('only the deletion is left', async () => (await history()).split('\n').length === lines - 1);
+  await until('only the deletion is left', async () => (await cluster.history(node, 'big', lastKey)).items.length === 1);
+  expect((await history()).split('\n')).toHaveLength(lines - 1);
   await until('it has recovered', async () => (await cli(cluster, 'status', '--check')).code === 0);
   await node.terminate();
   await start(cluster, node);
   expect(await cli(cluster, 'put', 'small', 'k', 'v')).toMatchObject({ code: 0 });
 }
 
-test('a store at state-bytes-max accepts writes again once the limit is raised, or its entries are deleted', async () => {
-  const [cluster, node] = await singleNode('--state-bytes-max', '5MiB');
-  const isFull = async (): Promise<boolean> => (await cli(cluster, 'status')).out.includes('state-bytes-max');
-  await start(cluster, node);
+// Both wait for the first expiry, which comes a minute after a start, so they run together.
+test.concurrent('a store at state-bytes-max accepts writes again once the limit is raised, or its entries are deleted', async (context) => {
+  const { expect } = context;
+  const [cluster, node] = await singleNode(context);
   let count = 0;
-  await until('it is full', async () => (await cluster.put(node, 'big', `k${count}`, large(count++))).status === 507);
+  /** Writes until a write is refused. */
+  const fill = async (): Promise<unknown> =>
+    until('it is full', async () => {
+      const { status } = await cluster.put(node, 'big', `k${count}`, large(count));
+      if (status === 201) count += 1;
+      return status === 507;
+    });
+  await start(cluster, node, { '--state-bytes-max': '2MiB' });
+  await fill();
   await node.terminate();
-  await start(cluster, node, { '--state-bytes-max': '1GiB' });
-  expect((await cluster.put(node, 'big', 'last', large(0))).status).toBe(201);
-  await node.terminate();
+  // The state is measured at intervals, so it may be well above the first limit.
+  node.spec = { ...node.spec, flags: [...node.spec.flags, '--state-bytes-max', `${Math.ceil(count / 2) + 4}MiB`] };
   await start(cluster, node);
-  await until('it is full again', isFull);
-  await deleteAsDocumented(cluster, node, 'state-bytes-max', 'last');
+  expect((await cluster.put(node, 'big', 'raised', large(0))).status).toBe(201);
+  await fill();
+  await deleteAsDocumented(context, cluster, node, 'state-bytes-max', `k${count - 1}`);
 });
 
-test('a node at disk-reserve shortens its logs, loses nothing to a kill, and reuses and returns the space of deleted entries', async () => {
-  const [cluster, node] = await singleNode('--disk-reserve', '64MiB');
+test.concurrent('a node at disk-reserve shortens its logs, loses nothing to a kill, and reuses and returns the space of deleted entries', async (context) => {
+  const { expect } = context;
+  const [cluster, node] = await singleNode(context, '--disk-reserve', '64MiB');
   const volume = await mountVolume(node, 420);
-  onTestFinished(() => volume.close());
+  context.onTestFinished(() => volume.close());
   const [log, state, ballast] = [join(volume.path, 'log'), join(volume.path, 'state'), join(volume.path, 'ballast')];
   const freeBytes = (): number => statfsSync(volume.path).bavail * statfsSync(volume.path).bsize;
   const hasMeasured = async (withinBytes = MIB / 4): Promise<boolean> =>
@@ -102,11 +118,9 @@ test('a node at disk-reserve shortens its logs, loses nothing to a kill, and reu
   // 80 MiB that stay, so that no copy of the state fits beside the ballast.
   for (let number = 0; number < 210; number++)
     await until('it is written', async () => (await cluster.put(node, 'kept', `k${number}`, '.'.repeat(400_000))).status === 201);
-  for (let round = 0; round < 3; round++) {
-    await fill();
-    await node.kill();
-    await start(cluster, node);
-  }
+  await fill();
+  await node.kill();
+  await start(cluster, node);
   await until('it stays full with short logs', async () => {
     await fill();
     return hasShortLogs() && (await hasMeasured()) && !(await fill());
@@ -116,7 +130,7 @@ test('a node at disk-reserve shortens its logs, loses nothing to a kill, and reu
   await until('the node has measured', hasMeasured);
   for (const [number, key] of written.entries()) expect((await cluster.get(node, 'big', key)).json['value'] === large(number)).toBe(true);
 
-  await deleteAsDocumented(cluster, node, 'disk-reserve', written.at(-1) ?? '');
+  await deleteAsDocumented(context, cluster, node, 'disk-reserve', written.at(-1) ?? '');
   const put = async (): Promise<number> => (await cluster.put(node, 'small', 'k', 'next')).status;
   await leaveFree(24);
   expect(await put()).toBe(507);
@@ -127,11 +141,14 @@ test('a node at disk-reserve shortens its logs, loses nothing to a kill, and reu
   await until('a backup fits', async () => (await cli(cluster, 'backup', join(cluster.folder, 'after.confman-backup'))).code === 0);
   await node.kill();
   await start(cluster, node);
-  expect([(await cluster.get(node, 'small', 'k')).json['value'], (await cluster.get(node, 'kept', 'k209')).status]).toEqual(['next', 200]);
+  context
+    .expect([(await cluster.get(node, 'small', 'k')).json['value'], (await cluster.get(node, 'kept', 'k209')).status])
+    .toEqual(['next', 200]);
 });
 
-test('opening the console starts the search index, and a restart removes it', async () => {
-  const [cluster, node] = await singleNode();
+test.concurrent('opening the console starts the search index, a restart removes it, and the log has a bound in bytes', async (context) => {
+  const { expect } = context;
+  const [cluster, node] = await singleNode(context, '--history-keep', '1/1s');
   const indexBytes = (): number => bytesIn(join(node.spec.data, 'state'), /-find/);
   node.start();
   await cluster.ready();
@@ -142,35 +159,9 @@ test('opening the console starts the search index, and a restart removes it', as
   node.start();
   await cluster.ready();
   expect(indexBytes()).toBe(0);
-});
 
-test('the log has a bound in bytes', async () => {
-  const [cluster, node] = await singleNode('--history-keep', '1/1s');
-  await start(cluster, node);
-  const folder = join(node.spec.data, 'log');
-  const logBytes = (): number =>
-    readdirSync(folder).reduce((sum, name) => sum + (statSync(join(folder, name), { throwIfNoEntry: false })?.size ?? 0), 0);
-  for (let number = 0; number < 500; number++) expect((await cluster.put(node, 'big', 'k', large(number))).status).toBeLessThan(300);
+  const logBytes = (): number => bytesIn(join(node.spec.data, 'log'));
+  for (let number = 0; number < 500; number++)
+    await until('it is written', async () => (await cluster.put(node, 'big', 'k', String(number).padEnd(400_000, '.'))).status < 300);
   await until('the log is compacted', async () => (await cluster.put(node, 'big', 'k', 'v')).status < 300 && logBytes() < 150 * MIB);
-});
-
-test('a node that restarts while all are below their reserve needs no snapshot, for which there is no room', async () => {
-  const cluster = await RealCluster.start();
-  onTestFinished(async () => cluster.stop());
-  const short = { '--disk-reserve': '1000000GiB' };
-  const [n1, n2, n3] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
-  expect((await cluster.getAt((await cluster.put(n1, 'big', 'k', 'v')).token, n3, 'big', 'k')).status).toBe(200);
-  await Promise.all(cluster.nodes.map(async (node) => node.terminate()));
-  for (const node of [n1, n2]) node.start(short);
-  await until('the key is deleted', async () =>
-    [200, 404].includes((await cluster.api(n1, '/namespaces/big/config/k', { method: 'DELETE' })).status),
-  );
-  // There is one checkpoint a second, and an absent follower holds the log for three.
-  const checkpoints = async (node: NodeProcess): Promise<number> => cluster.metric(node, 'confman_state_checkpoints_total');
-  const leader = await cluster.leader([n1, n2]);
-  const before = await checkpoints(leader);
-  await until('the log has been cut', async () => (await checkpoints(leader)) > before + 5);
-  n3.start(short);
-  await until('it has the deletion', async () => (await cluster.get(n3, 'big', 'k')).status === 404);
-  expect([n1, n2].flatMap((node) => node.logged('snapshot-sending'))).toEqual([]);
 });

@@ -7,10 +7,8 @@ import { hasPostgres, PostgresServer } from '../../server/external-log/testing/p
 import { expectAllWritten } from '../cluster/convergence.ts';
 import { confman } from '../cluster/cli.ts';
 import { RealCluster } from '../cluster/cluster.ts';
-import { takeCluster } from '../cluster/cluster-pool.ts';
 import { Load } from '../cluster/load.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
-import { until } from '../../testing/harness/until.ts';
 
 const one = (cluster: RealCluster): NodeProcess => cluster.nodes[0] as NodeProcess;
 
@@ -29,7 +27,7 @@ describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', ()
 
   async function writeLoad(cluster: RealCluster, count: number): Promise<Load> {
     const load = Load.begin(cluster, 3);
-    await until(`${count} writes are acknowledged`, () => load.acknowledged > count);
+    await load.burst(count + 1);
     await load.end();
     return load;
   }
@@ -42,7 +40,7 @@ describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', ()
   }
 
   test('a cluster goes on in the log of a store, and comes back from there', async () => {
-    const own = await takeCluster();
+    const own = await RealCluster.start({ nodes: 1 });
     clusters.push(own);
     const first = await writeLoad(own, 60);
     const key = await newKey(own);

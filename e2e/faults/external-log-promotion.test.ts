@@ -18,9 +18,9 @@ async function startPair(): Promise<PostgresPair> {
   return pair;
 }
 
-/** Starts two nodes, and promotes a standby that has the value `old`, but lacks the acknowledged value `new`. */
-async function promoteUnder(pair: PostgresPair, log: string): Promise<RealCluster> {
-  const cluster = await RealCluster.start({ nodes: 2, log, compares: false });
+/** Starts nodes, and promotes a standby that has the value `old`, but lacks the acknowledged value `new`. */
+async function promoteUnder(pair: PostgresPair, log: string, nodes = 2): Promise<RealCluster> {
+  const cluster = await RealCluster.start({ nodes, log, compares: false });
   onTestFinished(async () => cluster.stop());
   expect((await cluster.put(cluster.node('n1'), 'shop', 'k', 'old')).status).toBe(201);
   await until('the standby has everything', () => pair.standby.sql(LAST_INDEX) === pair.primary.sql(LAST_INDEX));
@@ -47,7 +47,7 @@ describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', ()
     const address = await movingAddress(pair.primary);
     onTestFinished(() => address.remove());
     const log = kind === 'a list of servers' ? pair.url : address.url;
-    const cluster = await promoteUnder(pair, log);
+    const cluster = await promoteUnder(pair, log, kind === 'a list of servers' ? 2 : 1);
     address.pointAt(pair.primary);
     await until('the new primary has the write', () => Number(pair.primary.sql(LAST_INDEX)) >= Number(pair.standby.sql(LAST_INDEX)));
     for (const node of cluster.nodes) {

@@ -8,7 +8,7 @@ import { TestIssuer } from '../../server/auth/testing/test-issuer.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
-import { Workflow, recipeBlocks, shell } from '../cluster/workflow.ts';
+import { type Event, Workflow, recipeBlocks, shell } from '../cluster/workflow.ts';
 import { signIn } from '../cluster/sign-in.ts';
 
 const GITHUB = 'https://token.actions.githubusercontent.com';
@@ -50,7 +50,13 @@ test('the cluster ends up with the last commit, directly and under review', asyn
     await until('all requests are published', async () => (await open()).length === 0);
   };
   const workflow = new Workflow(folder, issuer, endpoint);
-  const merge = async (files: Readonly<Record<string, string>>): Promise<unknown> => workflow.run(await workflow.push(files));
+  /** Runs a job whose time ends before the approval, and returns its output. */
+  const runUnapproved = async (event: Event): Promise<unknown> => {
+    const failure = (await workflow.run(event).catch((error: unknown) => error)) as { code: number; stdout: string };
+    expect(failure).toMatchObject({ code: 9 });
+    return failure.stdout;
+  };
+  const merge = async (files: Readonly<Record<string, string>>): Promise<unknown> => runUnapproved(await workflow.push(files));
 
   // Monday: a pull request can plan but not apply, one from a fork is skipped, and a merge applies.
   const first = await workflow.push({ 'prod.yaml': 'pool: 10\n' });
@@ -63,17 +69,18 @@ test('the cluster ends up with the last commit, directly and under review', asyn
 
   // Tuesday: review begins, and a commit is reverted before its approval.
   await admin(policy ?? '');
+  workflow.wait = '0';
   await merge({ 'prod.yaml': 'pool: 99\n', 'dev.yaml': 'pool: 99\n' });
   expect([await stored(), await stored('dev')]).toEqual([['pool=10'], ['pool=99']]);
-  await merge({ 'prod.yaml': 'pool: 10\n' });
+  await workflow.run(await workflow.push({ 'prod.yaml': 'pool: 10\n' }));
   expect([await approve('shop/prod', 2), await stored(), await stored('dev')]).toEqual([409, ['pool=10'], []]);
 
   // Wednesday: the leader dies as a commit replaces another, whose job is then rerun.
   const older = await workflow.push({ 'prod.yaml': 'pool: 20\n' });
-  await workflow.run(older);
+  await runUnapproved(older);
   await leader.kill();
   await merge({ 'prod.yaml': 'pool: 30\n' });
-  expect(await workflow.run(older)).toContain('#4: change request is still open');
+  expect(await runUnapproved(older)).toContain('#4: change request is still open');
   expect(await approve('shop/prod', 3)).toBe(409);
   await approveAll();
   expect(await stored()).toEqual(['pool=30']);
@@ -83,13 +90,17 @@ test('the cluster ends up with the last commit, directly and under review', asyn
   await merge({ 'prod.yaml': 'pool: 40\n' });
   workflow.repository = 'acme/store';
   const last = await workflow.push({ 'prod.yaml': 'size: 40\n' });
-  await workflow.run(last);
+  await runUnapproved(last);
   expect(await open()).toMatchObject([{ number: 6 }]);
 
-  // Friday: an emergency change makes the request out of date, and a rerun replaces it.
+  // Friday: an emergency change makes the request out of date, and a rerun replaces it. That job renews its token while it waits.
   await admin('confman put shop/prod pool 1 --emergency outage');
-  await workflow.run(last);
+  workflow.wait = '30m';
+  const waiting = workflow.run(last);
+  await until('the request is replaced', async () => (await open()).some(({ number }) => number === 8));
+  await until('the token is renewed', () => workflow.tokenCount > 1);
   await approveAll();
+  expect(await waiting).toContain('published, version');
   expect(await stored()).toEqual(['size=40']);
   const history = await cluster.history(node, 'shop/prod', 'pool', LATEST);
   expect(history.items.map(({ value }) => value)).toEqual([null, '1', '30', '10']);

@@ -1,11 +1,14 @@
-/** kill -9 at any time, of any node and of all of them, under load. */
+/** kill -9 at any time, of any node and of all of them, under load; and the lock that keeps a second process out. */
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { expectAllWritten } from '../cluster/convergence.ts';
+import { expectAllWritten, expectEqualContents } from '../cluster/convergence.ts';
+import { tearTail } from '../cluster/damage.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { Load } from '../cluster/load.ts';
-import type { NodeProcess } from '../cluster/node-process.ts';
+import { NodeProcess } from '../cluster/node-process.ts';
 import { SeededRandom } from '../cluster/seeded-random.ts';
-import { until } from '../../testing/harness/until.ts';
+import { IN_PROCESS, until } from '../../testing/harness/until.ts';
 
 const WRITERS = 8;
 /** So large that nearly always another thread is copying a checkpoint of the state. */
@@ -14,17 +17,17 @@ const LARGE = 'x'.repeat(50_000);
 let cluster: RealCluster;
 
 beforeAll(async () => {
-  cluster = await RealCluster.start({ flags: ['--checkpoint-interval', '100ms'] });
+  cluster = await RealCluster.prepare({ flags: ['--checkpoint-interval', '100ms', '--log-tail-entries', '20'] });
+  const victim = cluster.node('n1');
+  for (const node of cluster.nodes) node.start();
+  await until('a founder has begun', () => hasFile(victim.spec.data, 'identity'), { ...IN_PROCESS, intervalMs: 1 });
+  await victim.kill();
+  victim.start();
+  await cluster.ready();
 });
 afterAll(async () => {
   await cluster.stop();
 });
-
-/** Waits for more acknowledgements. The seed decides how many, so that the next fault strikes at an arbitrary moment. */
-async function moreWritten(load: Load, count: number): Promise<void> {
-  const goal = load.acknowledged + count;
-  await until(`${goal} writes are acknowledged`, () => load.acknowledged >= goal);
-}
 
 /** What an operator sees of a node that died: everything goes on, and no other one may be lost. */
 async function expectDegraded(dead: NodeProcess): Promise<void> {
@@ -43,17 +46,26 @@ async function expectDegraded(dead: NodeProcess): Promise<void> {
   }
 }
 
+const hasFile = (folder: string, prefix: string): boolean =>
+  existsSync(folder) && readdirSync(folder).some((name) => name.startsWith(prefix));
+
+test('one cluster has formed, although a founder was killed in the middle', async () => {
+  const ids = await Promise.all(cluster.nodes.map(async (node) => (await cluster.status(node)).cluster.id));
+  expect([new Set(ids).size, cluster.node('n1').logged('wiped-node')]).toEqual([1, []]);
+});
+
 test('loses and repeats nothing when single nodes are killed under load', async () => {
   const seeded = new SeededRandom();
   const load = Load.begin(cluster, WRITERS);
   try {
     for (let round = 0; round < 2; round += 1) {
-      await moreWritten(load, 20 + seeded.below(120));
       // The one that leads, then one that follows; `npm run faults` goes on with many more.
       const leader = await cluster.leader();
       const victim = round === 0 ? leader : seeded.pick(cluster.others(leader));
+      // The seed decides the count, so that the fault strikes at an arbitrary moment.
+      await load.burst(20 + seeded.below(120));
       await victim.kill();
-      await moreWritten(load, 1 + seeded.below(60));
+      await load.burst(1 + seeded.below(60));
       if (round === 0) await expectDegraded(victim);
       victim.start();
       await cluster.ready();
@@ -70,8 +82,9 @@ test('loses and repeats nothing when all nodes are killed at once under load', a
   const seeded = new SeededRandom();
   const load = Load.begin(cluster, WRITERS, LARGE);
   try {
+    // The second round crashes nodes that have recovered from a crash.
     for (let round = 0; round < 2; round += 1) {
-      await moreWritten(load, 10 + seeded.below(150));
+      await load.burst(10 + seeded.below(150));
       await Promise.all(cluster.nodes.map(async (node) => node.kill()));
       // In any order, and while some are down still.
       const first = seeded.pick(cluster.nodes);
@@ -85,4 +98,50 @@ test('loses and repeats nothing when all nodes are killed at once under load', a
   }
   expect(load.readBack, `seed ${seeded.seed}`).toBeGreaterThan(0);
   await expectAllWritten(cluster, load);
+});
+
+test('a follower with a torn log catches up, although it is killed again while it receives a snapshot', async () => {
+  const [leader, value] = [await cluster.leader(), LARGE.repeat(10)];
+  const [follower] = cluster.others(leader) as [NodeProcess];
+  const before = await cluster.put(leader, 'big', 'before', 'v');
+  await cluster.getAt(before.token, follower, 'big', 'before');
+  await follower.kill();
+  tearTail(follower);
+  for (let at = 0; at < 20; at++)
+    await until('it is written', async () => (await cluster.put(leader, 'big', `k${at}`, value)).status < 300);
+  const { token } = await until('the log of the leader begins after that of the follower', async () => {
+    const written = await cluster.put(leader, 'big', 'later', 'v');
+    const row = (await cluster.status(leader)).groups[0]?.members.find(({ node }) => node === leader.id);
+    return written.status < 300 && (row?.snapshotIndex ?? 0) > before.index + 10 && written;
+  });
+  const installed = follower.logged('snapshot-installed').length;
+  follower.start();
+  await until(
+    'a snapshot arrives',
+    // A slow test may see only its end.
+    () => hasFile(join(follower.spec.data, 'state'), 'side-') || follower.logged('snapshot-installed').length > installed,
+    { ...IN_PROCESS, intervalMs: 1 },
+  );
+  await follower.kill();
+  follower.start();
+  await cluster.ready();
+  expect((await cluster.getAt(token, follower, 'big', 'k19')).json['value'] === value).toBe(true);
+  expect(follower.logged('replica-quarantined')).toEqual([]);
+  await expectEqualContents(cluster.nodes);
+});
+
+test('refuses a second process on the same data, with a message', async () => {
+  const [node] = cluster.nodes as [NodeProcess];
+  const second = new NodeProcess(node.spec);
+  try {
+    second.start();
+    const ending = await second.ended();
+    expect([ending.code, second.output]).toEqual([1, expect.stringMatching(/confman node: .*(in use|locked|held).*/) as unknown]);
+    expect(second.output).toContain(node.spec.data);
+    expect(second.output).not.toMatch(/^\s+at /m);
+  } finally {
+    await second.kill();
+  }
+  await cluster.ready();
+  expect((await cluster.put(node, 'locked', 'k', 'v')).status).toBe(201);
 });

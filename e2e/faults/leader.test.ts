@@ -68,6 +68,22 @@ test('serves no stale value as current after it was paused', async () => {
   await expectEqualContents(cluster.nodes);
 });
 
+test('is awaited by a follower that was paused, which then serves the requests that have waited', async () => {
+  const [paused] = cluster.others(old) as [NodeProcess];
+  await cluster.getAt(await written(old, 'k', 'old'), paused, namespace, 'k');
+  paused.pause();
+  const token = await written(old, 'k', 'new');
+  const reads = [`minVersion=${token}`, 'consistency=linearizable'].map(async (query) =>
+    cluster.api(paused, `/namespaces/${namespace}/config/k?${query}`, { headers: { accept: 'text/plain' }, timeoutMs: 300_000 }),
+  );
+  // A node stops waiting after four election timeouts.
+  await until('the pause is longer than a search for a leader', async () =>
+    (await cluster.status(old)).nodes.some(({ id, lastContactMs }) => id === paused.id && (lastContactMs ?? 0) > 18_000),
+  );
+  paused.resume();
+  expect((await Promise.all(reads)).map(({ text }) => text)).toEqual(['new', 'new']);
+});
+
 test('goes on reading and stops writing when the majority is lost', async () => {
   const token = await written(old, 'k', 'v');
   const lost = cluster.others(old);

@@ -64,15 +64,14 @@ async function restoreInto(from: string, joining: number): Promise<RealCluster> 
 beforeAll(async () => {
   source = await takeCluster();
   load = Load.begin(source, 3);
-  await until('there is something to back up', () => load.acknowledged > 60);
+  await load.burst(60);
   const leader = await source.leader();
   before = await source.put(leader, 'drill', 'before', 'kept');
   const [follower] = source.others(leader) as [NodeProcess];
   cookie = await signIn(source);
   fork = await save(follower);
   lost = await source.put(leader, 'drill', 'after', 'lost');
-  const acknowledged = load.acknowledged;
-  await until('writes go on', () => load.acknowledged > acknowledged + 20);
+  await load.burst(20);
   await load.end();
   [restored, again] = await Promise.all([restoreInto(file, 2), restoreInto(file, 0)]);
 }, 240_000);
@@ -89,7 +88,7 @@ describe('a restored cluster', () => {
     expect(await statusOf(restored, await signIn(restored))).toBe(200);
   });
 
-  test('shows the restore in the history of a namespace, but not to released callers', async () => {
+  test('shows the restore in the history of a namespace, but only to callers that ask for restores', async () => {
     const run = async (...args: string[]): Promise<string> =>
       (await confman([...args, '--endpoint', one(restored).url], { CONFMAN_KEY: source.adminKey, HOME: folder })).out;
     expect(await run('history', 'drill')).toMatch(/\(backup restored\).*from the backup.*\n.*before \(none\) → kept/);

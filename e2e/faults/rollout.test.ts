@@ -1,11 +1,11 @@
 /** The core of the tests in `e2e/rollouts`. */
 import { expect, onTestFinished, test } from 'vitest';
-import { RealCluster } from '../cluster/cluster.ts';
+import { takeCluster } from '../cluster/cluster-pool.ts';
 import { until } from '../../testing/harness/until.ts';
 import { Fleet } from '../rollouts/fleet.ts';
 
 test('a bad value reaches one program and is rolled back, and a good one reaches all although the leader dies', async () => {
-  const cluster = await RealCluster.start();
+  const cluster = await takeCluster();
   onTestFinished(async () => cluster.stop());
   const fleet = await Fleet.open(cluster, onTestFinished);
   fleet.run(2);

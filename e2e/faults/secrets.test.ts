@@ -9,7 +9,7 @@ import { until } from '../../testing/harness/until.ts';
 let cluster: RealCluster;
 
 beforeAll(async () => {
-  cluster = await RealCluster.start({ flags: ['--log-level', 'debug'] });
+  cluster = await RealCluster.start({ nodes: 2, flags: ['--log-level', 'debug'] });
 });
 afterAll(async () => {
   await cluster.stop();
@@ -26,7 +26,7 @@ async function sendGarbage(address: string, bytes: string): Promise<void> {
 }
 
 test('logs no key, no cookie, no secret of the cluster and no value, at the most verbose level and while things fail', async () => {
-  const [first, second, third] = cluster.nodes as [RealCluster['nodes'][0], RealCluster['nodes'][0], RealCluster['nodes'][0]];
+  const [first, second] = [cluster.node('n1'), cluster.node('n2')];
   const outputs = new Map(cluster.nodes.map((node) => [node.id, '']));
   const value = `value-${randomBytes(12).toString('hex')}`;
   const wrong = `confman_wrong-${randomBytes(12).toString('hex')}`;
@@ -61,12 +61,12 @@ test('logs no key, no cookie, no secret of the cluster and no value, at the most
     await sendGarbage(new URL(node.url).host, `PUT ${entryPath('secrets', 'x')} HTTP/9.9\r\nCookie: ${cookie}\r\n\r\n${value}`);
     await sendGarbage(node.spec.peer, `${cluster.adminKey} ${key} ${value}\n`);
   }
-  await third.kill();
-  outputs.set(third.id, third.output);
-  third.start();
+  await second.kill();
+  outputs.set(second.id, second.output);
+  second.start();
   await cluster.ready();
   expect((await cluster.api(first, `/keys/${String(made.json['id'])}`, { method: 'DELETE' })).status).toBe(200);
-  await until('the key opens nothing any more', async () => (await cluster.api(third, '/session', { key })).status === 401);
+  await until('the key opens nothing any more', async () => (await cluster.api(second, '/session', { key })).status === 401);
 
   for (const node of cluster.nodes) await node.terminate();
   const secret = first.spec.env['CONFMAN_CLUSTER_SECRET'] ?? '';

@@ -5,23 +5,15 @@ import { formatRun } from '../nemesis/report.ts';
 import { runSeed } from '../nemesis/run.ts';
 
 const SECONDS = 4;
-const RUNS: readonly (readonly [seed: number, only: readonly FaultKind[]])[] = [
-  [1, ['kill', 'pause', 'isolate', 'one-way', 'partial', 'delay', 'reset', 'transfer', 'hold-apply', 'clock']],
-  [2, ['kill-all', 'stop', 'disk-full', 'disk-fails', 'tear', 'flip', 'wipe', 'replace', 'rejoin']],
+const RUNS: readonly (readonly [seed: number, readReplicas: number, only: readonly FaultKind[]])[] = [
+  [1, 1, ['kill', 'pause', 'isolate', 'one-way', 'partial', 'delay', 'reset', 'transfer', 'hold-apply', 'clock']],
+  [2, 0, ['kill-all', 'stop', 'disk-full', 'disk-fails', 'tear', 'flip', 'wipe', 'replace', 'rejoin']],
 ];
 
-test.each(RUNS)('keeps every promise in the run of seed %i', async (seed, only) => {
-  const result = await runSeed({ seed, seconds: SECONDS, only });
-  const replay = `npm run faults -- --seed ${seed} --seconds ${SECONDS} --only ${only.join(',')}`;
+test.each(RUNS)('keeps every promise in the run of seed %i, with %i read replica(s)', async (seed, readReplicas, only) => {
+  const result = await runSeed({ seed, seconds: SECONDS, only, readReplicas });
+  const replay = `npm run faults -- --seed ${seed} --seconds ${SECONDS} --only ${only.join(',')} --read-replicas ${readReplicas}`;
   expect(result.findings, formatRun(result, replay)).toEqual([]);
   expect(result.faults.length).toBeGreaterThan(1);
   expect(result.counts['watch change']).toBeGreaterThan(0);
-});
-
-test('keeps every promise with a read replica', async () => {
-  const only = ['kill', 'pause', 'isolate', 'one-way', 'partial', 'delay', 'transfer', 'hold-apply'] as const;
-  const result = await runSeed({ seed: 3, seconds: SECONDS, only, readReplicas: 1 });
-  const replay = `npm run faults -- --seed 3 --seconds ${SECONDS} --only ${only.join(',')} --read-replicas 1`;
-  expect(result.findings, formatRun(result, replay)).toEqual([]);
-  expect(result.faults.length).toBeGreaterThan(1);
 });

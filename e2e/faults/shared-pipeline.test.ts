@@ -15,7 +15,7 @@ const SOURCE = 'shop/shared/prod';
 const CACHE = 'CACHE=redis://a\n';
 
 test('no program restarts, in whichever order the requests are approved', async () => {
-  const [cluster, workspace] = [await RealCluster.start(), new TestWorkspace()];
+  const [cluster, workspace] = [await RealCluster.start({ nodes: 2 }), new TestWorkspace()];
   onTestFinished(async () => {
     await cluster.stop();
     workspace.remove();
@@ -38,7 +38,7 @@ test('no program restarts, in whichever order the requests are approved', async 
 
   await changeRegistry(cluster, '/groups', 'POST', { id: 'g' });
   await changeRegistry(cluster, '/routes', 'PUT', { prefix: 'shop/shared', group: 'g' });
-  const pipeline = as((JSON.parse(await admin('keys create ci --role editor --scope shop -o json')) as { secret: string }).secret, 2);
+  const pipeline = as((JSON.parse(await admin('keys create ci --role editor --scope shop -o json')) as { secret: string }).secret, 1);
   const job = async (): Promise<string> => pipeline('apply config --documents --prefix shop --prune --yes --when-approved');
   const invitation = /http\S+/.exec(await until('users can be added', async () => admin('users add ana --role editor --namespace shop')));
   await reviewer(`login ${invitation?.[0]}`, 'walnut ferry mosaic lantern\n');
@@ -52,7 +52,7 @@ test('no program restarts, in whichever order the requests are approved', async 
     const env = {
       PATH: process.env['PATH'],
       HOME: workspace.cwd,
-      CONFMAN_ENDPOINT: cluster.nodes[node]?.url,
+      CONFMAN_ENDPOINT: cluster.nodes[node % 2]?.url,
       CONFMAN_KEY: cluster.adminKey,
     };
     const words = ['run', '-n', `shop/${name}/prod`, '--no-state', '--', 'sh', '-c', 'echo "$CACHE"; exec cat'];

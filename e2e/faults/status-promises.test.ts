@@ -1,9 +1,9 @@
-/** The status and the metrics report what is true outside the node: of the saved backup, the listed peers and the stored data. */
+/** The status and the metrics report what is true outside the node: of the settings file, the saved backup and the stored data. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { TestWorkspace } from '../../server/cli/testing/test-io.ts';
 import { prepare } from '../cluster/advice.ts';
 import { makeNearlyFull } from '../cluster/nearly-full.ts';
@@ -11,11 +11,35 @@ import { confman } from '../cluster/cli.ts';
 import { until } from '../../testing/harness/until.ts';
 import { CLI } from '../rollouts/fleet.ts';
 
-test('a backup counts once it is saved, or once it is sent to a client that cannot confirm', async () => {
-  const { cluster, nodes, cleared, run } = await prepare({ nodes: 1 });
+/** One node for all tests. Each leaves it without a reason in its status, except for the last. */
+let shared: Awaited<ReturnType<typeof prepare>>;
+let stop: (() => Promise<void>) | undefined;
+const settingsFile = (): string => join(shared.cluster.folder, 'node.yaml');
+
+beforeAll(async () => {
+  shared = await prepare({ nodes: 1 }, (end) => (stop = end));
+  writeFileSync(settingsFile(), '{}');
+  shared.nodes[0].start({ '--config': settingsFile() });
+  await shared.cleared();
+});
+afterAll(async () => stop?.());
+
+test('settings-invalid, while a file would stop the next start', async () => {
+  const { cluster, nodes, reports, cleared } = shared;
   const [node] = nodes;
-  node.start();
+  const file = settingsFile();
+  writeFileSync(file, 'misspelt: 1');
+  // Every viewer sees the status, so it quotes no file.
+  expect(JSON.stringify(await reports(node, 'settings-invalid'))).not.toContain('misspelt');
+  expect((await cluster.status(node)).cluster.verdict).toBe('degraded');
+  await until('the log has the cause', () => JSON.stringify(node.logged('settings-invalid')).includes('misspelt'));
+  writeFileSync(file, '{}');
   await cleared();
+});
+
+test('a backup counts once it is saved, or once it is sent to a client that cannot confirm', async () => {
+  const { cluster, nodes, cleared, run } = shared;
+  const [node] = nodes;
   const headers = { authorization: `Bearer ${cluster.adminKey}` };
   const lastSuccess = async (): Promise<number> => {
     const metrics = await fetch(`${node.url}/metrics`, { headers });
@@ -39,67 +63,9 @@ test('a backup counts once it is saved, or once it is sent to a client that cann
   expect(await lastSuccess()).toBeGreaterThan(0);
 });
 
-test('duplicate-cluster, after a restore on every machine', async () => {
-  const { cluster, nodes, reports, cleared, run } = await prepare({ nodes: 2 });
-  const [n1, n2] = nodes;
-  for (const node of nodes) node.start();
-  await cleared();
-  const file = join(cluster.folder, 'saved');
-  await run(n1, 'backup', file);
-  for (const node of nodes) await node.kill();
-  for (const node of nodes) {
-    await node.wipe();
-    expect(await confman(['restore-backup', file, ...node.spec.flags], node.spec.env)).toMatchObject({ code: 0, err: '' });
-    node.start();
-  }
-  expect((await reports(n1, 'duplicate-cluster')).text).toContain(`${n2.id} at`);
-  await reports(n2, 'duplicate-cluster');
-  expect((await cluster.status(n1)).cluster.verdict).toBe('degraded');
-  await n2.kill();
-  await cleared();
-
-  const { flags } = n2.spec;
-  n2.spec = { ...n2.spec, flags: flags.toSpliced(flags.indexOf('--initial-cluster'), 2, '--join', n1.url) };
-  n2.start();
-  expect((await reports(n2, 'duplicate-cluster')).text).toContain(`${n1.id} at`);
-});
-
-test('duplicate-cluster, at a later join address of a node that has peers', async () => {
-  const { cluster, nodes, reports } = await prepare({ nodes: 3, joining: 1 });
-  const [n1, n2, n3] = nodes;
-  const replaceFlag = (node: typeof n1, old: string, ...flag: readonly string[]): void => {
-    node.spec = { ...node.spec, flags: node.spec.flags.toSpliced(node.spec.flags.indexOf(old), 2, ...flag) };
-  };
-  replaceFlag(n3, '--join', '--initial-cluster', `${n3.id}=${n3.spec.peer}`);
-  for (const node of nodes) node.start();
-  await cluster.ready();
-  await n2.kill();
-  replaceFlag(n2, '--initial-cluster', '--join', `${n1.url},${n3.url}`);
-  n2.start();
-  expect((await reports(n2, 'duplicate-cluster')).text).toContain(`${n3.id} at`);
-});
-
-test('settings-invalid, while a file would stop the next start', async () => {
-  const { cluster, nodes, reports, cleared } = await prepare({ nodes: 1 });
-  const [node] = nodes;
-  const file = join(cluster.folder, 'node.yaml');
-  writeFileSync(file, '{}');
-  node.start({ '--config': file });
-  await cleared();
-  writeFileSync(file, 'misspelt: 1');
-  // Every viewer sees the status, so it quotes no file.
-  expect(JSON.stringify(await reports(node, 'settings-invalid'))).not.toContain('misspelt');
-  expect((await cluster.status(node)).cluster.verdict).toBe('degraded');
-  await until('the log has the cause', () => JSON.stringify(node.logged('settings-invalid')).includes('misspelt'));
-  writeFileSync(file, '{}');
-  await cleared();
-});
-
 test('state-nearly-full warns without failing the check, until the value is purged', async () => {
-  const { cluster, nodes, reports, cleared, run } = await prepare({ nodes: 1 });
+  const { cluster, nodes, reports, cleared, run } = shared;
   const [node] = nodes;
-  node.start();
-  await cleared();
   const limit = await makeNearlyFull(cluster, node);
   expect(await reports(node, 'state-nearly-full')).toMatchObject({ node: node.id });
   expect(await run(node, 'status', '--check')).toContain('state-nearly-full');
@@ -110,8 +76,9 @@ test('state-nearly-full warns without failing the check, until the value is purg
 });
 
 test('a full store says what takes the space, and is emptied under review without losing other history', async () => {
-  const { cluster, nodes, reports, cleared, run } = await prepare({ nodes: 1 });
+  const { cluster, nodes, reports, cleared, run } = shared;
   const [node] = nodes;
+  await node.terminate();
   node.start({ '--state-bytes-max': '2MiB' });
   await cleared();
   const workspace = new TestWorkspace();
@@ -147,10 +114,8 @@ test('a full store says what takes the space, and is emptied under review withou
 });
 
 test('storage-full, although a folder in the data directory cannot be read', async () => {
-  const { nodes, reports, cleared } = await prepare({ nodes: 1 });
+  const { nodes, reports } = shared;
   const [node] = nodes;
-  node.start();
-  await cleared();
   await node.terminate();
   // Like `lost+found`, but also for root: the name is not valid UTF-8.
   mkdirSync(Buffer.concat([Buffer.from(`${node.spec.data}/`), Buffer.of(0xff)]));

@@ -72,23 +72,24 @@ describe.each(NODES)('on %s', (id) => {
     }
   });
 
-  test.each(['9007199254740991', '9007199254740992', '9007199254740993', '9223372036854775807'])(
+  // Each waits until its deadline, so they run together.
+  test.concurrent.for(['9007199254740991', '9007199254740992', '9007199254740993', '9223372036854775807'])(
     'knows that index %s cannot come from this log',
-    async (index) => {
+    async (index, context) => {
       const full = await read(node(), `${history}/${term}:${index}`, { 'x-confman-max-wait': '30s' });
-      expect([full.status, full.code]).toEqual([409, 'version-from-the-future']);
+      context.expect([full.status, full.code]).toEqual([409, 'version-from-the-future']);
       const group = { required: `${term}:${index}`, reason: expect.stringContaining('committed no further') as unknown };
       // The response depends on the leader, whose message may arrive too late on a busy machine.
       await vi.waitFor(async () => {
         const bare = await read(node(), `${term}:${index}`, { 'x-confman-max-wait': '1500ms' });
-        expect([bare.status, bare.code, bare.headers['retry-after']]).toEqual([503, 'version-not-reached', '1']);
-        expect((bare.json['groups'] as readonly unknown[])[0]).toMatchObject(group);
+        context.expect([bare.status, bare.code, bare.headers['retry-after']]).toEqual([503, 'version-not-reached', '1']);
+        context.expect((bare.json['groups'] as readonly unknown[])[0]).toMatchObject(group);
       });
       const redirected = await read(node(), `${term}:${index}`, { 'x-confman-on-timeout': 'redirect' });
       const leads = /;role=leader/.test(redirected.headers['x-confman-replica'] ?? '');
-      expect([redirected.status, redirected.headers['location'] ?? null]).toEqual(
-        leads ? [503, null] : [307, `${(await cluster.leader()).url}/api/v1${PATH.replace('/api/v1', '')}`],
-      );
+      context
+        .expect([redirected.status, redirected.headers['location'] ?? null])
+        .toEqual(leads ? [503, null] : [307, `${(await cluster.leader()).url}/api/v1${PATH.replace('/api/v1', '')}`]);
     },
   );
 

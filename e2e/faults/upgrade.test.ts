@@ -1,27 +1,27 @@
 /** A rolling upgrade: node by node, under load, from each release to a program of the next level. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { dirname, join } from 'node:path';
 import { cp, rename, rm } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { COMMAND_LEVEL_MAX, INHERITANCE_LEVEL, REVIEW_LEVEL } from '../../lib/contract/command-levels.ts';
 import { casesOf } from '../../scripts/suites.mjs';
 import { expectAllWritten } from '../cluster/convergence.ts';
-import { type Build, PRE_RELEASE, RELEASES, buildOfCommit, hasCommit, nextLevelBuild } from '../cluster/builds.ts';
+import { type Build, RELEASES, type Release, hasCommit, nextLevelBuild, releaseOf } from '../cluster/builds.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { Load } from '../cluster/load.ts';
 import { type NodeProcess, PROGRAM } from '../cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
 
-const COMMITS = [PRE_RELEASE, ...Object.values(RELEASES)];
-/** CI starts from the oldest and the newest version. `CONFMAN_UPGRADE_FROM` names other commits. */
-const FROM = process.env['CONFMAN_UPGRADE_FROM']?.split(',') ?? casesOf([PRE_RELEASE, ...COMMITS.slice(-1)], COMMITS.slice(1, -1));
+const COMMITS = Object.values(RELEASES);
+/** CI starts from the oldest and the newest release. `CONFMAN_UPGRADE_FROM` names other commits. */
+const FROM =
+  process.env['CONFMAN_UPGRADE_FROM']?.split(',') ?? casesOf([...COMMITS.slice(0, 1), ...COMMITS.slice(-1)], COMMITS.slice(1, -1));
 /** First commit whose leader authenticates a new key for a lagging node of this version. */
 const RELAYED_AUTHENTICATION = 'e729e148';
 const WRITERS = 4;
 const NEXT = COMMAND_LEVEL_MAX + 1;
 
 let cluster: RealCluster;
-let previous: Build;
+let previous: Release;
 let next: Build;
 /** Highest command level of the release. */
 let level: number;
@@ -32,7 +32,7 @@ beforeAll(async () => {
 afterAll(async () => next?.remove());
 
 async function startFrom(commit: string): Promise<void> {
-  previous = await buildOfCommit(commit);
+  previous = await releaseOf(commit);
   cluster = await RealCluster.prepare({ flags: ['--compare-interval', '2s'] });
   for (const node of cluster.nodes) {
     node.program = previous.program;
@@ -63,11 +63,6 @@ async function storeSamples(node: NodeProcess): Promise<readonly string[]> {
 async function readSamples(node: NodeProcess, paths: readonly string[]): Promise<Record<string, unknown>> {
   const read = async (path: string) => cluster.api(node, path, { headers: { 'x-confman-consistency': 'linearizable' } });
   return Object.fromEntries(await Promise.all(paths.map(async (path) => [path, (await read(path)).json] as const)));
-}
-
-async function moreWritten(load: Load, count: number): Promise<void> {
-  const goal = load.acknowledged + count;
-  await until(`${goal} writes are acknowledged`, () => load.acknowledged >= goal);
 }
 
 async function setPolicy(node: NodeProcess, path: string, body: object): ReturnType<RealCluster['api']> {
@@ -118,10 +113,7 @@ const aside = (node: NodeProcess): string => `${node.spec.data}.aside`;
 
 describe.runIf(FROM.every(hasCommit)).each(FROM)('with the git history, a cluster of %s', (commit) => {
   beforeAll(async () => startFrom(commit));
-  afterAll(async () => {
-    await cluster?.stop();
-    await previous?.remove();
-  });
+  afterAll(async () => cluster?.stop());
 
   test('goes to the next level, node by node under load, without a failed write', async () => {
     const last = cluster.node('n3');
@@ -130,7 +122,7 @@ describe.runIf(FROM.every(hasCommit)).each(FROM)('with the git history, a cluste
     const load = Load.begin(cluster, WRITERS);
     try {
       for (const node of cluster.nodes) {
-        await moreWritten(load, 25);
+        await load.burst(25);
         // A member still runs the old program, so nobody may propose what it would not understand.
         expect(await levelRaises(node)).not.toContain(`to level ${NEXT}`);
         expect((await node.terminate()).code).toBe(0);
@@ -152,7 +144,7 @@ describe.runIf(FROM.every(hasCommit)).each(FROM)('with the git history, a cluste
         return levels.every((one) => one === NEXT);
       });
       // What is written now has the new spelling.
-      await moreWritten(load, 25);
+      await load.burst(25);
     } finally {
       await load.end();
     }
@@ -172,10 +164,13 @@ describe.runIf(FROM.every(hasCommit)).each(FROM)('with the git history, a cluste
     await setPolicy(node, 'heir', { inherits: ['shared'] });
     expect((await cluster.api(node, '/namespaces/heir/resolved?format=json&plain=true')).json).toEqual({ heir: 'v', shared: 'v' });
     const env = { PATH: process.env['PATH'], HOME: cluster.folder, CONFMAN_ENDPOINT: node.url, CONFMAN_KEY: cluster.adminKey };
-    const args = [join(dirname(previous.program), 'cli.mjs'), 'ls', 'heir', '-o', 'json', ...(level < INHERITANCE_LEVEL ? [] : ['--own'])];
+    const args = [previous.cli, 'ls', 'heir', '-o', 'json', ...(level < INHERITANCE_LEVEL ? [] : ['--own'])];
     const listed = execFileSync(process.execPath, args, { env: env as unknown as NodeJS.ProcessEnv, encoding: 'utf8' });
     expect(JSON.parse(listed)).toMatchObject([{ key: 'heir' }]);
   });
+
+  // What follows is between this program and the next, whichever release the cluster has come from.
+  if (commit !== FROM.at(-1)) return;
 
   test('takes no program back that does not know the level, whatever its data says', async () => {
     const node = cluster.node('n3');

@@ -31,11 +31,6 @@ export interface LossResult {
 const WRITERS = 4;
 const WAIT = '150ms';
 
-async function moreWritten(load: Load, count: number): Promise<void> {
-  const goal = load.acknowledged + count;
-  await until(`${goal} writes are acknowledged`, () => load.acknowledged >= goal);
-}
-
 class LossRun {
   readonly #cluster: RealCluster;
   readonly #pair: PostgresPair;
@@ -54,13 +49,13 @@ class LossRun {
   async remembered(): Promise<void> {
     const load = Load.begin(this.#cluster, WRITERS);
     try {
-      await moreWritten(load, 20 + this.#seeded.below(60));
+      await load.burst(20 + this.#seeded.below(60));
       await this.#pair.standby.detach();
       const before = load.acknowledged;
-      await moreWritten(load, 5 + this.#seeded.below(60));
+      await load.burst(5 + this.#seeded.below(60));
       this.atRisk = load.acknowledged - before;
       await this.#pair.failOver(() => pause(this.#seeded.below(800)));
-      await moreWritten(load, 20);
+      await load.burst(20);
     } finally {
       await load.end();
     }
@@ -76,7 +71,7 @@ class LossRun {
   async lost(kind: 'forgotten' | 'overwritten'): Promise<void> {
     const cluster = this.#cluster;
     const safe = Load.begin(cluster, WRITERS);
-    await moreWritten(safe, 20 + this.#seeded.below(60));
+    await safe.burst(20 + this.#seeded.below(60));
     await safe.end();
     const rows = 'SELECT max(last) FROM confman_record';
     await until('the standby has everything', () => this.#pair.standby.sql(rows) === this.#pair.primary.sql(rows));
@@ -85,7 +80,7 @@ class LossRun {
     await this.#pair.standby.detach();
     const ahead = cluster.nodes.filter((node) => node !== behind);
     const risky = Load.begin(cluster, WRITERS);
-    await moreWritten(risky, 5 + this.#seeded.below(60));
+    await risky.burst(5 + this.#seeded.below(60));
     await risky.end();
     [this.acknowledged, this.atRisk] = [safe.acknowledged + risky.acknowledged, risky.acknowledged];
     await contentsAtOneIndex(ahead);

@@ -16,7 +16,7 @@ export function formatRun({ profile, faults, counts, findings, evidence }: RunRe
     ...lines,
     `  evidence  ${evidence}`,
     `  replay    ${replay}`,
-    ...['key-value', 'session'].map((model) => `  judge     npm run check:history -- --model ${model} ${evidence}/history.jsonl`),
+    ...['key-value', 'session'].map((model) => `  judge     npx tsx testing/history/main.ts --model ${model} ${evidence}/history.jsonl`),
     '',
   ].join('\n');
 }

@@ -88,6 +88,12 @@ describe.runIf(program !== null)('the Helm chart', () => {
     expect(podOf(resources).containers[0]).toHaveProperty('resources', {});
   });
 
+  test('defers the finalization by a variable, with which the image of 0.7.0 starts too', () => {
+    const containerOf = (...settings: readonly string[]) => podOf(rendered('image.tag=0.7.0', ...settings)).containers[0];
+    const [usual, deferred] = [containerOf(), containerOf('autoFinalize=false')];
+    expect(deferred).toEqual({ ...usual, env: [...usual.env, { name: 'CONFMAN_AUTO_FINALIZE', value: 'false' }] });
+  });
+
   test('lets extraEnv replace its variables, and refer to earlier ones', () => {
     const extra = {
       DOMAIN: 'example',
@@ -134,6 +140,18 @@ describe.runIf(program !== null)('the Helm chart', () => {
   test('refuses to replace the only pod while it is not ready, because it may still serve reads', async () => {
     const [check] = jobPods('externalLog.existingSecret=log,externalLog.statefulSet=true,replicas=1');
     expect(await runUpgradeCheck(check!.spec, { 'confman-0': 503 })).toMatchObject({ passed: false });
+  });
+
+  test('does not take a failure of DNS for missing pods, and says how to skip the check', async () => {
+    const { passed, output } = await runUpgradeCheck(jobPods()[0]!.spec, {}, [], 'EAI_AGAIN');
+    expect([passed, output.trim().split('\n').at(-1)]).toEqual([false, expect.stringMatching(/^DNS .*upgradeCheck: false/)]);
+  });
+
+  test('annotates the Service of clients, and not the headless one', () => {
+    const services = rendered('service.annotations.balancer=internal').filter(({ kind }) => kind === 'Service');
+    expect(services[0]).not.toHaveProperty('metadata.annotations');
+    expect(services[1]).toMatchObject({ metadata: { name: 'confman', annotations: { balancer: 'internal' } } });
+    expect(helm('template', 'service=null').status).toBe(0);
   });
 
   test('retries the upgrade check after a reset connection and after an error', async () => {

@@ -49,20 +49,7 @@ export class LabPage {
     return this.#page.getByRole('switch', { name: `Applying on ${node}` });
   }
 
-  networkSwitch(node: string): Locator {
-    return this.#page.getByRole('switch', { name: `Network of ${node}` });
-  }
-
   resumeButton(node: string): Locator {
     return this.#page.getByRole('button', { name: `Resume applying on ${node}` });
-  }
-
-  /** The open modal dialog. Toasts have the same role, but are not modal. */
-  get dialog(): Locator {
-    return this.#page.getByRole('dialog').and(this.#page.locator(':not([aria-modal=false])'));
-  }
-
-  get undoAll(): Locator {
-    return this.#page.getByRole('button', { name: 'Remove all faults' });
   }
 }

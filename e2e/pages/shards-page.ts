@@ -25,15 +25,6 @@ export class ShardsPage {
     return this.#page.getByRole('grid', { name: 'The 256 partitions and their groups' });
   }
 
-  partition(partition: number): Locator {
-    return this.map.getByRole('gridcell', { name: new RegExp(`^Partition ${partition},`) });
-  }
-
-  /** Partitions of a group, as the map labels them. */
-  partitionsOf(group: string): Locator {
-    return this.map.getByRole('gridcell', { name: new RegExp(`: ${group}$`) });
-  }
-
   /** Moves that are not done. */
   get moves(): Locator {
     return this.#page.getByRole('list', { name: 'Moves in progress' });
@@ -41,11 +32,6 @@ export class ShardsPage {
 
   get done(): Locator {
     return this.#page.getByRole('table', { name: 'Completed moves' });
-  }
-
-  async lookUp(namespace: string): Promise<void> {
-    await this.#page.getByRole('textbox', { name: 'Namespace' }).fill(namespace);
-    await this.#page.getByRole('button', { name: 'Look up' }).click();
   }
 
   button(name: string): Locator {

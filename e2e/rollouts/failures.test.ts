@@ -3,7 +3,6 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { test } from 'vitest';
 import { casesOf } from '../../scripts/suites.mjs';
 import { PostgresPair } from '../../server/external-log/testing/postgres-pair.ts';
-import type { CliResult } from '../cluster/cli.ts';
 import { RealCluster, type RealClusterOptions } from '../cluster/cluster.ts';
 import { Deployment, trigger } from './deployment.ts';
 import { Fleet } from './fleet.ts';
@@ -27,15 +26,6 @@ async function baking(options: RealClusterOptions, onEnd: (stop: () => Promise<v
 }
 
 const PUBLISHED = ['published', ['good better', 'good better']];
-
-test.concurrent('the partition of the node with the streams causes no rollback', async ({ expect, onTestFinished }) => {
-  const [cluster, fleet] = await baking({ proxied: true }, onTestFinished);
-  for (const other of ['n2', 'n3']) {
-    cluster.network.cut('n1', other);
-    cluster.network.cut(other, 'n1');
-  }
-  expect([(await fleet.until()).status, fleet.starts]).toEqual(PUBLISHED);
-});
 
 // In CI, the simulation shows this for a cluster that has no leader for a while.
 for (const fault of casesOf([], ['the death of the leader', 'two minutes without a quorum', 'a PostgreSQL failover']))
@@ -72,21 +62,4 @@ test.concurrent('a value that crashes a program while the leader or all nodes ar
     for (const { values } of web.pods) values.length = 0;
     await web.fleet.connected(2);
   }
-});
-
-test.concurrent('without a quorum, the commands of a rollout say so', async ({ expect, onTestFinished }) => {
-  const cluster = await RealCluster.start({ nodes: 2 });
-  onTestFinished(async () => cluster.stop());
-  const fleet = await Fleet.open(cluster, onTestFinished);
-  fleet.run(1);
-  await fleet.connected();
-  await fleet.start('better', { bake: 'manual' });
-  await fleet.until(({ counts }) => counts.accepted === 1);
-  expect(await fleet.cli('rollout', 'status', fleet.namespace)).toMatchObject({ code: 0, out: expect.stringContaining('#1') as unknown });
-  const leader = await cluster.leader();
-  await Promise.all(cluster.others(leader).map(async (node) => node.kill()));
-  const cli = async (action: string): Promise<CliResult> => fleet.cli('rollout', action, fleet.namespace, '--endpoint', leader.url);
-  const [status, rollback] = await Promise.all([cli('status'), cli('rollback')]);
-  expect([status.code, status.err]).toEqual([0, expect.stringContaining('may be out of date; without a quorum')]);
-  expect([rollback.code, rollback.err]).toEqual([5, expect.stringMatching(/^.*\n {2}without a quorum.*\n$/)]);
 });

@@ -12,7 +12,7 @@ import { until } from '../../testing/harness/until.ts';
 
 export const CLI = join(import.meta.dirname, '..', '..', 'dist', 'cli.mjs');
 /** Prints its value and crashes with `bad`. Otherwise it runs until its input ends, so it cannot outlive the test. */
-const PROGRAM = 'echo "$V"; [ "$V" != bad ] && exec cat';
+export const PROGRAM = 'echo "$V"; [ "$V" != bad ] && exec cat';
 
 export class Fleet {
   readonly folder: string;

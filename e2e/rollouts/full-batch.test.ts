@@ -1,37 +1,26 @@
 /** Changes of as many keys as a batch can have, on real nodes and subscribers. */
 import { writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
 import { capabilitiesOf } from '../../lib/changes/capabilities.ts';
 import { BATCH_BYTES_MAX, BATCH_OPERATIONS_MAX as FULL } from '../../lib/contract/batch-limits.ts';
 import { KEY_CHARS_MAX } from '../../lib/contract/names.ts';
 import { MESSAGE_CHARS_MAX } from '../../lib/contract/schemas/common.ts';
 import { groupBy } from '../../lib/kernel/group-by.ts';
 import { until } from '../../testing/harness/until.ts';
-import { type Build, RELEASES, buildOfCommit, hasCommit } from '../cluster/builds.ts';
-import { PROGRAM } from '../cluster/node-process.ts';
+import { RELEASES, hasCommit, releaseOf } from '../cluster/builds.ts';
+import type { RawResponse } from '../cluster/http.ts';
 import { EncryptionFixture, OLD_KEY } from '../encryption/fixture.ts';
 import { ETCD, RAFT, logsOf } from '../encryption/logs.ts';
 import { CLI, Fleet } from './fleet.ts';
+import { KEYS, RUN, puts } from './full-batch.ts';
 
 const HAS_RELEASE = hasCommit(RELEASES['0.6.0']);
-const KEYS = Array.from({ length: FULL }, (_, at) => `K${at}`);
-/** Prints one line like `tally`, and crashes if the last key is `bad`. */
-const TALLY = `echo $(env | sed -n 's/^K[0-9]*=//p' | sort | uniq -c); [ "$K${FULL - 1}" != bad ] && exec cat`;
-const RUN = ['--min-uptime', '1s', '--', 'sh', '-c', TALLY];
 const ROLLOUT = ['--rollout', '--stages', '100', '--bake', '1s', '--max-unavailable', '100%'];
-
-let release: Build;
-beforeAll(async () => {
-  if (HAS_RELEASE) release = await buildOfCommit(RELEASES['0.6.0']);
-});
-afterAll(async () => (HAS_RELEASE ? release.remove() : undefined));
 
 /** How often each value occurs. A mixture reads like `128 new 872 old`. */
 const tally = (values: readonly string[]): string =>
   [...groupBy(values, String)].map(([value, { length }]) => `${length} ${value}`).join(' ');
-
-const puts = (value: string, keys = KEYS) => ({ operations: keys.map((key) => ({ op: 'put' as const, key, value })) });
 
 async function succeed(fleet: Fleet, ...args: readonly string[]): Promise<void> {
   // On a busy machine, a full batch takes longer than the default time limits.
@@ -71,7 +60,8 @@ async function followAgent(fleet: Fleet, cli: string): Promise<readonly string[]
 async function subscribeAll(fleet: Fleet): Promise<(value: string) => Promise<void>> {
   const view: string[] = [];
   fleet.spawn('run', RUN);
-  const agents = await Promise.all([CLI, join(dirname(release.program), 'cli.mjs')].map(async (cli) => followAgent(fleet, cli)));
+  const release = await releaseOf(RELEASES['0.6.0']);
+  const agents = await Promise.all([CLI, release.cli].map(async (cli) => followAgent(fleet, cli)));
   await fleet.client.subscribe(fleet.namespace, {
     apply: ({ entries }) => void view.push(tally([...entries.values()].map(({ value }) => value))),
   });
@@ -107,6 +97,18 @@ async function requireReview({ cluster }: EncryptionFixture, { client, namespace
   };
 }
 
+/** Writes the largest batch and result through a follower: the longest keys and message, and as many bytes as the log takes. */
+async function writeLargest(fixture: EncryptionFixture, { client, namespace }: Fleet): Promise<RawResponse> {
+  const [{ cluster }, follower] = [fixture, await fixture.follower()];
+  const { logBytesMax = BATCH_BYTES_MAX } = await capabilitiesOf(client);
+  const longKeys = KEYS.map((key) => key + '😀'.repeat(KEY_CHARS_MAX - key.length));
+  const largest = { ...puts('v'.repeat(logBytesMax / FULL - 4 * KEY_CHARS_MAX), longKeys), message: '😀'.repeat(MESSAGE_CHARS_MAX / 2) };
+  const headers = { 'x-confman-max-wait': '30s' };
+  const post = async (body: object) => cluster.api(follower, `/namespaces/${namespace}%2Flarge/batch`, { method: 'POST', headers, body });
+  expect((await post(puts('v', [...KEYS, 'one-more']))).text).toContain(`a batch has at most ${FULL} operations`);
+  return post(largest);
+}
+
 for (const log of logsOf(RAFT, ETCD))
   test.runIf(HAS_RELEASE && log.isInstalled)(`no subscriber has a mixture of a full batch, encrypted and ${log.title}`, async () => {
     const fixture = await EncryptionFixture.start(log, { nodes: 2, keys: [OLD_KEY] });
@@ -129,15 +131,8 @@ for (const log of logsOf(RAFT, ETCD))
     await fleet.control('rollback');
     await allGet('direct');
 
-    // The largest batch and result: the longest keys and message, and as many bytes as the log takes.
-    const { logBytesMax = BATCH_BYTES_MAX } = await capabilitiesOf(client);
-    const longKeys = KEYS.map((key) => key + '😀'.repeat(KEY_CHARS_MAX - key.length));
-    const largest = { ...puts('v'.repeat(logBytesMax / FULL - 4 * KEY_CHARS_MAX), longKeys), message: '😀'.repeat(MESSAGE_CHARS_MAX / 2) };
-    const headers = { 'x-confman-max-wait': '30s' };
-    const post = async (body: object) => cluster.api(follower, `/namespaces/${namespace}%2Flarge/batch`, { method: 'POST', headers, body });
-    const written = await post(largest);
+    const written = await writeLargest(fixture, fleet);
     expect(written.status, written.text.slice(0, 500)).toBe(200);
-    expect((await post(puts('v', [...KEYS, 'one-more']))).text).toContain(`a batch has at most ${FULL} operations`);
 
     const approve = await requireReview(fixture, fleet);
     await importAll(fleet, 'reviewed', '--when-approved');
@@ -147,50 +142,3 @@ for (const log of logsOf(RAFT, ETCD))
     await approve();
     await allGet('direct');
   });
-
-test.runIf(HAS_RELEASE)('a cluster keeps the limit of 0.6.0 until it is upgraded, and its audit cursors stay valid', async () => {
-  const fixture = await EncryptionFixture.start(RAFT, { nodes: 2, program: release.program });
-  const { cluster } = fixture;
-  const fleet = await Fleet.open(cluster, onTestFinished, 'K0');
-  const { client, namespace } = fleet;
-  const upgrade = async (id: string): Promise<void> => {
-    cluster.node(id).program = PROGRAM;
-    await fixture.restart([cluster.node(id)]);
-  };
-  await client.config.batch(namespace, puts('old', KEYS.slice(0, 128)));
-  const { nextCursor } = (await fixture.ok('GET', '/api/v1/audit?limit=50')).json;
-  const nextPage = async (): Promise<unknown> =>
-    (await fixture.ok('GET', `/api/v1/audit?limit=50&cursor=${String(nextCursor)}`)).json['items'];
-  const released = await nextPage();
-  expect(await capabilitiesOf(client)).toEqual({ batchOperationsMax: 128, hasChangeRecords: false });
-
-  await upgrade('n1');
-  expect((await cluster.api(cluster.node('n1'), '/session')).json['capabilities']).toMatchObject({ batchOperationsMax: 128 });
-  for (const node of cluster.nodes) {
-    const { json, text } = await cluster.api(node, `/namespaces/${namespace}/batch`, {
-      method: 'POST',
-      body: puts('v', KEYS.slice(0, 129)),
-    });
-    expect([json['code'], text]).toEqual(['invalid-body', expect.stringContaining('at most 128 operations')]);
-  }
-
-  await upgrade('n2');
-  await until('the limit has risen', async () => (await capabilitiesOf(client)).batchOperationsMax === FULL);
-  await client.config.batch(namespace, puts('good'));
-  expect(await nextPage()).toMatchObject(released as object);
-
-  await client.policies.put(namespace, { rollout: { paceWrites: true } });
-  for (const _ of [0, 1]) fleet.spawn('run', RUN);
-  await until('both have confirmed their values', async () => {
-    const { readers } = (await client.readers.list(namespace, { key: 'K0' })).data;
-    return readers.filter(({ revision }) => revision === 3).length === 2;
-  });
-  await client.config.batch(namespace, puts('bad'));
-  const hold = await until('one is held back', async () => {
-    const { counts, holds } = (await client.restarts.status({ namespace })).data;
-    return counts.held === 1 && holds[0];
-  });
-  expect(hold.keys?.length).toBe(FULL);
-  await client.config.put(namespace, `K${FULL - 1}`, { value: 'fixed' });
-  await until('it has the fix', () => fleet.starts.includes(`${FULL} good ${FULL - 1} bad 1 fixed`));
-});

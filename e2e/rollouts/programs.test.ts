@@ -2,12 +2,12 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { afterAll, beforeAll, test } from 'vitest';
 import { must } from '../../lib/kernel/assert.ts';
 import { casesOf } from '../../scripts/suites.mjs';
 import { condaForge, debian, ensureTool, onPath } from '../../scripts/tools.mjs';
-import { buildOfCommit, PRE_RELEASE, RELEASES } from '../cluster/builds.ts';
+import { PRE_RELEASE, RELEASES, releaseOf } from '../cluster/builds.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { freePorts } from '../../testing/harness/ports.ts';
 import { until } from '../../testing/harness/until.ts';
@@ -112,10 +112,9 @@ test.concurrent('a release without rollouts and --no-rollout see one change, at 
   expect,
   onTestFinished,
 }) => {
-  const previous = await buildOfCommit(PRE_RELEASE);
-  onTestFinished(async () => previous.remove());
+  const previous = await releaseOf(PRE_RELEASE);
   const fleet = await Fleet.open(cluster, onTestFinished);
-  fleet.run(1, [], join(dirname(previous.program), 'cli.mjs'));
+  fleet.run(1, [], previous.cli);
   fleet.run(1, ['--no-rollout']);
   fleet.run(1, ['--only', 'other']);
   fleet.run(1);
@@ -136,10 +135,9 @@ test.concurrent.for(casesOf(oldestAndNewest, releases.slice(1, -1)))(
   'run of %s takes part in a rollout and its rollback',
   async ([, commit], context) => {
     const { expect, onTestFinished } = context;
-    const release = await buildOfCommit(commit);
-    onTestFinished(async () => release.remove());
+    const release = await releaseOf(commit);
     const fleet = await Fleet.open(cluster, onTestFinished);
-    fleet.run(1, [], join(dirname(release.program), 'cli.mjs'));
+    fleet.run(1, [], release.cli);
     await fleet.connected();
     await fleet.start('better', { stages: [100], bake: 'manual' });
     const rollout = await fleet.until(({ counts }) => counts.accepted === 1);

@@ -45,3 +45,14 @@ export async function expectDialogFits(page: Page, { needsDiff = false } = {}): 
   }
   if (original !== null) await page.setViewportSize(original);
 }
+
+/** Checks the open dialog with `expectDialogFits`, and leaves it without saving. */
+export async function fitsAndCloses(page: Page, options?: { readonly needsDiff: boolean }): Promise<void> {
+  await expectDialogFits(page, options);
+  await page
+    .locator(MODAL)
+    .getByRole('button', { name: /^(?:Cancel|Close)$/ })
+    .last()
+    .click();
+  await expect(page.locator(MODAL)).toHaveCount(0);
+}

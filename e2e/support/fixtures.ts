@@ -4,6 +4,8 @@ import { setTimeout } from 'node:timers/promises';
 import { type BrowserContext, type Page, expect, test as base } from '@playwright/test';
 import type axe from 'axe-core';
 import type { Role } from '../../lib/contract/model.ts';
+import { ProviderProcess } from '../../server/auth/testing/provider-process.ts';
+import { freePorts } from '../../testing/harness/ports.ts';
 import { RealCluster, type RealClusterOptions } from '../cluster/cluster.ts';
 import { Api } from './api.ts';
 import { type ConsoleCluster, untilPagesServed } from './cluster.ts';
@@ -28,10 +30,15 @@ export interface WorkerOptions {
    * The cluster of a project. A file that sets this gets a cluster of its own, which costs as much as several tests. Joining nodes do not run
    * until a test starts them.
    */
-  readonly setup: Pick<RealClusterOptions, 'nodes' | 'joining' | 'env'>;
+  readonly setup: Pick<RealClusterOptions, 'nodes' | 'joining' | 'env'> & {
+    /** Whether the nodes offer single sign-on. The tests that use it start the provider, at `issuer`. */
+    readonly sso?: boolean;
+  };
 }
 
 interface WorkerFixtures extends WorkerOptions {
+  /** Address of the identity provider. It is chosen before that listens, because the nodes need it when they start. */
+  readonly issuer: string;
   /** One cluster for all tests of a worker. Tests use namespaces of their own. A test that kills nodes starts them again. */
   readonly processes: RealCluster;
   /** The founding members of `processes`. */
@@ -57,9 +64,15 @@ export const ONE_NODE = { nodes: 1 };
 export const test = base.extend<TestFixtures, WorkerFixtures>({
   setup: [{ nodes: 1 }, { scope: 'worker', option: true }],
 
+  // oxlint-disable-next-line no-empty-pattern -- Playwright reads the names of what a fixture needs from its first argument
+  issuer: [async ({}, provide) => provide(`http://127.0.0.1:${(await freePorts(1)).join()}`), { scope: 'worker' }],
+
   processes: [
-    async ({ setup }, provide) => {
-      const env = { CONFMAN_WEB: 'true', CONFMAN_WEBHOOK_ALLOW: '127.0.0.1', ...setup.env };
+    async ({ setup, issuer }, provide) => {
+      const { clientId, clientSecret } = ProviderProcess;
+      const sso = { CONFMAN_OIDC_ISSUER: issuer, CONFMAN_OIDC_CLIENT_ID: clientId, CONFMAN_OIDC_CLIENT_SECRET: clientSecret };
+      const signIn = setup.sso === true ? { ...sso, CONFMAN_LOCAL_USERS: 'true' } : {};
+      const env = { CONFMAN_WEB: 'true', CONFMAN_WEBHOOK_ALLOW: '127.0.0.1', ...signIn, ...setup.env };
       const cluster = await RealCluster.prepare({ ...setup, env });
       try {
         const founders = cluster.nodes.slice(0, cluster.nodes.length - (setup.joining ?? 0));

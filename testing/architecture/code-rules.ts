@@ -32,7 +32,7 @@ const STATE_MAY_IMPORT = new Set(['node:buffer', 'node:crypto', 'node:path', 'no
 
 /** Matches files that need a default export for some tool. */
 const DEFAULT_EXPORTS =
-  /^(?:[\w-]+\.config\.(?:ts|mjs)|scripts\/build-for-tests\.ts|app\/.*(?:page|layout|template|loading|error|global-error|not-found|default|icon|opengraph-image|sitemap|robots|manifest)\.tsx?)$|^scripts\/reporter\.mjs$/;
+  /^(?:[\w-]+\.config\.(?:ts|mjs)|scripts\/build-for-tests\.ts|app\/.*(?:page|layout|template|loading|error|global-error|not-found|default|icon|opengraph-image|sitemap|robots|manifest)\.tsx?)$|^scripts\/reporter\.mjs$|^components\/testing\/next\/link\.tsx$/;
 
 const ARCHITECTURE = 'docs/internals/architecture.md';
 

@@ -1,5 +1,5 @@
 /** Checks that everything which the documents say about the source tree is true. */
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { NIGHTLY } from '../../scripts/suites.mjs';
@@ -215,6 +215,17 @@ describe('documents', () => {
     // The commit of a release cannot contain its own hash, so it is due with the first change after it.
     const due = changelog.includes('\n## Unreleased\n') ? released : released.slice(1);
     expect(textOf('e2e/cluster/builds.ts').match(/(?<=')[\d.]+(?=': '[0-9a-f]{7,}')/g)).toEqual(expect.arrayContaining([...due]));
+  });
+
+  test('name a memory request that the manifests make, and that covers the loads named for it', () => {
+    const [, request, ...loads] =
+      /request (\d+) MiB, which covers ([\d,]+ \w+) or ([\d,]+ \w+)/.exec(textOf('docs/operating/checklist.md')) ?? [];
+    const table = textOf('docs/reference/benchmarks.md').split('## Resources of a node')[1]?.split('\n## ')[0] ?? '';
+    const rows = table.split('\n').filter((row) => row.startsWith('|') && loads.some((load) => row.includes(` ${load}`)));
+    expect(rows.length).toBeGreaterThan(1);
+    for (const row of rows) expect(Number(row.split('|')[2])).toBeLessThan(Number(request));
+    for (const file of ['helm/confman/values.yaml', 'kubernetes/nodes.yaml', 'kubernetes-external-log/nodes.yaml'])
+      expect(readFileSync(posix.join(ROOT, 'deploy', file), 'utf8')).toContain(`memory: ${request}Mi`);
   });
 
   test('are all in the index of the manual', () => {

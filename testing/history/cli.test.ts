@@ -94,7 +94,7 @@ function run(model: string, files: readonly (File | 'missing.log')[], ...options
   return { status, out: out.replaceAll(`${directory}/`, ''), error: error.replaceAll(`${directory}/`, '') };
 }
 
-describe('check:history', () => {
+describe('the command', () => {
   test('prints one line with the verdict on each file', () => {
     expect(run('register-cas', ['good.log', 'late-read.log'])).toEqual({
       status: 0,
@@ -185,7 +185,7 @@ describe('check:history', () => {
     const status = runCheckHistory(argv, { out: () => {}, error: (text) => (error += text) });
     expect(status).toBe(2);
     expect(error).toContain(why);
-    expect(error).toContain('usage: npm run check:history');
+    expect(error).toContain('usage: npx tsx testing/history/main.ts');
   });
 
   test('exits the process with the status of the verdict', async () => {

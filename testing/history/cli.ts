@@ -22,7 +22,7 @@ const EXIT_STATUS = [
   ['unreadable', 2],
 ] as const satisfies readonly (readonly [Report['kind'], number])[];
 
-/** Runs `npm run check:history`. Returns the exit status. */
+/** Runs the command. Returns the exit status. */
 export function runCheckHistory(argv: readonly string[], { out, error }: Output): number {
   let options: Options;
   try {

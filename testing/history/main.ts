@@ -1,4 +1,4 @@
-/** Entry point of `npm run check:history`, which checks recorded histories. See README.md. */
+/** Entry point of the command that checks recorded histories. See README.md. */
 import { runCheckHistory } from './cli.ts';
 
 process.exitCode = runCheckHistory(process.argv.slice(2), {

@@ -1,4 +1,4 @@
-/** Parses the command line of `npm run check:history`. */
+/** Parses the command line of `npx tsx testing/history/main.ts`. */
 import { parseArgs } from 'node:util';
 import { DEFAULT_LIMITS, type SearchLimits } from './operation.ts';
 
@@ -11,7 +11,7 @@ export interface Options {
   readonly limits: SearchLimits;
 }
 
-export const USAGE = `usage: npm run check:history -- --model MODEL [options] FILE...
+export const USAGE = `usage: npx tsx testing/history/main.ts --model MODEL [options] FILE...
 
   --model register-cas   a register with compare-and-swap, logs like etcd_000.log
   --model kv-append      keys with append, logs like kv_c10-ok.txt

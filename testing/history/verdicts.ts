@@ -1,4 +1,6 @@
-/** `npm run check:verdicts -- DIR` compares the checker's results with the known verdicts in `DIR/verdicts.tsv`. See README.md. */
+/**
+ * `npx tsx testing/history/verdicts.ts DIR` compares the checker's results with the known verdicts in `DIR/verdicts.tsv`. See README.md.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { checkText } from './check-file.ts';
@@ -20,7 +22,7 @@ const folder = process.argv[2] ?? '';
 const table = join(folder, 'verdicts.tsv');
 const rows = existsSync(table) ? readFileSync(table, 'utf8').trimEnd().split(/\r?\n/).slice(1) : [];
 if (rows.length === 0) {
-  process.stderr.write('usage: npm run check:verdicts -- DIR, where DIR/verdicts.tsv has the columns file, model and verdict\n');
+  process.stderr.write('usage: npx tsx testing/history/verdicts.ts DIR, where DIR/verdicts.tsv has the columns file, model and verdict\n');
   process.exitCode = 2;
 } else {
   const failures = rows.flatMap((row) => failureOf(folder, row) ?? []);

@@ -8,7 +8,7 @@ import { testSeeds } from './test-seeds.ts';
 /** Two of them change the members. */
 const SEEDS = { from: 21, count: 20 };
 
-testSeeds(SEEDS.from, SEEDS.count);
+testSeeds(SEEDS);
 
 test('these seeds detect an acknowledgement that leaves before the entries are on disk', async () => {
   const mutant = MUTANTS.find(({ name }) => name === 'an acknowledgement that leaves before the entries are on disk')!;

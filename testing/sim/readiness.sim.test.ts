@@ -1,8 +1,8 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { modelSeeds } from '../harness/seeds.ts';
 import { ELECTION_MS, ReadinessWorld } from './readiness-world.ts';
 import type { SimNode } from './sim-node.ts';
 
-const SEEDS = Array.from({ length: 4 }, (_, at) => at + 1);
 const OUTAGES = {
   restart: { begin: (node: SimNode) => node.crash('keep-all'), end: (node: SimNode) => node.boot() },
   freeze: { begin: (node: SimNode) => node.pause(), end: (node: SimNode) => node.resume() },
@@ -19,7 +19,7 @@ async function started(seed: number, members?: readonly string[]): Promise<Readi
   return world;
 }
 
-describe.each(SEEDS)('seed %i', (seed) => {
+describe.each(modelSeeds(2, 4))('seed %i', (seed) => {
   test.each(['restart', 'freeze'] as const)('after a %s, a ready node has what it missed in every group', async (outage) => {
     const world = await started(seed);
     const node = world.random.pick(world.nodes);

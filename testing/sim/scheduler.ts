@@ -118,6 +118,15 @@ export class Scheduler {
     });
   }
 
+  /** Runs the next event. The caller lets its microtasks run. @returns false if there is none */
+  step(): boolean {
+    const nowMs = this.#nowMs;
+    const event = this.#next(Infinity);
+    if (event === null) this.#nowMs = nowMs;
+    else this.#perform(event);
+    return event !== null;
+  }
+
   #perform(event: Event): void {
     this.#events += 1;
     this.owner = event.owner;

@@ -1,5 +1,6 @@
 /** Shared by the seed test files. */
 import { expect, test } from 'vitest';
+import { type SeedRange, rangeText, seedRanges } from '../harness/seeds.ts';
 import { loadBundled } from './bundled.ts';
 import type { ProfileOverrides } from './profile.ts';
 import type * as Runs from './runs.ts';
@@ -8,10 +9,9 @@ const LINES = 60;
 
 type Tally = Awaited<ReturnType<typeof Runs.runSeeds>>['tally'];
 
-/** Runs `count` seeds in a test, and gives what happened in them; one that fails prints the end of its trace and the command that replays it. */
+/** Runs seeds in a test, and gives what happened in them; one that fails prints the end of its trace and the command that replays it. */
 export async function tallyOf(
-  from: number,
-  count: number,
+  { from, count }: SeedRange,
   overrides: ProfileOverrides,
   annotate: (message: string) => Promise<unknown>,
 ): Promise<Tally> {
@@ -26,21 +26,27 @@ export async function tallyOf(
   return tally;
 }
 
-/** Tests every guarantee under `count` seeds. */
-export function testSeeds(from: number, count: number, overrides: ProfileOverrides = {}): void {
-  test(`every promise is kept under the seeds ${from} to ${from + count - 1}`, async ({ annotate }) => {
-    // Runs in which nothing happens would prove nothing.
-    const { counts, runs } = await tallyOf(from, count, overrides, annotate);
-    expect(counts.committed / runs).toBeGreaterThan(20);
-    expect(counts.leaders / runs).toBeGreaterThan(2);
-    expect(counts.crashes / runs).toBeGreaterThan(2);
-    expect(counts.installs / runs).toBeGreaterThan(0.1);
-    expect(counts.changes / runs).toBeGreaterThan(0.2);
-    expect(counts.losses / runs).toBeGreaterThanOrEqual(overrides.members === true ? 1 : 0);
-    expect(counts.replays / runs).toBeGreaterThan(0.2);
-    expect(counts.unknown / runs).toBeGreaterThan(1);
-    expect(counts.conflicts / runs).toBeGreaterThan(2);
-    expect(counts.tokenReads / runs).toBeGreaterThan(5);
-    expect(counts.linearizableReads / runs).toBeGreaterThan(5);
-  });
+/** Tests every guarantee under the seeds of this run. Without `nightly`, they are the same in every run. */
+export function testSeeds(ci: SeedRange, nightly?: SeedRange, overrides: ProfileOverrides = {}): void {
+  for (const range of nightly === undefined ? [{ ...ci, isFixed: true }] : seedRanges(ci, nightly))
+    test(`every promise is kept under ${rangeText(range)}`, async ({ annotate }) => {
+      const tally = await tallyOf(range, overrides, annotate);
+      expect(tally.runs).toBe(range.count);
+      if (range.isFixed) expectEventful(tally, overrides);
+    });
+}
+
+/** Runs in which nothing happens would prove nothing. */
+function expectEventful({ counts, runs }: Tally, overrides: ProfileOverrides): void {
+  expect(counts.committed / runs).toBeGreaterThan(20);
+  expect(counts.leaders / runs).toBeGreaterThan(2);
+  expect(counts.crashes / runs).toBeGreaterThan(2);
+  expect(counts.installs / runs).toBeGreaterThan(0.1);
+  expect(counts.changes / runs).toBeGreaterThan(0.2);
+  expect(counts.losses / runs).toBeGreaterThanOrEqual(overrides.members === true ? 1 : 0);
+  expect(counts.replays / runs).toBeGreaterThan(0.2);
+  expect(counts.unknown / runs).toBeGreaterThan(1);
+  expect(counts.conflicts / runs).toBeGreaterThan(2);
+  expect(counts.tokenReads / runs).toBeGreaterThan(5);
+  expect(counts.linearizableReads / runs).toBeGreaterThan(5);
 }

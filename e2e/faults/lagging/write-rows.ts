@@ -117,6 +117,7 @@ export const WRITE_ROWS: Readonly<Record<string, Row>> = {
     (s) => ({ path: '/redactions?confirm=true', body: { text: `leaked-${s.mark}` }, shows: '"description"' }),
   ),
   transferLeader: row((s) => ({ path: '/cluster/groups/default/leader', body: { node: s.stage.leader.id } })),
+  finalizeUpgrade: row(() => ({ path: '/cluster/finalize-upgrade', shows: '"changed":false' })),
   addMember: row(async (s) => ({ path: '/cluster/members', body: await memberOf(s) }), 'raft'),
   setMemberRole: after(member, (s) => ({ path: `/cluster/members/${s.mark}/role`, body: { role: 'read-replica' } }), 'raft'),
   removeMember: after(member, (s) => ({ path: `/cluster/members/${s.mark}` }), 'raft'),

@@ -1,6 +1,6 @@
 /**
- * Runs the self-contained folder in roots that have nothing else, or only musl: `npm run test:agent`. Each process is process 1 of a read-only
- * root, with an unknown user id. This needs root, and Debian's patchelf, tini and musl-tools.
+ * Runs the self-contained folder in roots that have nothing else, or only musl: `npm run test:release -- agent`. Each process is process 1
+ * of a read-only root, with an unknown user id. This needs root, and Debian's patchelf, tini and musl-tools.
  */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';

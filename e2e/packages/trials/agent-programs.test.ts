@@ -1,6 +1,6 @@
 /**
- * Runs programs in other languages against agents: `npm run test:agent`. It needs Java, curl and Debian's python3-consul, and installs Go and
- * Consul.
+ * Runs programs in other languages against agents: `npm run test:release -- agent`. It needs Java, curl and Debian's python3-consul, and
+ * installs Go and Consul.
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, openSync, readFileSync, writeFileSync } from 'node:fs';

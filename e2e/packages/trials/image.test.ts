@@ -1,6 +1,6 @@
 /**
- * Builds the container image, and runs it without a daemon: `npm run test:image`. This needs root, and `buildah` and `debootstrap` from
- * Debian. `CONFMAN_IMAGES=DIR` keeps the images in a folder, so that the next run builds only what has changed.
+ * Builds the container image, and runs it without a daemon: `npm run test:release -- image`. This needs root, and `buildah` and
+ * `debootstrap` from Debian. `CONFMAN_IMAGES=DIR` keeps the images in a folder, so that the next run builds only what has changed.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';

@@ -1,4 +1,7 @@
-/** Tests `npm install` from scratch, with each supported npm and in each way that the documentation describes: `npm run test:install`. */
+/**
+ * Tests `npm install` from scratch, with each supported npm and in each way that the documentation describes: `npm run test:release --
+ * install`.
+ */
 import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';

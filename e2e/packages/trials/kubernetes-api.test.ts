@@ -1,6 +1,6 @@
 /**
- * Applies the manifests to an API server of Kubernetes, as docs/operating/deployment.md says: `npm run test:kubernetes`. No pod runs here. What its
- * process does is tested by `kubernetes.test.ts`.
+ * Applies the manifests to an API server of Kubernetes, as docs/operating/deployment.md says: `npm run test:release -- kubernetes`. No pod
+ * runs here. What its process does is tested by `kubernetes.test.ts`.
  */
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,7 @@
-/** Follows docs/operating/external-log.md#kubernetes on processes that get the settings of the Deployment: `npm run test:kubernetes`. */
+/**
+ * Follows docs/operating/external-log.md#kubernetes on processes that get the settings of the Deployment: `npm run test:release --
+ * kubernetes`.
+ */
 import { execFileSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,6 @@
-/** Installs the Helm chart and the application examples on an API server, at the `restricted` level: `npm run test:kubernetes`. */
+/**
+ * Installs the Helm chart and the application examples on an API server, at the `restricted` level: `npm run test:release -- kubernetes`.
+ */
 import { execFile, execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -96,7 +98,7 @@ function addLateBindingClass(name: string): void {
 }
 
 /** Returns the chart of a release. */
-function releasedChart(commit: string): string {
+function chartAt(commit: string): string {
   const folder = mkdtempSync(join(tmpdir(), 'confman-chart-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const archive = execFileSync('git', ['archive', commit, 'helm', 'prometheus'], { cwd: DEPLOY });
@@ -137,7 +139,7 @@ describe.runIf(hasKubernetes && program !== null)('Kubernetes', () => {
   test('upgrades a release of 0.4.0 whose backup claim is unbound, and again with another image', async () => {
     createNamespace('old');
     const settings = 'backup.enabled=true';
-    execFileSync(program!, helmArguments('old', settings, releasedChart('1939e9a2')), { stdio: 'pipe' });
+    execFileSync(program!, helmArguments('old', settings, chartAt('1939e9a2')), { stdio: 'pipe' });
     expect(await installAndWait('old', settings)).toBe('');
     expect(await installAndWait('old', `${settings},image.tag=next,extraEnv[0].name=CONFMAN_PUBLIC_URL,extraEnv[0].value=https://c`)).toBe(
       '',
@@ -150,7 +152,7 @@ describe.runIf(hasKubernetes && program !== null)('Kubernetes', () => {
     const helm = async (settings: string, chart: string) =>
       withKubelet(namespace, program!, [...helmArguments(namespace, settings, chart), '--reuse-values', '--wait']);
     const set = () => plane.read('--namespace', namespace, 'statefulset', 'confman');
-    expect(await helm('backup.enabled=true', releasedChart('54f3d9a'))).toBe('');
+    expect(await helm('backup.enabled=true', chartAt('54f3d9a'))).toBe('');
     expect(await helm('image.tag=next', CHART)).toBe('');
     expect(set()).toMatchObject({ spec: { template: { spec: { securityContext: { runAsUser: 10_001, fsGroup: 10_001 } } } } });
     plane.report(['pod', 'confman-0', '--namespace', namespace], { conditions: [{ type: 'Ready', status: 'False' }] });
@@ -185,7 +187,7 @@ describe.runIf(hasKubernetes && program !== null)('Kubernetes', () => {
         return spec.containers[0].image === image && status.phase === 'Running';
       });
     const settings = 'image.tag=0.6.0,backup.enabled=true,podLabels.team=a,podAnnotations.inject=enabled';
-    expect(await helm(settings, releasedChart('c2c77003'), '--wait')).toBe('');
+    expect(await helm(settings, chartAt('c2c77003'), '--wait')).toBe('');
     const before = healthyIds();
     const rollback = ['rollback', 'confman', '--namespace', namespace, '--kubeconfig', plane.kubeconfig, '--wait'];
     for (const revert of [
@@ -234,7 +236,7 @@ describe.runIf(hasKubernetes && program !== null)('Kubernetes', () => {
       plane.addMachine(name);
       onTestFinished(() => void plane.kubectl(['cordon', name]));
       plane.kubectl(['label', 'node', name, 'pool=zoned', `topology.kubernetes.io/zone=${name[0]}`]);
-      if (!name.startsWith('a')) plane.report(['node', name], { allocatable: { cpu: '260m', memory: '530Mi' } });
+      if (!name.startsWith('a')) plane.report(['node', name], { allocatable: { cpu: '260m', memory: '660Mi' } });
     }
     await until('all machines take pods', () => plane.kubectl(['get', 'nodes', '--output=jsonpath={.items[*].spec.taints}']) === '');
     createNamespace('zones');

@@ -1,4 +1,4 @@
-/** Authenticates with service account tokens of a real Kubernetes API server: `npm run test:kubernetes`. */
+/** Authenticates with service account tokens of a real Kubernetes API server: `npm run test:release -- kubernetes`. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
  * Tests the section about Kubernetes in docs/operating/deployment.md, on processes that are started according to the manifests: `npm run
- * test:kubernetes`.
+ * test:release -- kubernetes`.
  */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';

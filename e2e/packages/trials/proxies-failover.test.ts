@@ -1,7 +1,8 @@
-/** What the configurations in docs/operating/proxies.md do when nodes fail: `npm run test:proxies`. */
+/** What the configurations in docs/operating/proxies.md do when nodes fail: `npm run test:release -- proxies`. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { createServer } from 'node:http';
+import { openSync, readFileSync } from 'node:fs';
+import { type RequestListener, createServer } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -12,7 +13,8 @@ import { QUICK_ELECTIONS } from '../../cluster/cluster.ts';
 import type { NodeProcess } from '../../cluster/node-process.ts';
 import { type RawResponse, type RawRequest, rawRequest } from '../../cluster/http.ts';
 import { freePorts } from '../../../testing/harness/ports.ts';
-import { until } from '../../../testing/harness/until.ts';
+import { FatalError, until } from '../../../testing/harness/until.ts';
+import { dropConnectionRequests } from './dead-machine.ts';
 import { PROXIES, proxyFixture, proxyNamed } from './proxy-fixture.ts';
 
 const { cluster, ca, startNode, configure } = await proxyFixture(QUICK_ELECTIONS);
@@ -21,11 +23,25 @@ const { cluster, ca, startNode, configure } = await proxyFixture(QUICK_ELECTIONS
 async function startProxy(title: string, ...upstreams: readonly string[]): Promise<{ url: string; folder: string }> {
   const proxy = proxyNamed(title);
   const { folder, file, port } = await configure(proxy, { upstreams, isShortened: false });
-  const child = spawn(proxy.program!, proxy.args(file), { stdio: 'ignore', detached: true });
+  const log = openSync(join(folder, 'log'), 'a');
+  const child = spawn(proxy.program!, proxy.args(file), { stdio: ['ignore', log, log], detached: true });
   onTestFinished(async () => stopProcess(child, 'SIGTERM'));
   const url = `https://127.0.0.1:${port}`;
-  await until(`${title} responds`, async () => (await rawRequest(`${url}/health`, { ca })).status === 200);
+  await until(`${title} responds`, async () => {
+    const ending = child.exitCode ?? child.signalCode;
+    if (ending !== null) throw new FatalError(`${title} ended with ${ending}: ${readFileSync(join(folder, 'log'), 'utf8')}`);
+    return (await rawRequest(`${url}/health`, { ca })).status === 200;
+  });
   return { url, folder };
+}
+
+/** Runs a server in place of a node until the end of the test. @returns its address */
+async function startUpstream(listener: RequestListener): Promise<string> {
+  const [port] = await freePorts(1);
+  const upstream = createServer(listener);
+  await once(upstream.listen(port, '127.0.0.1'), 'listening');
+  onTestFinished(() => void upstream.close());
+  return `127.0.0.1:${port}`;
 }
 
 const send = async (url: string, { headers, ...rest }: RawRequest = {}): Promise<RawResponse> =>
@@ -45,23 +61,38 @@ async function heal(): Promise<void> {
   await cluster.ready();
 }
 
-/** The manual's time for a proxy to notice a fault. */
-const NOTICE_MS = 10_000;
-/** Long enough for nginx to try the bad node twice. */
-const OBSERVE_MS = 13_000;
-const DEADLINE_MS = 2_000;
-const PACE_MS = 150;
+/** Kills nodes until the end of the test. Their ports refuse connection requests, or drop them as if the machines were switched off. */
+async function takeDown(nodes: readonly NodeProcess[], how: 'refuses' | 'drops'): Promise<void> {
+  await Promise.all(nodes.map(async (node) => node.kill()));
+  const ends = how === 'drops' ? await Promise.all(nodes.map(async ({ url }) => dropConnectionRequests(Number(new URL(url).port)))) : [];
+  onTestFinished(async () => {
+    for (const end of ends) await end();
+    for (const node of nodes) startNode(node);
+    await cluster.ready();
+  });
+}
 
-/** Repeats a call from now on. @returns the results of those that began after `NOTICE_MS` */
+const BURST = 5;
+const burst = async <T>(call: () => Promise<T>): Promise<T[]> => Promise.all(Array.from({ length: BURST }, call));
+
+/** The manual's time for HAProxy to notice a fault. */
+const NOTICE_MS = 10_000;
+const ROUNDS = 6;
+const DEADLINE_MS = 2_000;
+const PACE_MS = 500;
+
+/** Makes a pair of calls in a row and then a burst, from now on. @returns the distinct results of `ROUNDS` rounds after `NOTICE_MS` */
 async function observe(call: () => Promise<string>): Promise<readonly string[]> {
   const fromMs = performance.now() + NOTICE_MS;
-  const results: string[] = [];
-  for (let nowMs = performance.now(); nowMs < fromMs + OBSERVE_MS; nowMs = performance.now()) {
-    const result = await call().catch((error: unknown) => `failed: ${String(error)}`);
-    if (nowMs >= fromMs) results.push(result);
+  const attempt = async (): Promise<string> => call().catch((error: unknown) => `failed: ${String(error)}`);
+  const rounds: string[][] = [];
+  while (rounds.length < ROUNDS) {
+    const counts = performance.now() >= fromMs;
+    const results = [await attempt(), await attempt(), ...(await burst(attempt))];
+    if (counts) rounds.push(results);
     await sleep(PACE_MS);
   }
-  return results;
+  return [...new Set(rounds.flat())];
 }
 
 test.for([
@@ -69,47 +100,36 @@ test.for([
   ['follower', 'cut off'],
   ['follower', 'stalled'],
   ['leader', 'frozen'],
-] as const)('with a %s that is %s, nginx and HAProxy serve current data', async ([role, fault]) => {
+] as const)('with a %s that is %s, HAProxy serves current data', async ([role, fault]) => {
   const namespace = `${role}-${fault.replace(' ', '-')}`;
   const leader = await cluster.leader();
   const old = await cluster.put(leader, namespace, 'k', 'old');
   for (const node of cluster.nodes) await cluster.getAt(old.token, node, namespace, 'k');
   let { token } = old;
-  const callers: { name: string; call: () => Promise<string>; tolerated?: RegExp | undefined }[] = [];
-  for (const title of ['nginx', 'HAProxy']) {
-    const { url, folder } = await startProxy(title);
-    const open = (file: string) => {
-      const { client, close } = createNodeClient({ endpoints: [url], key: cluster.adminKey, ca, lastKnownGoodFile: join(folder, file) });
-      onTestFinished(async () => close());
-      return client;
-    };
-    const [reader, service, writer] = [open('reader'), open('service'), open('writer')];
-    for (const client of [reader, service]) await client.config.get(namespace, 'k');
-    const options = { timeoutMs: DEADLINE_MS };
-    const read = async (client: typeof reader): Promise<string> => {
-      const { data, meta } = await client.config.get(namespace, 'k', options);
-      return meta.fromCache ? `saved ${data.value}` : data.value;
-    };
-    // Plain callers have a proxy of their own, so that they do not find the bad node for the client.
-    const other = await startProxy(title);
-    const plain = async (path: string): Promise<string> => {
-      const { text, headers } = await send(other.url + path, { ...options, headers: { accept: 'text/plain' } });
-      return headers['x-confman-replica']?.includes('stale=?1') === true ? `stale ${text}` : text;
-    };
-    const entry = `/api/v1/namespaces/${namespace}/config/k`;
-    const hang = title === 'nginx' && fault === 'frozen' ? /^failed/ : undefined;
-    const refused = title === 'nginx' ? (hang ?? /did not wait/) : undefined;
-    const stale = title === 'nginx' ? (hang ?? /^stale old$/) : undefined;
-    callers.push(
-      { name: `${title}: client`, call: async () => read(reader) },
-      { name: `${title}: client with a token`, call: async () => read(service.withToken(token)) },
-      { name: `${title}: client writes`, call: async () => writer.config.put(namespace, title, { value: 'v' }, options).then(() => 'new') },
-      { name: `${title}: REST with a token`, call: async () => plain(`${entry}?minVersion=${token}`), tolerated: refused },
-      { name: `${title}: Consul`, call: async () => plain(`/v1/kv/${namespace}/k?raw`), tolerated: refused },
-      { name: `${title}: REST`, call: async () => plain(entry), tolerated: stale },
-      { name: `${title}: stale Consul`, call: async () => plain(`/v1/kv/${namespace}/k?raw&stale`), tolerated: stale },
-    );
-  }
+  const { url, folder } = await startProxy('HAProxy');
+  const open = (file: string) => {
+    const { client, close } = createNodeClient({ endpoints: [url], key: cluster.adminKey, ca, lastKnownGoodFile: join(folder, file) });
+    onTestFinished(async () => close());
+    return client;
+  };
+  const [reader, service, writer] = [open('reader'), open('service'), open('writer')];
+  for (const client of [reader, service]) await client.config.get(namespace, 'k');
+  const options = { timeoutMs: DEADLINE_MS };
+  const read = async (client: typeof reader): Promise<string> => {
+    const { data, meta } = await client.config.get(namespace, 'k', options);
+    return meta.fromCache ? `saved ${data.value}` : data.value;
+  };
+  const plain = async (path: string): Promise<string> => (await send(url + path, { ...options, headers: { accept: 'text/plain' } })).text;
+  const entry = `/api/v1/namespaces/${namespace}/config/k`;
+  const callers = {
+    client: async () => read(reader),
+    'client with a token': async () => read(service.withToken(token)),
+    'client writes': async () => writer.config.put(namespace, 'other', { value: 'v' }, options).then(() => 'new'),
+    'REST with a token': async () => plain(`${entry}?minVersion=${token}`),
+    Consul: async () => plain(`/v1/kv/${namespace}/k?raw`),
+    REST: async () => plain(entry),
+    'stale Consul': async () => plain(`/v1/kv/${namespace}/k?raw&stale`),
+  };
 
   onTestFinished(heal);
   const bad = role === 'leader' ? leader : cluster.others(leader)[0]!;
@@ -119,19 +139,7 @@ test.for([
     if (response.status === 200) token = response.token;
     return response.status === 200;
   });
-  await Promise.all(
-    callers.map(async ({ name, call, tolerated }) => {
-      const results = await observe(call);
-      const others = results.filter((result) => result !== 'new');
-      expect
-        .soft(
-          others.filter((result) => tolerated?.test(result) !== true),
-          name,
-        )
-        .toEqual([]);
-      expect.soft(others.length / results.length, name).toBeLessThan(1 / 5);
-    }),
-  );
+  await Promise.all(Object.entries(callers).map(async ([name, call]) => expect.soft(await observe(call), name).toEqual(['new'])));
   await written;
 });
 
@@ -148,63 +156,117 @@ test('without a quorum, every proxy serves eventual reads between the refusals',
     for (let round = 0; round < 6; round++) {
       const entry = `${url}/api/v1/namespaces/quorum/config/k`;
       expect((await send(`${entry}?consistency=linearizable`)).code).toBe('read-index-timeout');
-      expect((await send(entry, { method: 'PUT', body: { value: 'refused' } })).code).toBe('no-leader');
+      const { code, text } = await send(entry, { method: 'PUT', body: { value: 'refused' } });
+      expect(code, text).toBe('no-leader');
       expect((await send(`${entry}?consistency=eventual`)).json['value']).toBe('v');
       expect((await send(`${url}/v1/kv/quorum/k?raw&stale`)).text).toBe('v');
     }
 });
 
-test.for(['nginx', 'HAProxy'])('%s retries a refused read, and never a write that has reached a node', async (title) => {
+test('every proxy serves bursts of eventual reads while two machines drop connection requests', async () => {
+  const { token } = await cluster.put(await cluster.leader(), 'survivor', 'k', 'v');
+  const [survivor, ...dead] = cluster.nodes;
+  await cluster.getAt(token, survivor!, 'survivor', 'k');
+  const [nginx, apache, haproxy] = [await startProxy('nginx'), await startProxy('Apache'), await startProxy('HAProxy')];
+  await takeDown(dead, 'drops');
+  const readAt = (url: string) => async (): Promise<string> => {
+    const paths = ['/api/v1/namespaces/survivor/config/k?consistency=eventual', '/v1/kv/survivor/k?raw&stale'];
+    const responses = await Promise.all(paths.map(async (path) => send(url + path, { headers: { accept: 'text/plain' } })));
+    return responses.map(({ text }) => text).join();
+  };
+  const timeouts = (): number => readFileSync(join(nginx.folder, 'log'), 'utf8').match(/timed out.* while connecting/g)?.length ?? 0;
+
+  // nginx and Apache lose no read, not even the first ones.
+  for (const { url } of [apache, nginx]) expect(new Set(await burst(readAt(url)))).toEqual(new Set(['v,v']));
+  const [firstTimeouts, startedMs] = [timeouts(), performance.now()];
+  expect(await Promise.all([nginx, apache, haproxy].map(async ({ url }) => observe(readAt(url))))).toEqual([['v,v'], ['v,v'], ['v,v']]);
+  // Only one request in 5 s has waited for each machine.
+  expect(timeouts()).toBeGreaterThan(firstTimeouts);
+  expect(timeouts() - firstTimeouts).toBeLessThanOrEqual(dead.length * Math.ceil((performance.now() - startedMs) / 5000));
+});
+
+test.for(['refuses', 'drops'] as const)('every proxy sends a burst of writes past a machine that %s connection requests', async (how) => {
+  const urls: string[] = [];
+  for (const { title } of PROXIES) urls.push((await startProxy(title)).url);
+  await takeDown(cluster.others(await cluster.leader()).slice(0, 1), how);
+  // nginx keeps a body of this size in a file.
+  const body = { value: 'v'.repeat(100_000) };
+  const writes = urls.map(async (url) => burst(async () => send(`${url}/api/v1/namespaces/down/config/k`, { method: 'PUT', body })));
+  expect((await Promise.all(writes)).flat().filter(({ status }) => status >= 300)).toEqual([]);
+});
+
+test.for([
+  ['nginx', 'the first node', 0],
+  ['nginx', 'a node after a dead one', 1],
+  ['HAProxy', 'the first node', 0],
+] as const)('%s never repeats a write that has reached %s', async ([title, , deadCount]) => {
   const seen: string[] = [];
-  const upstream = createServer(({ method, url = '' }, response) => {
-    seen.push(`${method} ${url}`);
+  const address = await startUpstream(({ method, url = '' }, response) => {
+    if (url !== '/health') seen.push(`${method} ${url}`);
     if (url === '/lost') response.destroy();
     else response.writeHead(url === '/refused' ? 503 : 200).end();
   });
-  const [port] = await freePorts(1);
-  await once(upstream.listen(port, '127.0.0.1'), 'listening');
-  onTestFinished(() => void upstream.close());
-  const { url } = await startProxy(title, `127.0.0.1:${port}`);
-  const attempts = async (method: string, path: string): Promise<number> => {
-    await send(url + path, { method }).catch(() => null);
-    return seen.filter((line) => line === `${method} ${path}`).length;
-  };
-  expect(await attempts('GET', '/refused')).toBeGreaterThan(1);
-  for (const method of ['PUT', 'POST', 'DELETE'])
-    for (const path of ['/refused', '/lost']) expect(await attempts(method, path), `${method} ${path}`).toBe(1);
+  const dead = (await freePorts(deadCount)).map((port) => `127.0.0.1:${port}`);
+  const writes = ['PUT', 'POST', 'DELETE'].flatMap((method) => ['/refused', '/lost'].map((path) => ({ method, path })));
+  for (const { method, path } of writes) {
+    // A new proxy counts no node as failed. Its start takes the first node's turn, so the write begins at the second.
+    const { url } = await startProxy(title, address, ...dead);
+    expect((await send(url + path, { method })).status).toBe(path === '/lost' ? 502 : 503);
+  }
+  expect(seen).toEqual(writes.map(({ method, path }) => `${method} ${path}`));
+});
+
+test('HAProxy retries a refused read', async () => {
+  let attempts = 0;
+  const address = await startUpstream(({ url }, response) => response.writeHead(url === '/once' && attempts++ === 0 ? 503 : 200).end());
+  const { url } = await startProxy('HAProxy', address);
+  expect([(await send(`${url}/once`)).status, attempts]).toEqual([200, 2]);
 });
 
 test.for(PROXIES)('$title keeps a ready node in service that refuses some reads', async ({ title }) => {
-  const ports = await freePorts(3);
-  for (const port of ports) {
-    const upstream = createServer(({ url = '' }, response) => {
-      const status = port === ports[0] ? /^\/(50\d)/.exec(url)?.[1] : undefined;
-      response.writeHead(Number(status ?? 200)).end(String(port));
-    });
-    await once(upstream.listen(port, '127.0.0.1'), 'listening');
-    onTestFinished(() => void upstream.close());
-  }
-  const { url } = await startProxy(title, ...ports.map((port) => `127.0.0.1:${port}`));
+  const addresses: string[] = [];
+  for (const name of ['refusing', 'second', 'third'])
+    addresses.push(
+      await startUpstream(({ url = '' }, response) => {
+        const status = name === 'refusing' ? /^\/(50\d)/.exec(url)?.[1] : undefined;
+        response.writeHead(Number(status ?? 200)).end(name);
+      }),
+    );
+  const { url } = await startProxy(title, ...addresses);
   for (const path of ['/503', '/500', '/503?index=1']) {
     for (let count = 0; count < 9; count++) await send(url + path);
-    const served = new Set<number>();
-    for (let count = 0; count < 30; count++) served.add(Number((await send(url)).text));
-    expect(served, path).toEqual(new Set(ports));
+    const served = new Set<string>();
+    for (let count = 0; count < 30; count++) served.add((await send(url)).text);
+    expect(served.size, path).toBe(3);
   }
+});
+
+test('nginx reuses no connection to a node', async () => {
+  const sockets = new Set<unknown>();
+  const address = await startUpstream(({ url, socket }, response) => {
+    if (url === '/') sockets.add(socket);
+    response.end();
+  });
+  const { url } = await startProxy('nginx', address);
+  for (let count = 0; count < 6; count++) await send(url);
+  expect(sockets.size).toBe(6);
+});
+
+test('nginx responds with 502 while no node runs', async () => {
+  const { url } = await startProxy('nginx');
+  await takeDown(cluster.nodes, 'refuses');
+  for (const method of ['GET', 'PUT', 'GET']) expect((await send(url, { method })).status).toBe(502);
 });
 
 test('nginx passes the body of a request that waits, and ends it when its client leaves', async () => {
   const open = new Map<string, string>();
-  const upstream = createServer((request, response) => {
+  const address = await startUpstream((request, response) => {
     const { url = '' } = request;
     if (url.startsWith('/health')) response.end();
     else void request.toArray().then((chunks) => open.set(url, chunks.join('')));
     response.on('close', () => open.delete(url));
   });
-  const [port] = await freePorts(1);
-  await once(upstream.listen(port, '127.0.0.1'), 'listening');
-  onTestFinished(() => void upstream.close());
-  const { url } = await startProxy('nginx', `127.0.0.1:${port}`);
+  const { url } = await startProxy('nginx', address);
   for (const [method, path, body] of [
     ['POST', '/api/v1/permits', '{}'],
     ['GET', '/api/v1/watch', ''],
@@ -218,19 +280,4 @@ test('nginx passes the body of a request that waits, and ends it when its client
     sent.destroy();
     await until(`${path} ends`, () => !open.has(path));
   }
-});
-
-test('every proxy sends a write to another node if one is down', async () => {
-  const urls: string[] = [];
-  for (const { title } of PROXIES) urls.push((await startProxy(title)).url);
-  const down = cluster.others(await cluster.leader())[0]!;
-  await down.kill();
-  onTestFinished(async () => {
-    startNode(down);
-    await cluster.ready();
-  });
-  const writes = urls.flatMap((url) =>
-    ['a', 'b', 'c', 'd', 'e', 'f'].map(async (value) => send(`${url}/api/v1/namespaces/down/config/k`, { method: 'PUT', body: { value } })),
-  );
-  expect((await Promise.all(writes)).filter(({ status }) => status >= 300)).toEqual([]);
 });

@@ -98,7 +98,7 @@ describe.runIf(program !== null)('behind a forward proxy', () => {
   });
   beforeEach(() => {
     [logStart, received.length] = [readFileSync(logFile, 'utf8').length, 0];
-    vi.stubEnv('https_proxy', `http://node:sesame@${PROXY}`).stubEnv('no_proxy', '');
+    vi.stubEnv('https_proxy', `http://node:sesame@${PROXY}`).stubEnv('no_proxy', 'other.test');
     vi.stubEnv('SSL_CERT_FILE', caFile).stubEnv('NODE_EXTRA_CA_CERTS', '');
   });
   afterEach(() => void vi.unstubAllEnvs());
@@ -159,7 +159,7 @@ describe.runIf(program !== null)('behind a forward proxy', () => {
     ['uses the proxy with webhook-proxy', 'http', { CONFMAN_WEBHOOK_PROXY: 'true' }, [HOST]],
     ['starts with an invalid variable, and delivers directly by default', 'ftp', {}, []],
   ])('a node %s', async (_title, scheme, setting, expected) => {
-    const env = { ...setting, https_proxy: `${scheme}://node:sesame@${PROXY}`, no_proxy: '', SSL_CERT_FILE: caFile };
+    const env = { ...setting, https_proxy: `${scheme}://node:sesame@${PROXY}`, no_proxy: 'other.test', SSL_CERT_FILE: caFile };
     const cluster = await RealCluster.start({ nodes: 1, flags: ['--webhook-allow', 'localhost'], env });
     onTestFinished(() => cluster.stop());
     const node = await cluster.leader();

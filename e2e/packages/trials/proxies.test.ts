@@ -1,4 +1,7 @@
-/** Runs each configuration in docs/operating/proxies.md with its proxy, and with timers shortened in proportion: `npm run test:proxies`. */
+/**
+ * Runs each configuration in docs/operating/proxies.md with its proxy, and with timers shortened in proportion: `npm run test:release --
+ * proxies`.
+ */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { openSync, readFileSync, writeFileSync } from 'node:fs';

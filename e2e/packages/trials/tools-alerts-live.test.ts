@@ -1,4 +1,4 @@
-/** Causes each alert on real processes under a real Prometheus, follows its runbook, and sees it clear: `npm run test:tools`. */
+/** Causes each alert on real processes under a real Prometheus, follows its runbook, and sees it clear: `npm run test:release -- tools`. */
 import { afterAll, describe, expect, onTestFailed, test } from 'vitest';
 import { hasPostgres } from '../../../server/external-log/testing/postgres-server.ts';
 import * as incidents from './alert-incidents.ts';

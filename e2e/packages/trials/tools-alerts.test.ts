@@ -1,4 +1,4 @@
-/** Evaluates the alert rules with promtool, alone and as several Helm releases in one Prometheus: `npm run test:tools`. */
+/** Evaluates the alert rules with promtool, alone and as several Helm releases in one Prometheus: `npm run test:release -- tools`. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

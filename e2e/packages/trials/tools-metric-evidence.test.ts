@@ -1,5 +1,5 @@
 /**
- * Set-ups in which a number may not describe the candidate, with real servers and instances under `run`: `npm run test:tools`.
+ * Set-ups in which a number may not describe the candidate, with real servers and instances under `run`: `npm run test:release -- tools`.
  * The cases mostly wait, so all run side by side.
  */
 import { type ChildProcess, spawn } from 'node:child_process';

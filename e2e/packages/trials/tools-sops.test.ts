@@ -1,88 +1,299 @@
-/** Runs the recipe for secrets in `git.md` as printed, with the real SOPS: `npm run test:tools`. */
-import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+/**
+ * Runs the recipe for secrets in `git.md` and the migrations in `upgrades.md` as printed, with the real SOPS and a running program:
+ * `npm run test:release -- tools`. The cases run side by side, each with its own name in place of `shop`.
+ */
+import { spawn } from 'node:child_process';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { namespacePath } from '../../../lib/contract/api-paths.ts';
+import type { PutPolicyRequest } from '../../../lib/contract/schemas/policies.ts';
+import type { RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
+import { stopProcess } from '../../../server/external-log/testing/stop-process.ts';
+import { until } from '../../../testing/harness/until.ts';
 import { RealCluster } from '../../cluster/cluster.ts';
+import { signIn } from '../../cluster/sign-in.ts';
+import { shell } from '../../cluster/workflow.ts';
 import { programOf } from '../programs.ts';
 
+vi.setConfig({ maxConcurrency: 10 });
+
 const ROOT = join(import.meta.dirname, '..', '..', '..');
-const SECRET = 'correct-horse-battery';
+const CLI = join(ROOT, 'dist', 'cli.mjs');
+const SECRET = 'correct-horse-pa$$word';
 const sops = await programOf('go-sops', '3.13.1', { program: 'sops', variable: 'CONFMAN_TOOL_SOPS' });
 const age = await programOf('age', '1.3.1', { probe: '--version' });
 
-test.runIf(sops !== null && age !== null)('the SOPS recipe stores secrets that no viewer can read', async () => {
-  const cwd = mkdtempSync(join(tmpdir(), 'confman-sops-'));
-  onTestFinished(() => rmSync(cwd, { recursive: true }));
-  const cluster = await RealCluster.start();
-  onTestFinished(async () => cluster.stop());
-  const { url } = cluster.nodes[0]!;
-  const env = {
-    PATH: [dirname(sops!), dirname(age!), process.env['PATH']].join(':'),
-    HOME: cwd,
-    CLI: join(ROOT, 'dist', 'cli.mjs'),
-    CONFMAN_ENDPOINT: url,
-    CONFMAN_KEY: cluster.adminKey,
-    SOPS_AGE_KEY_FILE: 'age.key',
-  } as unknown as NodeJS.ProcessEnv;
-  const shell = (line: string) => spawnSync('sh', ['-c', `confman() { node "$CLI" "$@"; }; ${line}`], { cwd, env, encoding: 'utf8' });
-  const ok = (line: string): string => {
-    const { status, stdout, stderr } = shell(line);
-    expect(status, `${line}: ${stderr}`).toBe(0);
-    expect(stdout + stderr, line).not.toContain(SECRET);
-    return stdout.trim();
-  };
-  const recipe = /^## Secrets in git.*?^## /ms.exec(readFileSync(join(ROOT, 'docs/guides/git.md'), 'utf8'))?.[0] ?? '';
-  const [restrict = '', encrypt = '', apply = '', plan = '', start = '', ...others] = recipe.match(/^ {7}\S.*\n(?: {7}.*\n)*/gm) ?? [];
-  expect(others).toEqual([]);
-  mkdirSync(join(cwd, 'config/prod'), { recursive: true });
-  writeFileSync(join(cwd, 'config/prod.yaml'), 'HOST: db.internal\n');
-  writeFileSync(join(cwd, 'config/prod/secrets.yaml'), `PHRASE: ${SECRET}\n`);
-  writeFileSync(join(cwd, 'server'), '#!/bin/sh\necho "$HOST $PHRASE"\n', { mode: 0o755 });
-  const checkout = 'rm -rf job; mkdir job; cp -r config age.key job; cd job;';
-  const pipeline = `${checkout} CONFMAN_KEY=${ok('confman keys create ci --role editor --scope shop')}; ${apply}`;
-  const refusal = { status: 1, stderr: expect.stringContaining('policy set') as string };
+/** Returns the commands in the numbered steps of a section. */
+function commandsOf(page: string, heading: string, count: number): readonly string[] {
+  const [section = ''] =
+    readFileSync(join(ROOT, 'docs', page), 'utf8')
+      .split(`# ${heading}\n`)[1]
+      ?.split(/^##/m) ?? [];
+  const commands = section.match(/^ {7}\S.*\n(?: {7}.*\n)*/gm) ?? [];
+  expect(commands).toHaveLength(count);
+  return commands.map((command) => command.trim());
+}
 
-  ok(encrypt.replace('age1…', ok('age-keygen -o age.key && age-keygen -y age.key')));
-  expect(ok('cat config/prod/secrets.yaml')).toContain('ENC[');
-  expect(shell(pipeline)).toMatchObject(refusal);
-  ok(restrict);
-  expect(shell(`SOPS_AGE_KEY_FILE=missing; ${pipeline}`).status).not.toBe(0);
-  expect(ok(pipeline)).toContain('shop/prod/secrets: applied (1 added');
-  ok('cp -r config/prod config/eu');
-  expect(ok(pipeline)).toMatch(/shop\/eu\/secrets: applied.*\nshop\/prod\/secrets: unchanged/);
-  ok('mv config/eu/secrets.yaml config/eu.yaml');
-  expect(shell(pipeline)).toMatchObject(refusal);
-  ok('mv config/eu.yaml config/eu/secrets.yaml');
-  const serviceKey = ok('confman keys create service --role viewer --scope shop/prod --reveal');
-  expect(shell(`CONFMAN_KEY=${serviceKey}; ${start}`).stdout).toBe(`db.internal ${SECRET}\n`);
+const [RESTRICT = '', ENCRYPT = '', PLAN = '', APPLY = '', START = ''] = commandsOf('guides/git.md', 'Secrets in git (SOPS)', 5);
+const [DECRYPT = ''] = commandsOf('operating/upgrades.md', 'From one encrypted file (0.6.0)', 1);
+const [RENAME = '', KEEP = '', REMOVE = ''] = commandsOf('operating/upgrades.md', 'From a namespace for secrets (0.7.0)', 3);
+const EXEMPT = /^ {4}(confman policy set shop except=.*)/m.exec(readFileSync(join(ROOT, 'docs/guides/git.md'), 'utf8'))?.[1] ?? 'false';
+const APPLY_0_6 = 'sops decrypt config/prod.yaml | confman apply - --from yaml --flatten -n shop/prod --prune --yes';
+const APPLY_0_7 = `set -- --secrets '**/secrets.yaml'
+  for file in $(grep -rlF 'ENC[AES256_GCM,' config); do
+    sops decrypt --in-place "$file" || exit
+    set -- "$@" --secrets "$file"
+  done
+  confman apply config --documents --prefix shop --prune --yes "$@"`;
+const GUARDED: PutPolicyRequest = {
+  review: { approvals: 1, trustedProposers: ['editor', 'revealer'] },
+  rollout: { required: true, stages: [100], bake: '1s' },
+};
+/** Logs the variables of each start. */
+const PROGRAM =
+  '#!/bin/sh\nprintf "%s|" "$JWT_KEY" "$NOTE_TOKEN" "$SMTP" > others\necho "$DB_POOL $DB_PASSWORD $API_TOKEN" >> starts\nexec sleep 3600\n';
 
-  const asViewer = `CONFMAN_KEY=${ok('confman keys create reader --role viewer')};`;
-  expect(ok(`${asViewer} confman get shop/prod HOST`)).toBe('db.internal');
-  expect(ok(`${checkout} ${asViewer} ${plan}`)).toContain('No changes');
-  for (const read of [
-    'confman get shop/prod/secrets PHRASE',
-    'confman get shop/prod/secrets PHRASE --revision 1',
-    'confman export -n shop/prod/secrets --format json',
-    start,
-    `node -e 'fetch(process.argv[1]).then((response) => response.text()).then(console.log)' "${url}/v1/kv/shop/prod/secrets/PHRASE?raw&token=$CONFMAN_KEY"`,
-  ]) {
-    const allowed = shell(read);
-    expect.soft(allowed.stdout, `${read}: ${allowed.stderr}`).toContain(SECRET);
-    expect.soft(shell(`${asViewer} ${read}`).output.join(''), read).not.toContain(SECRET);
+const cleanups: (() => unknown)[] = [];
+const keys = { viewer: '', service: '', editor: '', revealer: '' };
+let [folder, recipient] = ['', ''];
+let cluster: RealCluster;
+let reviewer: Readonly<Record<string, string>>;
+
+const envOf = (key: string): Readonly<Record<string, string>> => ({
+  PATH: [dirname(sops!), dirname(age!), process.env['PATH']].join(':'),
+  CONFMAN_ENDPOINT: cluster.nodes[0]!.url,
+  CONFMAN_KEY: key,
+  SOPS_AGE_KEY_FILE: join(folder, 'age.key'),
+});
+const api: (path: string, request?: Parameters<RealCluster['api']>[2]) => ReturnType<RealCluster['api']> = async (path, request) =>
+  cluster.api(cluster.nodes[0]!, path, request);
+
+/** A repository, its pipeline and its program. */
+class Service {
+  readonly name: string;
+  /** Replaces that of the recipe's files of secrets. */
+  extension = 'env';
+  readonly #cwd: string;
+  readonly #pipelineKey: string;
+
+  constructor(name: string, mayReveal: boolean) {
+    this.name = `${name}-${mayReveal ? 'reveal' : 'blind'}`;
+    this.#cwd = join(folder, this.name);
+    this.#pipelineKey = mayReveal ? keys.revealer : keys.editor;
+    mkdirSync(join(this.#cwd, 'config/prod'), { recursive: true });
+    writeFileSync(join(this.#cwd, 'server'), PROGRAM, { mode: 0o755 });
   }
 
-  // The service moves to the layout for required keys.
-  ok('rm -r config/eu config/prod; confman rm shop/eu/secrets --recursive --yes');
-  ok(`confman policy set shop required=HOST 'restricted=secrets/**,SECRET_*'`);
-  writeFileSync(join(cwd, 'config/prod.env'), `SECRET_PHRASE=${SECRET}\n`);
-  ok(encrypt.replace('age1…', ok('age-keygen -y age.key')).replace('prod/secrets.yaml', 'prod.env'));
-  ok(pipeline.replace('secrets.yaml', 'prod.env'));
-  expect(shell('confman check shop -r').status).toBe(1);
-  ok(`${/`(confman rm .*?)`/.exec(recipe)?.[1]} --yes`);
-  ok('confman check shop -r');
-  expect(ok(`${checkout} ${asViewer} ${plan.replace('secrets.yaml', 'prod.env')}`)).toContain('No changes');
-  expect(shell('confman get shop/prod SECRET_PHRASE').stdout).toContain(SECRET);
-  expect(shell(`${asViewer} confman get shop/prod SECRET_PHRASE`).stderr).toContain('reveal');
+  get starts(): readonly string[] {
+    const log = join(this.#cwd, 'starts');
+    return existsSync(log) ? (readFileSync(log, 'utf8').match(/\S.*\S/g) ?? []) : [];
+  }
+
+  /** Runs a script, as an administrator by default. It must succeed, and print no secret. */
+  async run(script: string, key = cluster.adminKey): Promise<string> {
+    const output = await shell(
+      `exec 2>&1\n${script.replaceAll('shop', this.name).replaceAll('*.env', `*.${this.extension}`)}`,
+      this.#cwd,
+      envOf(key),
+    ).catch((error: unknown) => {
+      throw new Error(`${script}: ${(error as { readonly stdout: string }).stdout}`);
+    });
+    if (output.includes(SECRET)) throw new Error(`${script} has printed a secret`);
+    return output.replaceAll(this.name, 'shop');
+  }
+
+  write(file: string, text: string): void {
+    writeFileSync(join(this.#cwd, 'config', file), text);
+  }
+
+  async encrypt(file: string, text: string): Promise<void> {
+    this.write(file, text);
+    await this.run(ENCRYPT.replace('age1…', recipient).replace('prod.env', file));
+  }
+
+  async plan(options = ''): Promise<string> {
+    return this.run(`SOPS_AGE_KEY_FILE=missing; ${PLAN} ${options}`, keys.viewer);
+  }
+
+  async job(script: string): Promise<string> {
+    return this.run(`rm -rf job; mkdir job; cp -r config job; cd job; ${script}`, this.#pipelineKey);
+  }
+
+  /** Runs the job of a merge, approves its requests, and advances those that no instance notices. */
+  async merge(options = ''): Promise<{ readonly approved: readonly string[]; readonly advanced: readonly string[] }> {
+    const [approved, advanced] = [new Set<string>(), new Set<string>()];
+    let hasEnded = false;
+    const job = this.job(`${APPLY} ${options}`).finally(() => (hasEnded = true));
+    const attend = async (): Promise<boolean> => {
+      const open = (await api(`/change-requests?state=open&prefix=${this.name}`)).json['items'] as RequestSummary[];
+      for (const { namespace, number, rollout } of open) {
+        const [path, id] = [`/namespaces/${encodeURIComponent(namespace)}/change-requests/${number}`, namespace.replace(this.name, 'shop')];
+        const review = { method: 'POST', key: null, headers: reviewer, body: { iteration: 1, verdict: 'approve' } };
+        if (!approved.has(id)) expect((await api(`${path}/reviews`, review)).status).toBe(200);
+        approved.add(id);
+        if (rollout?.state !== 'paused' || advanced.has(id)) continue;
+        await this.run(`confman rollout advance ${id}`, keys.editor);
+        advanced.add(id);
+      }
+      return hasEnded;
+    };
+    await Promise.all([job, until('the job ends', attend, { timeoutMs: 300_000, intervalMs: 500 })]);
+    return { approved: [...approved].toSorted(), advanced: [...advanced].toSorted() };
+  }
+
+  /** Starts the program, and returns what stops it. */
+  async start(command = START): Promise<() => Promise<void>> {
+    const { length } = this.starts;
+    const env = { ...envOf(keys.service), HOME: this.#cwd } as unknown as NodeJS.ProcessEnv;
+    const args = command.replaceAll('shop', this.name).split(' ').slice(1);
+    const child = spawn(process.execPath, [CLI, ...args], { cwd: this.#cwd, env, stdio: 'ignore' });
+    const stop = async (): Promise<void> => stopProcess(child, 'SIGTERM');
+    cleanups.push(stop);
+    await until('the program starts', () => this.starts.length > length);
+    return stop;
+  }
+
+  async putPolicy(path: string, body: PutPolicyRequest): Promise<void> {
+    const { status, json } = await api(`${namespacePath(path.replace('shop', this.name))}/policy?confirm=true`, { method: 'PUT', body });
+    if (status >= 300) throw new Error(JSON.stringify(json));
+  }
+}
+
+describe.runIf(sops !== null && age !== null).concurrent('SOPS', () => {
+  beforeAll(async () => {
+    folder = mkdtempSync(join(tmpdir(), 'confman-sops-'));
+    cleanups.push(() => rmSync(folder, { recursive: true }));
+    cluster = await RealCluster.start({ nodes: 1 });
+    cleanups.push(async () => cluster.stop());
+    const admin = async (script: string): Promise<string> => (await shell(script, folder, envOf(cluster.adminKey))).trim();
+    recipient = await admin('age-keygen -o age.key && age-keygen -y age.key');
+    reviewer = await signIn(cluster, cluster.nodes[0]!, 'ana', await admin('confman users add ana --role editor'));
+    for (const [name, role, reveal] of [
+      ['viewer', 'viewer', false],
+      ['service', 'viewer', true],
+      ['editor', 'editor', false],
+      ['revealer', 'editor', true],
+    ] as const)
+      keys[name] = (await api('/keys', { method: 'POST', body: { name, role, reveal } })).json['secret'] as string;
+  });
+  afterAll(async () => {
+    for (const cleanUp of cleanups.toReversed()) await cleanUp();
+  });
+
+  test.for([true, false])('a new secret takes one approval and one rollout: reveal %s', async (mayReveal) => {
+    const service = new Service('new', mayReveal);
+    service.write('prod.yaml', 'DB_POOL: 10\n');
+    await service.encrypt('prod.env', `DB_PASSWORD='${SECRET}'\nOLD_KEY='x'\n`);
+    await service.run(RESTRICT);
+    await expect(service.job(`SOPS_AGE_KEY_FILE=missing; ${APPLY}`)).rejects.toThrow('data key');
+    await service.job(APPLY);
+    await service.start();
+    await service.putPolicy('shop/prod', { ...GUARDED, required: ['DB_PASSWORD', 'API_TOKEN'] });
+
+    service.write('prod.yaml', 'DB_POOL: 20\n');
+    await service.encrypt('prod.env', `DB_PASSWORD='${SECRET}' # why\nAPI_TOKEN='2027-03-01'\n`);
+    expect(await service.plan()).toMatch(/\+ API_TOKEN .*- OLD_KEY .*1 to add, 1 to change, 1 to compare when written, 1 to delete/s);
+    expect(await service.merge()).toEqual({ approved: ['shop/prod'], advanced: [] });
+    expect(service.starts).toEqual([`10 ${SECRET}`, `20 ${SECRET} 2027-03-01`]);
+    const read = async (key: string): Promise<number> =>
+      (await api(`/namespaces/${service.name}%2Fprod/config/DB_PASSWORD`, { key })).status;
+    expect([await read(keys.service), await read(keys.viewer)]).toEqual([200, 403]);
+  });
+
+  test.for([true, false])('the layout of 0.6.0 works, and moves without a restart: reveal %s', async (mayReveal) => {
+    const service = new Service('one', mayReveal);
+    await service.putPolicy('shop/prod', { restricted: ['db/password'] });
+    await service.encrypt('prod.yaml', `db:\n  pool: 10\n  password: '${SECRET}'\n`);
+    await service.job(APPLY_0_6);
+    await service.start();
+    await service.putPolicy('shop/prod', { ...GUARDED, restricted: ['db/password'], required: ['db/password'] });
+
+    service.extension = 'yml';
+    await service.run(`${RESTRICT} && ${DECRYPT} && sed /pool/d config/prod.yaml > config/prod.yml && sed -i /password/d config/prod.yaml`);
+    await service.run(ENCRYPT.replace('age1…', recipient).replace('prod.env', 'prod.yml'));
+    expect(await service.plan('--flatten')).toContain('0 to add, 0 to change, 1 to compare when written, 0 to delete');
+    const proposed = mayReveal ? [] : ['shop/prod'];
+    expect(await service.merge('--flatten')).toEqual({ approved: proposed, advanced: proposed });
+    expect(service.starts).toEqual([`10 ${SECRET}`]);
+  });
+
+  test.for([true, false])('the layout of 0.7.0 works, and moves without a gap: reveal %s', async (mayReveal) => {
+    const service = new Service('two', mayReveal);
+    await service.putPolicy('shop', { restricted: ['secrets/**'] });
+    service.write('prod.yaml', 'DB_POOL: 10\n');
+    const more = Array.from({ length: 7 }, (_, at) => `A${at}_KEY: x\n`).join('');
+    const others = `JWT_KEY: |\n  it's $a\n  YQ==\nNOTE_TOKEN: 'abc #def'\nsmtp: {password: x}\n${more}`;
+    await service.encrypt('prod/secrets.yaml', `DB_PASSWORD: '${SECRET}'\n${others}`);
+    await service.job(APPLY_0_7);
+    const startBoth = async (): Promise<() => Promise<void>> => service.start(START.replace(' -- ', ' -n shop/prod/secrets -- '));
+    const stop = await startBoth();
+    const variables = await service.run('cat others && rm others');
+    expect(variables).toMatch(/^it's \$a\nYQ==\n\|abc #def\|.*password.*x/s);
+    await service.putPolicy('shop/prod', { ...GUARDED, protected: true });
+
+    service.extension = 'yml';
+    await service.run(`${RESTRICT.replace('restricted=', 'restricted=secrets/**,smtp,')} && git init -q && git add config && ${RENAME}`);
+    expect(await service.plan(KEEP)).toContain('11 to add, 0 to change, 0 to delete');
+    expect(await service.merge(KEEP)).toEqual({ approved: ['shop/prod'], advanced: ['shop/prod'] });
+    expect(await service.plan()).toMatch(/- DB_PASSWORD .*11 deletions need --confirm shop\/prod\/secrets/s);
+    const proposed = [...(mayReveal ? [] : ['shop/prod']), 'shop/prod/secrets'];
+    expect(await service.merge('--confirm shop/prod/secrets')).toEqual({ approved: proposed, advanced: proposed });
+    await stop();
+    // An instance may restart with the old command while the old namespace is empty.
+    const stopAgain = await startBoth();
+    await stopAgain();
+    await service.start();
+    await service.putPolicy('shop/prod', { ...GUARDED, required: ['DB_PASSWORD'] });
+    await service.run(`${REMOVE} && confman check shop --recursive`);
+    expect(service.starts).toEqual([`10 ${SECRET}`, `10 ${SECRET}`, `10 ${SECRET}`]);
+    expect(await service.run('cat others')).toBe(variables);
+  });
+
+  test('a pull request fails for a file that is not encrypted, or cannot be decrypted', async () => {
+    const service = new Service('broken', true);
+    await service.run(RESTRICT);
+    service.write('prod.env', "A_TOKEN='a'\n");
+    await expect(service.plan()).rejects.toThrow('config/prod.env is not encrypted');
+    await service.encrypt('prod.env', "A_TOKEN='a'\n");
+    await service.run(`echo "NEW_TOKEN='b'" >> config/prod.env`);
+    await expect(service.plan()).rejects.toThrow('readable in git: NEW_TOKEN');
+    await service.run(String.raw`sed -i '/NEW_TOKEN/d; s/$/\r/' config/prod.env`);
+    await expect(service.plan()).rejects.toThrow('config/prod.env is not encrypted');
+  });
+
+  test('nested secrets are applied, and their environment is removed under review despite required keys', async () => {
+    const service = new Service('gone', true);
+    service.extension = 'yml';
+    await service.run(RESTRICT);
+    for (const name of ['prod', 'qa']) service.write(`${name}.yaml`, 'db: {pool: 10}\n');
+    await service.encrypt('qa.yml', `db: {password: '${SECRET}'}\n`);
+    expect(await service.plan('--flatten')).toContain('+ db/password');
+    await service.job(`${APPLY} --flatten`);
+    await service.run('confman policy set shop required=db/pool review.approvals=1 --yes && rm config/qa.*');
+    const withoutSecrets = (command: string): string => `${command.replace(/--secrets \S+/, '')} --flatten`;
+    await expect(service.run(withoutSecrets(PLAN), keys.viewer)).rejects.toThrow('required-key');
+    await service.run(EXEMPT);
+    expect(await service.run(withoutSecrets(PLAN), keys.viewer)).toContain('2 to delete');
+    expect(await service.job(withoutSecrets(APPLY))).toContain('shop/qa');
+    expect(await service.run(withoutSecrets(PLAN), keys.viewer)).toContain('No changes');
+  });
+
+  test('a plan finds the same keys in an encrypted file as in the decrypted one', async () => {
+    const service = new Service('formats', true);
+    await service.putPolicy('shop', { restricted: ['**'] });
+    const yaml =
+      '# c\ndb: &d {user: a, port: 1, none: {}}\nmore: {<<: *d, "on": true}\nhosts:\n  - a\n  # c\n  - b\nx_unencrypted: 1\ne: ""\nf: null\n';
+    await service.encrypt('a.yaml', yaml);
+    await service.encrypt('b.json', '{"db": {"user": "a", "mac": "b"}, "hosts": [1, true], "e": "", "sops_x": null}');
+    await service.encrypt('c.env', 'export A="a\\nb" # c\nB=\nC_unencrypted=$A\ndb/user=1\n# c\n');
+    await service.encrypt('d.ini', 'top=1\n; c\n[db]\nuser=a\ne=\n');
+    const plan = `confman plan config --documents --prefix shop --secrets '*.*'`;
+    const both = `${plan}; ${plan} --flatten --lists index`;
+    const keysIn = (output: string): readonly string[] => output.match(/^ {2}\+ \S+/gm) ?? [];
+    const encrypted = keysIn(await service.run(both));
+    expect(encrypted).toContain('  + hosts/1');
+    expect(encrypted).toEqual(keysIn(await service.job(`for file in config/*.*; do sops decrypt --in-place "$file"; done; ${both}`)));
+  });
 });

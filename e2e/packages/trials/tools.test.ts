@@ -1,6 +1,6 @@
 /**
  * Tries third-party programs on a cluster, as the manual describes it in `consul.md`, `migration.md`, `access.md` and `monitoring.md`: `npm
- * run test:tools`.
+ * run test:release -- tools`.
  */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** Checks the table of versions in the manual against builds of the releases: `npm run test:upgrade`. */
+/** Checks the table of versions in the manual against builds of the releases: `npm run test:release -- upgrade`. */
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';

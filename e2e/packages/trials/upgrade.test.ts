@@ -1,6 +1,7 @@
 /**
- * Replaces an installed Confman by a newer version, node by node and under load: `npm run test:upgrade`. The older version is packed from
- * the git URL of a clone, which takes minutes. It is the one before the last change of the program, or that of `CONFMAN_UPGRADE_FROM`.
+ * Replaces an installed Confman by a newer version, node by node and under load: `npm run test:release -- upgrade`. The older version is
+ * packed from the git URL of a clone, which takes minutes. It is the one before the last change of the program, or that of
+ * `CONFMAN_UPGRADE_FROM`.
  */
 import { execFileSync } from 'node:child_process';
 import { statSync } from 'node:fs';
@@ -11,7 +12,6 @@ import { makePackages } from '../../../scripts/package.mjs';
 import { expectAllWritten } from '../../cluster/convergence.ts';
 import { RealCluster } from '../../cluster/cluster.ts';
 import { Load } from '../../cluster/load.ts';
-import { until } from '../../../testing/harness/until.ts';
 import { InstallDirectory } from '../install-directory.ts';
 
 /** The newest commit that has changed the program, and not only its tests. */
@@ -63,8 +63,7 @@ test('node by node: stopped, installed, started; no acknowledged write is lost, 
     while (!stop.signal.aborted) await client.config.put('client', 'counter', { value: String((written += 1)), type: 'number' });
   })();
   for (const node of cluster.nodes) {
-    const goal = load.acknowledged + 25;
-    await until(`${goal} writes are acknowledged`, () => load.acknowledged >= goal);
+    await load.burst(25);
     expect((await node.terminate()).code).toBe(0);
     const older = installedAtMs(node.id);
     await install(node.id, newer);

@@ -4,17 +4,26 @@ import { buildAndLoad } from '../bundled.ts';
 import { simulatedSystem } from '../rollouts/bundle.ts';
 import type * as Table from './table.ts';
 
-const { runRow, runOutage } = await buildAndLoad<typeof Table>('testing/sim/bad-node/table.ts', [simulatedSystem]);
+const { runRow, runOutage, runSlowLink } = await buildAndLoad<typeof Table>('testing/sim/bad-node/table.ts', [simulatedSystem]);
 const SEEDS = Array.from({ length: Number(process.env['CONFMAN_SEEDS'] ?? 1) }, (_, at) => at + 1);
-const FAULTS = ['cut off from all', 'cut off from one node', 'stalled', 'frozen', 'flapping'] as const;
+const FAULTS = ['cut off from all', 'cut off from one node', 'stalled', 'frozen', 'dropping connection requests', 'flapping'] as const;
 
 describe.each(SEEDS)('seed %i', (seed) => {
-  test.each(FAULTS)('a follower that is %s harms no caller', async (fault) => {
+  test.each([...FAULTS, 'getting requests late'] as const)('a follower that is %s harms no caller', async (fault) => {
     expect(await runRow('follower', fault, seed)).toEqual([]);
   });
 
   test.each(FAULTS)('a leader that is %s harms no caller', async (fault) => {
     expect(await runRow('leader', fault, seed)).toEqual([]);
+  });
+
+  test.each([
+    [400_000, null],
+    [1_000_000, null],
+    [400_000, 'frozen'],
+  ] as const)('%i bytes cross a slow shared link once, and replace the saved values; fault: %s', async (bytes, fault) => {
+    const downloads = await runSlowLink(bytes, fault, seed);
+    expect(downloads.filter(({ value, traffic }) => value !== 'new' || traffic < 1 || traffic > 1.3)).toEqual([]);
   });
 
   test.each(['frozen', 'resetting connections'] as const)(

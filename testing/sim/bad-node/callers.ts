@@ -1,12 +1,13 @@
 /** Every kind of caller, on the real client and CLI. A new kind needs a row here. */
 import assert from 'node:assert/strict';
+import { isConfmanError } from '../../../lib/client/errors.ts';
 import type { FetchAnswer } from '../../../lib/client/transport/fetch.ts';
 import { entryPath } from '../../../lib/contract/api-paths.ts';
 import { TEST_ADMIN_SECRET } from '../../../server/engine/testing/test-cluster.ts';
 import { type Handler, collect } from '../rollouts/system/http.ts';
 import { kernel } from '../rollouts/system/kernel.ts';
 import type { Container } from '../rollouts/system/modules.ts';
-import { type Caller, RECOVERY_MS, STALE_MS, type Scene, cli, clientOf, sees, succeeds } from './scene.ts';
+import { type Caller, LATE_MS, RECOVERY_MS, STALE_MS, type Scene, cli, clientOf, sees, succeeds } from './scene.ts';
 
 /** Starts `confman run`. @returns the value with which its program was last started */
 function program(scene: Scene, namespace: string, name: string): () => string | undefined {
@@ -72,6 +73,26 @@ export const CALLERS: Readonly<Record<string, Caller>> = {
     await succeeds(scene, `put ${scene.namespace} v old`);
     assert.equal(await scene.published(scene.namespace), 'old');
   },
+  'rm-absent': (scene) => async () => {
+    const command = cli(scene, `rm ${scene.namespace} absent`);
+    assert.deepEqual(
+      [await command.exited, command.err],
+      [3, `confman: there is no entry absent in ${scene.namespace} (entry-not-found)\n`],
+    );
+  },
+  'refused-write': (scene) => async () => {
+    const { namespace } = scene;
+    await scene.operator().put(namespace, 'v', { value: '30', type: 'number' });
+    const error = await clientOf(scene)
+      .config.put(namespace, 'v', { value: '30s' })
+      .catch((cause: unknown) => cause);
+    assert.ok(isConfmanError(error), 'the value is no number');
+    // It is valid from now on.
+    await scene.operator().put(namespace, 'v', { value: '45s', type: 'text' });
+    await kernel().sleep(2 * LATE_MS);
+    if (error.outcomeUnknown) assert.equal(error.code, 'write-outcome-unknown');
+    else assert.deepEqual([error.code, await scene.published(namespace)], ['invalid-value', '45s']);
+  },
   promote: (scene) => async () => {
     await succeeds(scene, `promote ${scene.namespace} ${scene.namespace}-prod --yes`);
     assert.equal(await scene.published(`${scene.namespace}-prod`), 'new');
@@ -117,7 +138,7 @@ export const CALLERS: Readonly<Record<string, Caller>> = {
 };
 
 /** Clients up to 0.5.0 behind one address. They keep a connection until it ends, so only the node can make them leave. */
-export const RELEASED_CALLERS: Readonly<Record<string, Caller>> = {
+export const CALLERS_V05: Readonly<Record<string, Caller>> = {
   poller: (scene) => {
     const get = plainClient(scene);
     const read = async (): Promise<unknown> => (await get(entryPath(scene.namespace, 'v'), 10_000))?.text();

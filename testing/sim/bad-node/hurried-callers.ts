@@ -79,8 +79,11 @@ function tokenReader(deadline: Deadline, file?: typeof fileOf): Caller {
   };
 }
 
+/** A process that reads `v` once, and saves its values. */
+type Job = (scene: Scene, disk: Map<string, string>) => Promise<string | undefined>;
+
 /** A job that saves its values before the fault. Its last run demands the token of the one before, which the bad node lacks. */
-function job(run: (scene: Scene, disk: Map<string, string>) => Promise<string | undefined>): Caller {
+function job(run: Job): Caller {
   return (scene) => {
     const disk = new Map<string, string>();
     const first = run(scene, disk);
@@ -95,6 +98,36 @@ function job(run: (scene: Scene, disk: Map<string, string>) => Promise<string | 
     };
   };
 }
+
+export const JOBS: Readonly<Record<string, Job>> = {
+  'list-saved': async (scene) => {
+    const file = fileOf(scene);
+    const entries = await clientOf(scene, file).config.list(scene.namespace).all();
+    file.flush();
+    return entries.find(({ key }) => key === 'v')?.value;
+  },
+  'subscribe-saved': async (scene) => {
+    const file = fileOf(scene);
+    const view = await clientOf(scene, file).subscribe(scene.namespace);
+    view.close();
+    file.flush();
+    return view.entry('v')?.value;
+  },
+  'run-once': async (scene, disk) => {
+    let value: string | undefined;
+    const spawn: Container['spawn'] = ({ env, onEnd }) => {
+      value = env['V'];
+      return { signal: () => undefined, exited: new Promise((resolve) => void setTimeout(() => resolve(onEnd(0, null)))) };
+    };
+    await succeeds(scene, `run -n ${scene.namespace} --name job --once -- job`, { disk, spawn });
+    return value;
+  },
+  'render-once': async (scene, disk) => {
+    disk.set('/template', '{{ config.v }}');
+    await succeeds(scene, `render -n ${scene.namespace} --name job --once /template:/rendered`, { disk });
+    return disk.get('/rendered');
+  },
+};
 
 export const HURRIED_CALLERS: Readonly<Record<string, Caller>> = {
   'read-signal': reader(bySignal),
@@ -115,25 +148,15 @@ export const HURRIED_CALLERS: Readonly<Record<string, Caller>> = {
       assert.equal(await succeeds(scene, `get ${scene.namespace} v --timeout 2s`, { disk }), value);
     });
   },
-  'subscribe-saved': job(async (scene) => {
-    const file = fileOf(scene);
-    const view = await clientOf(scene, file).subscribe(scene.namespace);
-    view.close();
-    file.flush();
-    return view.entry('v')?.value;
-  }),
-  'run-once': job(async (scene, disk) => {
-    let value: string | undefined;
-    const spawn: Container['spawn'] = ({ env, onEnd }) => {
-      value = env['V'];
-      return { signal: () => undefined, exited: new Promise((resolve) => void setTimeout(() => resolve(onEnd(0, null)))) };
-    };
-    await succeeds(scene, `run -n ${scene.namespace} --name job --once -- job`, { disk, spawn });
-    return value;
-  }),
-  'render-once': job(async (scene, disk) => {
-    disk.set('/template', '{{ config.v }}');
-    await succeeds(scene, `render -n ${scene.namespace} --name job --once /template:/rendered`, { disk });
-    return disk.get('/rendered');
-  }),
+  bursts: (scene) => {
+    const { config } = usedClient(scene);
+    const keys = ['a', 'b', 'c', 'd', 'e'];
+    return async () =>
+      repeat(async (value) => {
+        await Promise.all(keys.map(async (key) => config.put(scene.namespace, key, { value }, byTimeout())));
+        for (const read of await Promise.all(keys.map(async (key) => config.value(scene.namespace, key, byTimeout()))))
+          assert.equal(read, value);
+      });
+  },
+  ...Object.fromEntries(Object.entries(JOBS).map(([name, run]) => [name, job(run)])),
 };

@@ -29,6 +29,9 @@ export const RECOVERY_MS = 30_000;
 /** Until a node counts as stale, a read without a token may be outdated, as on any follower. */
 export const STALE_MS = 4100;
 
+/** Delay of a request that arrives late. Its call has long ended by then. */
+export const LATE_MS = 4000;
+
 export async function sees(current: () => unknown, value = 'new', withinMs = RECOVERY_MS): Promise<void> {
   const endMs = kernel().nowMs + withinMs;
   while ((await current()) !== value && kernel().nowMs < endMs) await kernel().sleep(500);

@@ -1,9 +1,11 @@
 /** Runs the callers at every kind of address against one fault of a cluster of three. */
 import { kernel } from '../rollouts/system/kernel.ts';
-import { CALLERS, RELEASED_CALLERS, SUBSCRIBERS } from './callers.ts';
+import { CALLERS, CALLERS_V05, SUBSCRIBERS } from './callers.ts';
 import { HURRIED_CALLERS } from './hurried-callers.ts';
 import { type Caller, RECOVERY_MS } from './scene.ts';
 import { BALANCERS, FAULTS, type Fault, OUTAGES, type Outage, type Role, type Trace, type World, simulate } from './world.ts';
+
+export { runSlowLink } from './slow-link.ts';
 
 /** A command that has not ended by then hangs. */
 const RUN_MS_MAX = 400_000;
@@ -11,11 +13,11 @@ const RUN_MS_MAX = 400_000;
 function callersByAddress(fault: Fault): Readonly<Record<string, Readonly<Record<string, Caller>>>> {
   return {
     list: { ...CALLERS, ...HURRIED_CALLERS },
-    'round-robin': { ...CALLERS, ...HURRIED_CALLERS, ...RELEASED_CALLERS },
+    'round-robin': { ...CALLERS, ...HURRIED_CALLERS, ...CALLERS_V05 },
     requests: { ...SUBSCRIBERS, ...HURRIED_CALLERS },
     // Hedges try three connections, so each further one to a silent node costs a timeout. A frozen node fails its readiness probe too, so
     // no balancer keeps choosing it.
-    unlucky: fault === 'frozen' ? {} : CALLERS,
+    unlucky: fault === 'frozen' || fault === 'dropping connection requests' ? {} : CALLERS,
   };
 }
 

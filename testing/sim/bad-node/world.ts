@@ -7,8 +7,9 @@ import { TEST_ADMIN_SECRET } from '../../../server/engine/testing/test-cluster.t
 import { SimNetwork } from '../network.ts';
 import { Random } from '../random.ts';
 import { Kernel, Process, kernel } from '../rollouts/system/kernel.ts';
-import type { Scene } from './scene.ts';
+import { LATE_MS, type Scene } from './scene.ts';
 import { pooledFetch, proxiedFetch } from './connections.ts';
+import type { Path } from './paths.ts';
 import { NODE_NAMES, Node, urlOf } from './node.ts';
 
 /** For each balancer, the nodes of a process's connections, repeated. 0 is the bad one. */
@@ -27,6 +28,12 @@ export class World {
   /** Number of connections that each scene has opened. */
   readonly connections = new Map<string, number>();
   isFaulty = false;
+  /** The delays on the way from callers to the bad node. */
+  readonly delays = { connectMs: 0, requestMs: 0 };
+  readonly #path: Path = {
+    connectMs: (node) => (node === this.node(0) ? this.delays.connectMs : 0),
+    requestMs: (node) => (node === this.node(0) ? this.delays.requestMs : 0),
+  };
 
   node(at: number): Node {
     return must(this.nodes[at], 'the node exists');
@@ -53,7 +60,7 @@ export class World {
   }
 
   /** @param address `list`, or a balancer. Until the fault, that sends every connection to the bad node */
-  async scene(caller: string, address: string): Promise<Scene> {
+  async scene(caller: string, address: string, path: Path = this.#path): Promise<Scene> {
     const namespace = `${caller}/${address}`;
     const order = BALANCERS[address];
     for (const name of [namespace, `${namespace}-prod`]) await this.operator().put(name, 'v', { value: 'old' });
@@ -70,7 +77,7 @@ export class World {
           const node = this.nodes.find(({ name }) => name === host) ?? this.node(this.isFaulty ? (order?.[turn++ % order.length] ?? 0) : 0);
           kernel().log(namespace, `connects to ${node.name}`);
           return node;
-        });
+        }, path);
       },
     };
   }
@@ -82,6 +89,12 @@ export const FAULTS = {
   'cut off from one node': (world) => world.cut(0, 1),
   stalled: (world) => kernel().after(0, world.node(0).process, () => void world.node(0).engine.lab?.set({ holdApply: true })),
   frozen: (world) => (world.node(0).process.paused = true),
+  // Its machine is switched off.
+  'dropping connection requests': (world) => {
+    world.node(0).process.paused = true;
+    world.delays.connectMs = Infinity;
+  },
+  'getting requests late': (world) => (world.delays.requestMs = LATE_MS),
   flapping: async (world) => {
     for (;;) {
       world.cut(0, 1, 2);

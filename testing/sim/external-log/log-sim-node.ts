@@ -133,7 +133,8 @@ export class LogSimNode {
       },
       logger: (level, event, fields) => {
         trace(() => `${name} ${level} ${event} ${JSON.stringify(fields ?? {})}`);
-        if (event === 'writes-lost' || event === 'state-set-aside') this.#options.discardedState(this);
+        if ((event === 'writes-lost' && fields?.['applied'] !== undefined) || event === 'state-set-aside')
+          this.#options.discardedState(this);
       },
       drawId: () => this.#random.u32().toString(16).padStart(8, '0'),
       disk: () => ({ freeBytes: 0, dataBytes: 0, full: this.isDiskFull }),

@@ -20,8 +20,11 @@ import { LogSimNode } from './log-sim-node.ts';
 import { Stores } from './stores.ts';
 import { IDENTITY, Oracle } from './oracle.ts';
 
-/** `honest`: the store loses nothing. `losses`: it loses acknowledged entries. `wrong-states`: nodes do, from their states. */
-export type LogWorld = 'honest' | 'losses' | 'wrong-states';
+/**
+ * `honest`: the store loses nothing. `losses`: it loses acknowledged entries. `moves`: it also moves to outdated copies, and back.
+ * `wrong-states`: nodes lose entries, from their states.
+ */
+export type LogWorld = 'honest' | 'losses' | 'moves' | 'wrong-states';
 
 export interface LogSimulationOptions {
   readonly seed: number;
@@ -88,7 +91,7 @@ class LogSimulation {
     this.#supervisor = new Supervisor(this.#scheduler, options.trace);
     this.#stores = new Stores(this.#scheduler, this.#random.fork('stores'), (error) => this.#supervisor.failed(error));
     this.#network = new SimNetwork(this.#scheduler, this.#random.fork('network'));
-    this.#hasLosses = options.world === 'losses';
+    this.#hasLosses = options.world === 'losses' || options.world === 'moves';
     // It takes three to know who is wrong.
     const nodesMin = options.world === 'wrong-states' ? 3 : 2;
     const names = ['n1', 'n2', 'n3', 'n4'].slice(0, nodesMin + this.#random.int(5 - nodesMin));
@@ -246,6 +249,9 @@ class LogSimulation {
         for (const one of this.#nodes) if (one.node?.replica?.writes === true) this.#restart(one, random.pick(['kill', 'power']));
       },
       ...(this.#hasLosses ? { 'split-brain': () => this.#splitBrain(node) } : {}),
+      ...(this.#options.world === 'moves'
+        ? { move: () => this.#stores.move(random.int(5)), 'move-back': () => this.#stores.moveBack() }
+        : {}),
       'clock-jump': () => (node.wallSkewMs += random.between(-3000, 3000)),
       'false-hint': () => node.run(() => node.node?.replica?.onLogGrown((node.node.replica.position.index ?? 0) + 1 + random.int(20))),
       'take-over': () => node.run(() => node.node?.replica?.takeOver()),

@@ -71,4 +71,14 @@ export const LOG_MUTANTS: readonly LogMutant[] = [
     alarm: /is not what the log leads to/,
     seedsMax: 60,
   },
+  {
+    name: 'timelines that order unrelated servers',
+    rule: 'L13',
+    file: 'server/external-log/server-identity.ts',
+    find: 'return !isOtherSystem(a, b) && ',
+    put: 'return ',
+    world: 'moves',
+    alarm: /has not come to the end|is not what the log leads to|no write was acknowledged/,
+    seedsMax: 40,
+  },
 ];

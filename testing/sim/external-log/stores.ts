@@ -5,6 +5,7 @@
 import { createHash } from 'node:crypto';
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import { assert } from '../../../lib/kernel/assert.ts';
+import { type Candidate, chooseServer } from '../../../server/external-log/postgres/choose-server.ts';
 import { MemoryLog } from '../../../server/external-log/testing/memory-log.ts';
 import { decodeRecord } from '../../../server/external-log/record.ts';
 import { type AppendResult, type LogRecord, type ExternalLog, StoreUnreachableError } from '../../../server/external-log/types.ts';
@@ -64,6 +65,10 @@ export class Stores {
   /** How many of its newest records the primary has alone. */
   #unreplicatedRecords = 0;
   failovers = 0;
+  /** Servers that the address has led to before a move. They keep running. */
+  readonly #left: MemoryLog[] = [];
+  /** Every server that a node has reached. Its index stands for its start time. */
+  readonly #instances: MemoryLog[] = [];
 
   readonly #failed: (error: unknown) => void;
 
@@ -89,17 +94,54 @@ export class Stores {
     this.#primary = old.copy(missing ?? this.#unreplicatedRecords);
     this.#unreplicatedRecords = 0;
     this.failovers += 1;
+    this.#announce();
+  }
+
+  /** Points the address at a new system, restored from a dump that lacks the newest records. The old server keeps accepting writes. */
+  move(missing: number): void {
+    this.#left.push(this.#primary);
+    this.#primary = this.#primary.copy(missing, { system: `moved ${this.#left.length}`, epoch: 1000 * this.#left.length });
+    this.#unreplicatedRecords = 0;
+    this.#announce();
+  }
+
+  /** Points the address at the server of before the last move. */
+  moveBack(): void {
+    const server = this.#left.at(-1);
+    if (server === undefined) return;
+    this.#left.push(this.#primary);
+    this.#primary = server;
+    this.#unreplicatedRecords = 0;
+    this.#announce();
+  }
+
+  /** Keeps a node at a server. */
+  pin(node: string, server: MemoryLog): void {
+    this.pinned.add(node);
+    this.#connectedTo.set(node, server);
+  }
+
+  #announce(): void {
     for (const node of this.#connectedTo.keys()) this.#scheduler.after(this.#random.between(0, FIND_MS_MAX), null, () => this.#find(node));
   }
 
   /** Puts an empty store in the place of the one that there was. */
   replace(): void {
     this.#primary = new MemoryLog(() => this.#scheduler.nowMs);
-    for (const node of this.#connectedTo.keys()) this.#find(node);
+    for (const node of this.#connectedTo.keys()) if (!this.pinned.has(node)) this.#connectedTo.set(node, this.#primary);
   }
 
+  /** A node resolves the address again, and decides as it does with PostgreSQL. */
   #find(node: string): void {
-    if (!this.pinned.has(node)) this.#connectedTo.set(node, this.#primary);
+    const current = this.#connectedTo.get(node);
+    if (current === undefined || this.pinned.has(node)) return;
+    const { server } = chooseServer([this.#candidate(this.#primary)], this.#candidate(current), !this.#fenced.has(current));
+    this.#connectedTo.set(node, server?.log ?? current);
+  }
+
+  #candidate(log: MemoryLog): Candidate & { readonly log: MemoryLog } {
+    if (!this.#instances.includes(log)) this.#instances.push(log);
+    return { ...log.server, log, address: 'store', instance: String(this.#instances.indexOf(log)), hasLog: true, isWritable: true };
   }
 
   heal(): void {

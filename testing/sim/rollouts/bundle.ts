@@ -37,11 +37,14 @@ export const simulatedSystem: Plugin = {
 /** Lets a source and its consumer roll out at once. Instances still meet that on 0.6.0 nodes, and if a link is made during rollouts. */
 export const LINKED_OVERLAPS: Change = {
   name: 'linked rollouts that overlap',
-  file: 'server/features/change-requests/linked-rollouts.ts',
+  file: 'server/features/change-requests/queue.ts',
   find: '[...rules.sources(namespace), ...rules.consumers(namespace)]',
   put: '[]',
 };
 
+/** Node.js compiles and optimises it once for all test files of a process. */
+let unchanged: Promise<typeof Runs> | undefined;
+
 export async function loadFleet(mutant?: Change): Promise<typeof Runs> {
-  return mutant === undefined ? buildAndLoad(ENTRY, [simulatedSystem]) : loadMutant(ENTRY, mutant, [simulatedSystem]);
+  return mutant === undefined ? (unchanged ??= buildAndLoad(ENTRY, [simulatedSystem])) : loadMutant(ENTRY, mutant, [simulatedSystem]);
 }

@@ -86,11 +86,11 @@ export class Guarantees {
     const { nowMs } = kernel();
     const decidedMs = nowMs - lagMs(service);
     if (network.hadOutage(decidedMs - PATIENCE_MS) || this.forcedMs > decidedMs - SILENT_MS) return;
-    // Released clients take no permits, so only their stages are paced.
-    if (service.driver === 'released' && (scenario.steps.some(({ action }) => action.type === 'write') || this.#hasEndedRollout())) return;
+    // Clients of 0.2.0 take no permits, so only their stages are paced.
+    if (service.driver === 'v02' && (scenario.steps.some(({ action }) => action.type === 'write') || this.#hasEndedRollout())) return;
     const deployment = this.#deploymentOf(service);
     const isKnown = ({ seenDownMs }: Program): boolean =>
-      service.driver !== 'released' && seenDownMs + TRANSIT_MS <= decidedMs && !network.wasDisturbed(decidedMs);
+      service.driver !== 'v02' && seenDownMs + TRANSIT_MS <= decidedMs && !network.wasDisturbed(decidedMs);
     // A new leader learns of a permit only from its holder.
     const isUnseen = (other: Program): boolean =>
       nowMs >= cluster.electedMs + RENEWAL_MS &&
@@ -185,8 +185,7 @@ export class Guarantees {
     const { deployments, network } = this.#fleet;
     const sinceMs = kernel().nowMs - REPORT_MS;
     for (const { service, programs, allPods } of deployments) {
-      const isReached =
-        (namespace === SOURCE || namespace === service.namespace) && key !== service.ignores && service.driver !== 'released';
+      const isReached = (namespace === SOURCE || namespace === service.namespace) && key !== service.ignores && service.driver !== 'v02';
       if (!isReached || network.wasDisturbed(sinceMs) || allPods.some(({ name }) => selectedMs.has(name))) continue;
       if (programs.some(({ isServing, passingMs }) => isServing && passingMs < sinceMs))
         kernel().fail(`containment: ${value} is published, and ${service.name} has not tested it`);
@@ -209,9 +208,9 @@ export class Guarantees {
   #isSuspect({ troubleMs, leftMs, service }: Pod, sinceMs: number): boolean {
     const { network } = this.#fleet;
     const hasLeftUnseen = leftMs >= sinceMs - VERDICT_MS && network.wasDisturbed(leftMs, leftMs + REPORT_MS);
-    // A released client says nothing about its health before a candidate, and reports neither a failure nor a shutdown.
+    // A client of 0.2.0 says nothing about its health before a candidate, and reports neither a failure nor a shutdown.
     const isUnknown =
-      service.driver === 'released' && (troubleMs > -Infinity || Math.abs(leftMs - sinceMs) < TRANSIT_MS || network.wasDisturbed(sinceMs));
+      service.driver === 'v02' && (troubleMs > -Infinity || Math.abs(leftMs - sinceMs) < TRANSIT_MS || network.wasDisturbed(sinceMs));
     return troubleMs >= sinceMs - VERDICT_MS || hasLeftUnseen || isUnknown || network.hadOutage(sinceMs);
   }
 
@@ -247,8 +246,8 @@ export class Guarantees {
       return;
     }
     record.before = null;
-    // A released client takes every write without waiting.
-    if (service.driver === 'released' || this.#triesFix(program)) return;
+    // A client of 0.2.0 takes every write without waiting.
+    if (service.driver === 'v02' || this.#triesFix(program)) return;
     if (before === null || !program.isHarmed || this.#candidatesIn(program, running).length === 0) return;
     // An instance that has waited for its permit follows a rollback, and has not rejected anything.
     if (record.grantedMs > program.takenMs || this.harmOf(program.pod, before.values) !== null) return;
@@ -300,12 +299,12 @@ export class Guarantees {
 
   /** Whether another program may pass the first stage in the place of a service. */
   #sharesName(service: Service): boolean {
-    return service.driver === 'released' && this.#fleet.scenario.services.some((other) => other !== service && other.driver === 'released');
+    return service.driver === 'v02' && this.#fleet.scenario.services.some((other) => other !== service && other.driver === 'v02');
   }
 
-  /** Released clients name no service, so they count as one. */
+  /** Clients of 0.2.0 name no service, so they count as one. */
   #sizeSince(service: Service, sinceMs: number): number {
-    const isSame = (other: Service): boolean => other === service || (other.driver === 'released' && service.driver === 'released');
+    const isSame = (other: Service): boolean => other === service || (other.driver === 'v02' && service.driver === 'v02');
     return this.#fleet.deployments.reduce((sum, one) => sum + (isSame(one.service) ? one.podsSince(sinceMs).length : 0), 0);
   }
 

@@ -15,7 +15,7 @@ import type { Random } from '../random.ts';
 import { ENDPOINTS } from './cluster.ts';
 import type { Link, Network } from './network.ts';
 import { type Pod, Program, type ProgramListener, type Values } from './program.ts';
-import { asReleased } from './released.ts';
+import { asClientV02 } from './client-v02.ts';
 import { KEYS, SOURCE, type Service, describe, follows, hostOf, keysOf } from './scenario.ts';
 import { type Handler, type Headers, type Reply, collect } from './system/http.ts';
 import { Process, kernel } from './system/kernel.ts';
@@ -207,7 +207,7 @@ export class Instance implements Link {
       if (line !== logged) this.#log(line);
       logged = line;
       this.#listener.onPermit(this.program, status, state, sentMs);
-      return { ...response, text: async () => text };
+      return { ...response, body: null, text: async () => text };
     };
   }
 
@@ -337,7 +337,7 @@ export class Instance implements Link {
   async #subscribe(): Promise<number> {
     const { program } = this;
     const { name, driver, fallback, startMs, restarts, startupTimeoutMs } = this.#service;
-    const fetch = driver === 'released' ? asReleased(this.#fetch) : this.#fetch;
+    const fetch = driver === 'v02' ? asClientV02(this.#fetch) : this.#fetch;
     const headers = { 'x-confman-client': program.pod.name };
     const client = createClient({ endpoints: this.#endpoints, key: TEST_ADMIN_SECRET, fetch, headers });
     const { signal } = this.#interrupted;

@@ -6,13 +6,13 @@ import type { Rollout } from './history.ts';
 import type { AcceptedReport } from './instance.ts';
 import type { Advance } from './operator.ts';
 import type { Program } from './program.ts';
-import type { Query } from './prometheus.ts';
+import { type Query, WINDOW_MS } from './prometheus.ts';
 import { hostOf } from './scenario.ts';
 import { kernel } from './system/kernel.ts';
 
-/** Each consumer's services count separately, and released clients name none. */
+/** Each consumer's services count separately, and clients of 0.2.0 name none. */
 function serviceOf({ pod: { service, number } }: Program): string {
-  return `${service.driver === 'released' ? '' : service.name}@${service.hosts === 'inheriting' ? hostOf(service, number) : service.namespace}`;
+  return `${service.driver === 'v02' ? '' : service.name}@${service.hosts === 'inheriting' ? hostOf(service, number) : service.namespace}`;
 }
 
 export class MetricRule {
@@ -71,11 +71,14 @@ export class MetricRule {
     return metrics.flatMap((metric) => services.map((programs) => judge(metric, programs)));
   }
 
-  /** A rollback needs three high values of one service without a passing one between them, and a pause needs missing data. */
+  /** A rollback needs three high values of one service, each of a whole window, without a passing one between them. A pause needs missing data. */
   onRollout(rollout: Rollout): void {
     const { code, text = '' } = rollout.head.cause ?? {};
     if (code !== 'metric' && code !== 'no-data') return;
-    const responses = this.#responses(rollout, /^the metric (\w+)/.exec(text)?.[1]);
+    const accepted = this.#accepted.filter(({ id }) => id === `${rollout.namespace} ${rollout.head.id}`);
+    const isWhole = ({ matched, requestedMs }: Query): boolean =>
+      matched.every(({ pod }) => accepted.some(({ program, atMs }) => program.pod.name === pod.name && atMs <= requestedMs - WINDOW_MS));
+    const responses = this.#responses(rollout, /^the metric (\w+)/.exec(text)?.[1]).filter((one) => one.result !== 'high' || isWhole(one));
     const byService = groupBy(responses, ({ matched }) => matched.map(serviceOf)[0] ?? '');
     const histories = [...byService.values()].map((queries) => queries.map(({ result }) => result));
     // A further response may arrive between a decision and its commit.

@@ -1,5 +1,6 @@
 /** Rollouts that are judged by metrics. `metric-rule.ts` checks each verdict. */
 import { expect, test } from 'vitest';
+import { newSeeds } from '../../harness/seeds.ts';
 import { type Action, METRIC_SEEDS_FROM, drawScenario } from './scenario.ts';
 import { scenarioOf, simulate } from './scripted.ts';
 
@@ -10,7 +11,12 @@ const ELECTION: Action = { type: 'election', node: 1, forMs: 2000 };
 
 test.each([
   ['neither advances nor a new leader let a value pass that raises errors', { 0: BAD, 15_000: ELECTION }, 5000, ['rolled-back metric']],
-  ['an outage pauses a rollout', { 0: GOOD, 10_000: OUTAGE }, undefined, ['paused no-data', 'metric passed', 'published']],
+  [
+    'an outage pauses a rollout',
+    { 0: GOOD, 10_000: OUTAGE },
+    undefined,
+    ['paused no-data', 'resumed by itself', 'metric passed', 'published'],
+  ],
   [
     'an advance waives missing data',
     { 0: GOOD, 10_000: OUTAGE },
@@ -25,7 +31,8 @@ test.each([
 
 test('a fleet keeps every guarantee while Prometheus fails, and operators pause and advance', async () => {
   const outcomes: string[] = [];
-  for (const seed of [0, 3, 4, 6, 7, 8, 9, 10, 12].map((offset) => METRIC_SEEDS_FROM + offset)) {
+  const fixed = [0, 3, 4, 6, 7, 8, 9, 10, 12].map((offset) => METRIC_SEEDS_FROM + offset);
+  for (const seed of [...fixed, ...newSeeds({ from: METRIC_SEEDS_FROM, count: 20 })]) {
     const { alarm, seen } = await simulate(drawScenario(seed));
     expect(alarm, `npm run sim -- --rollouts --seed ${seed}`).toBeNull();
     outcomes.push(...seen);

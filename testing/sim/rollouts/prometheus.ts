@@ -10,10 +10,12 @@ import type { PostQuery } from './system/modules.ts';
 
 const MAX = 0.01;
 const HIGH = 0.2;
+/** The range of every query. The model still responds with the values of the moment. */
+export const WINDOW_MS = 5000;
 
 /** The namespace tells the model which rollout is asking. */
 export function metricOf(name: string, namespace: string): Metric {
-  return { name, max: MAX, query: `${name}{namespace="${namespace}",pod=~"$instances"}` };
+  return { name, max: MAX, query: `rate(${name}{namespace="${namespace}",pod=~"$instances"}[${WINDOW_MS / 1000}s])` };
 }
 
 export interface Query {
@@ -45,7 +47,7 @@ export class Prometheus {
   /** Before a rollout, every program had passing values. Faults of the data do not change that past. */
   async query(text: string, timeoutMs: number, isPast: boolean): ReturnType<PostQuery> {
     const { nowMs } = kernel();
-    const [, metric = '', namespace, literal = ''] = /^(\w+)\{namespace="(\w+)",pod=~(".*")\}$/.exec(text) ?? [];
+    const [, metric = '', namespace, literal = ''] = /^rate\((\w+)\{namespace="(\w+)",pod=~(".*")\}\[\w+\]\)$/.exec(text) ?? [];
     const pattern = new RegExp(`^(?:${JSON.parse(literal) as string})$`);
     const matched = this.#fleet.deployments.flatMap(({ programs }) => programs).filter(({ pod }) => pattern.test(pod.name));
     const fault = this.#faults.findLast((one) => nowMs < one.untilMs && (one.metric ?? metric) === metric)?.effect;

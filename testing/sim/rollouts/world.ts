@@ -62,6 +62,7 @@ class World implements Fleet {
     this.history = new History(this.cluster.log, scenario, {
       onRollout: (rollout) => {
         this.seen.add(`${rollout.head.state} ${rollout.head.cause?.code ?? ''}`.trim());
+        if (rollout.head.resumeCount !== undefined) this.seen.add('resumed by itself');
         guarantees.onRollout(rollout);
         metricRule.onRollout(rollout);
       },

@@ -1,0 +1,150 @@
+/** Until an upgrade is finalized, all nodes can return to the previous release with every write: `npm run test:release -- upgrade`. */
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { COMMAND_LEVEL_MAX } from '../../../lib/contract/command-levels.ts';
+import { ROLLBACK_RELEASES } from '../../../lib/contract/upgrades.ts';
+import { STORE_PASSWORD } from '../../../server/external-log/testing/credentials.ts';
+import { until } from '../../../testing/harness/until.ts';
+import { RELEASES, releaseOf } from '../../cluster/builds.ts';
+import { confman } from '../../cluster/cli.ts';
+import { RealCluster } from '../../cluster/cluster.ts';
+import { expectAllWritten } from '../../cluster/convergence.ts';
+import { Load } from '../../cluster/load.ts';
+import { type NodeProcess, PROGRAM } from '../../cluster/node-process.ts';
+import { changeRegistry, movesEnd } from '../../cluster/registry.ts';
+import { POSTGRES, RAFT } from '../../encryption/logs.ts';
+import { Fleet } from '../../rollouts/fleet.ts';
+
+const ROLLBACKS = Object.entries(ROLLBACK_RELEASES).map(([level, version]) => [version as keyof typeof RELEASES, Number(level)] as const);
+const MANUAL = { stages: [50, 100], bake: 'manual' };
+
+describe.each([RAFT, POSTGRES])('$title', ({ isInstalled, startStore }) => {
+  test.runIf(isInstalled).each(ROLLBACKS)('all nodes return to %s under load, until the upgrade is finalized', async (version, level) => {
+    const release = await releaseOf(RELEASES[version]);
+    const store = await startStore?.();
+    onTestFinished(async () => store?.remove());
+    if (store !== undefined) await confman(['log', 'create', '--log', store.url], { CONFMAN_LOG_PASSWORD: STORE_PASSWORD }, release.cli);
+    const cluster = await RealCluster.start({
+      program: release.program,
+      log: store?.url,
+      env: { CONFMAN_AUTO_FINALIZE: 'false' },
+      // A short log makes a node with an empty disk install a snapshot of the other version.
+      flags: ['--compare-interval', '2s', '--checkpoint-interval', '1s', '--log-tail-entries', '100'],
+    });
+    onTestFinished(async () => cluster.stop());
+    const [n1, n2, n3] = [cluster.node('n1'), cluster.node('n2'), cluster.node('n3')];
+    await until(`the level is ${level}`, async () => (await cluster.status(n1)).cluster.level === level);
+    const fleet = await Fleet.open(cluster, onTestFinished);
+    const { client, namespace } = fleet;
+    fleet.run(2, ['--min-uptime', '1s'], release.cli);
+    await fleet.confirmed(2);
+    const load = Load.begin(cluster, 4);
+    onTestFinished(async () => load.end());
+
+    const install = async (program: string, nodes: readonly NodeProcess[] = cluster.nodes): Promise<void> => {
+      for (const node of nodes) {
+        await load.burst(25);
+        expect((await node.terminate()).code).toBe(0);
+        node.program = program;
+        node.start();
+        await cluster.ready();
+      }
+    };
+    const replaceDisk = async (node: NodeProcess, program: string): Promise<void> => {
+      await node.terminate();
+      await rm(node.spec.data, { recursive: true });
+      if (store === undefined) await until('it is replaced', async () => (await cluster.addMember(n1, node, node.id)).status < 300);
+      node.program = program;
+      node.start();
+      await cluster.ready();
+    };
+    const advance = async (accepted: number): Promise<void> => {
+      await fleet.connected();
+      expect(await fleet.until(({ counts }) => counts.accepted === accepted)).toMatchObject({ state: 'running' });
+      await fleet.control('advance');
+    };
+    const expectPublished = async (value: string): Promise<void> => {
+      expect(await fleet.until()).toMatchObject({ state: 'published' });
+      expect((await client.config.get(namespace, 'v', { consistency: 'linearizable' })).data.value).toBe(value);
+    };
+    const expectPending = async (): Promise<void> => {
+      await load.burst(100);
+      await expect
+        .poll(async () => (await cluster.status(n1)).cluster)
+        .toMatchObject({ level, verdict: 'healthy', upgrade: { rollbackTo: version, canFinalize: true } });
+    };
+
+    await install(PROGRAM, [n1, n2]);
+    const early = await confman(['finalize-upgrade', '--yes'], { ...fleet.env, CONFMAN_ENDPOINT: n1.url });
+    expect(early.err).toContain('n3 runs the older version');
+    expect((await confman(['finalize-upgrade', '--yes'], { ...fleet.env, CONFMAN_ENDPOINT: n3.url })).code).toBe(4);
+    await install(PROGRAM, [n3]);
+    await expectPending();
+    if (store === undefined) {
+      await changeRegistry(cluster, '/groups', 'POST', { id: 'second' });
+      await changeRegistry(cluster, '/routes', 'PUT', { prefix: 'load', group: 'second' });
+      await movesEnd(cluster, n1);
+    } else {
+      // Each node replays the log from its first level, as new pods do.
+      for (const node of cluster.nodes) await node.terminate();
+      for (const node of cluster.nodes) await rm(node.spec.data, { recursive: true });
+      for (const node of cluster.nodes) node.start();
+      await cluster.ready();
+    }
+    await fleet.connected();
+    await fleet.start('published', MANUAL);
+    await advance(1);
+    await advance(2);
+    await expectPublished('published');
+    await fleet.start('bad', MANUAL);
+    expect(await fleet.until()).toMatchObject({ state: 'rolled-back' });
+    // The previous release has to finish this rollout, and to start the one that waits for it.
+    await client.config.put('shared', 's', { value: '0' });
+    await client.policies.put('shared', { sharedWith: [namespace] });
+    await client.policies.put(namespace, { inherits: ['shared'] });
+    await fleet.connected();
+    await fleet.start('running', MANUAL);
+    expect(await fleet.cli('put', 'shared', 's', 'waited', '--bake', '1s', '--detach')).toMatchObject({ code: 0 });
+    const backup = join(cluster.folder, 'unfinalized.confman-backup');
+    expect((await fleet.cli('backup', backup)).code).toBe(0);
+    await expectPending();
+
+    await install(release.program, [n2]);
+    await replaceDisk(n3, release.program);
+    const agreements = (): number =>
+      cluster.nodes.flatMap((node) => node.logged('states-equal')).filter((line) => String(line['nodes']).split(',').length === 3).length;
+    const before = agreements();
+    await until('both versions compute the same state hash', () => agreements() > before);
+    await install(release.program, [n1]);
+    await advance(1);
+    await advance(2);
+    await expectPublished('running');
+    await until('the waiting rollout is published', async () => (await client.config.get('shared', 's')).data.value === 'waited');
+    for (const args of [['status', '--check'], ['audit'], ['history', namespace], ['requests', 'list']])
+      await until(`${args.join(' ')} works`, async () => (await confman(args, fleet.env, release.cli)).code === 0);
+
+    await install(PROGRAM);
+    await expectPending();
+    expect((await fleet.cli('finalize-upgrade', '--yes')).out).toContain('The upgrade is finalized');
+    await load.burst(25);
+    await load.end();
+    await expectAllWritten(cluster, load);
+    const { items } = await cluster.history(n3, namespace, 'v');
+    expect(items.map(({ value }) => value)).toEqual(['running', 'published', 'good']);
+    expect((await cluster.status(n3)).cluster.level).toBe(COMMAND_LEVEL_MAX);
+    await n3.terminate();
+    n3.program = release.program;
+    n3.start();
+    expect((await n3.ended()).code).toBe(1);
+    expect(n3.output).toContain('start a newer version of Confman');
+
+    const restored = await RealCluster.prepare({ nodes: 1, adminKey: cluster.adminKey, program: release.program });
+    onTestFinished(async () => restored.stop());
+    const node = restored.node('n1');
+    expect(await confman(['restore-backup', backup, ...node.spec.flags], {}, release.cli)).toMatchObject({ code: 0 });
+    node.start();
+    await restored.ready();
+    expect((await restored.get(node, namespace, 'v')).json['value']).toBe('published');
+  });
+});

@@ -1,0 +1,8 @@
+import { badNodeTests } from '../scenarios/one-bad-node.ts';
+import { installFleetProgram } from './fleet-program.ts';
+
+installFleetProgram();
+badNodeTests([
+  ['follower', 'cut off from all'],
+  ['leader', 'stalled'],
+]);

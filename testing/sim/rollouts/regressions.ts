@@ -1,0 +1,48 @@
+/**
+ * Seeds that have found a fault, each with a mutant that takes its fix out. CI runs the seeds. The nightly run checks that each still
+ * catches its mutant, because a change of the product makes a seed another run. A unit test or a script does not drift, so prefer those.
+ */
+import type { FleetMutant } from './mutants.ts';
+
+export const REGRESSIONS: readonly FleetMutant[] = [
+  {
+    name: 'a program that starts without a held key proves its deletion',
+    file: 'server/cli/commands/applications/run/workload.ts',
+    find: 'desired.keys.some((pattern) => patternOf(pattern).test(key))',
+    put: 'false',
+    alarm: /^status: the hold of .* serves with the published values/,
+    seed: 21_000_638,
+  },
+  {
+    name: 'an instance that starts ends the hold of a rollback in its source',
+    file: 'server/features/rollouts/permits/claims.ts',
+    find: ', ...parts.flatMap(({ namespace }) => dependencies.rules.sources(namespace))',
+    put: '',
+    alarm: /^status: the hold of .* serves with the published values/,
+    seed: 700_254,
+  },
+  {
+    name: 'a rejection returns to a fallback, not to a write that was never fetched',
+    file: 'lib/client/instance/origin.ts',
+    find: " || (state.knownBad !== null && program.phase === 'running' && !isLoaded(program))",
+    put: '',
+    alarm: /^return/,
+    seed: 10_003_753,
+  },
+  {
+    name: 'a fix in a source ends the hold in its consumer, and the other way round',
+    file: 'server/features/rollouts/permits/job.ts',
+    find: '[...others, { hold }]',
+    put: '[{ hold }]',
+    alarm: /^status: the hold of .* one of its keys has been written/,
+    seed: 10_005_989,
+  },
+  {
+    name: 'the fix of a hold is paced after an immediate rollback, also for the instance that has failed',
+    file: 'server/features/rollouts/permits/claims.ts',
+    find: " && (!wasHeld || isHeld('rollback'))",
+    put: '',
+    alarm: /^availability/,
+    seed: 5_400_744,
+  },
+];
