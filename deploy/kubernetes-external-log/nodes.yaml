@@ -74,7 +74,7 @@ spec:
           # The Service has dropped the pod before its port closes.
           lifecycle: { preStop: { exec: { command: [sleep, '5'] } } }
           resources:
-            requests: { cpu: 250m, memory: 512Mi, ephemeral-storage: 2Gi }
+            requests: { cpu: 250m, memory: 640Mi, ephemeral-storage: 2Gi }
             limits: { memory: 2Gi }
           securityContext:
             allowPrivilegeEscalation: false

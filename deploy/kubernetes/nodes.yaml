@@ -96,7 +96,7 @@ spec:
           # The service has forgotten the pod before its port closes.
           lifecycle: { preStop: { exec: { command: [sleep, '5'] } } }
           resources:
-            requests: { cpu: 250m, memory: 512Mi }
+            requests: { cpu: 250m, memory: 640Mi }
             limits: { memory: 2Gi }
           securityContext:
             allowPrivilegeEscalation: false

@@ -30,6 +30,10 @@ externalLog:
 # Where browsers reach the console. The default fits `kubectl port-forward service/confman 6100`.
 publicUrl: https://localhost:6100
 
+service:
+  # For the Service that clients use, such as the BackendConfig of a GKE Ingress.
+  annotations: {}
+
 # Issuers of workload tokens, as in docs/operating/workload-identity.md.
 trustedIssuers: []
 
@@ -43,7 +47,7 @@ storage:
   className: ''
 
 resources:
-  requests: { cpu: 250m, memory: 512Mi }
+  requests: { cpu: 250m, memory: 640Mi }
   limits: { memory: 2Gi }
 
 # Lets all pods run on one machine, as on kind or minikube.
@@ -72,6 +76,8 @@ securityContext: {}
 # Without them, all Jobs get podLabels, and the upgrade check gets podAnnotations too.
 jobs: {}
 
+# With false, all pods can return to the previous release until you run `confman finalize-upgrade`: docs/operating/upgrades.md#finalize.
+autoFinalize: true
 # Refuses to take down a pod of a StatefulSet while another is not ready. A NetworkPolicy has to let the pod with the label
 # app.kubernetes.io/name: confman-upgrade-check reach DNS and the nodes' port 6100.
 upgradeCheck: true

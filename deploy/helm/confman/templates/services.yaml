@@ -13,7 +13,12 @@ spec:
 ---
 apiVersion: v1
 kind: Service
-metadata: { name: {{ .Values.name }}, labels: {{ include "confman.labels" . }} }
+metadata:
+  name: {{ .Values.name }}
+  labels: {{ include "confman.labels" . }}
+  {{- with (.Values.service | default dict).annotations }}
+  annotations: {{ toJson . }}
+  {{- end }}
 spec:
   selector: {{ include "confman.labels" . }}
   ports:

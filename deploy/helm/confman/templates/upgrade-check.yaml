@@ -35,9 +35,14 @@ spec:
             - --input-type=module
             - --eval
             - |
+              import fs from 'node:fs';
               // Like the kubelet's probes, this sends no credential and verifies no certificate.
               process.env.NODE_TLS_REJECT_UNAUTHORIZED = '0';
-              async function probe(url) {
+              // A relative name that the cluster lacks is also tried upstream, where a failure hides that there is no such pod.
+              // Only the first search domain is sure to be the cluster's. In any other, all pods would seem to be missing.
+              const domain = /^search\s+[^\s.]+\.svc\.(\S+?)\.?(?:\s|$)/m.exec(fs.readFileSync('/etc/resolv.conf', 'utf8'))?.[1];
+              async function probe(relative) {
+                const url = domain === undefined ? relative : relative.replace('.svc:', `.svc.${domain}.:`);
                 const state = await fetch(url, { signal: AbortSignal.timeout(20000) })
                   .then(async (response) => (response.ok ? 'ready' : `${response.status} ${await response.text()}`))
                   .catch((error) => error.cause?.code ?? error.message);
@@ -53,16 +58,18 @@ spec:
                 return {{ $lastMayFail }};
                 {{- end }}
               }
+              let states;
               // A NetworkPolicy or a sidecar can take seconds to admit a new pod.
               for (let pauseMs = 250; ; pauseMs = Math.min(2 * pauseMs, 5000)) {
-                const states = await Promise.all(urls.map(probe));
+                states = await Promise.all(urls.map(probe));
                 const required = states.at(-1) !== 'ready' && (await lastMayFail()) ? states.slice(0, -1) : states;
                 // If no pod has a name in DNS, there is none to take down.
                 if (required.every((state) => state === 'ready') || states.every((state) => state === 'ENOTFOUND')) process.exit(0);
                 if (process.uptime() >= Number(process.env.DEADLINE_SECONDS)) break;
                 await new Promise((resolve) => setTimeout(resolve, pauseMs));
               }
-              console.log('Not every pod responded as ready, so replacing one could stop writes. If confman status reports no problem, let this Job reach DNS and port 6100 in your NetworkPolicy or service mesh. If it reports overloaded, retry once that has cleared. Otherwise repair the pods, or set updateStrategy=OnDelete: docs/operating/helm.md#upgrade');
+              if (states.includes('EAI_AGAIN')) console.log('DNS has failed, so the state of the pods is unknown. Let this Job reach DNS in your NetworkPolicy or service mesh. On a first installation, or if confman status reports no problem, you can skip this check with upgradeCheck: false.');
+              else console.log('Not every pod responded as ready, so replacing one could stop writes. If confman status reports no problem, let this Job reach DNS and port 6100 in your NetworkPolicy or service mesh, or skip this check with upgradeCheck: false. If it reports overloaded, retry once that has cleared. Otherwise repair the pods, or set updateStrategy=OnDelete: docs/operating/helm.md#upgrade');
               process.exit(1);
             {{- range until $count }}
             - https://{{ $name }}-{{ . }}.{{ $name }}-nodes.{{ $.Release.Namespace }}.svc:6100/health/ready
