@@ -23,7 +23,11 @@ export interface Console {
   readonly clusterName: string;
   /** Command that starts Confman: `./confman` in a checkout, and `confman` if it is installed. */
   readonly command: string;
+  /** Who is signed in, and their present permissions. */
   readonly session: SignedIn;
+  readonly setSession: (session: SignedIn) => void;
+  /** Id of the user who loaded the page. Drafts stay theirs after a sign-in with another key, so that nothing typed is lost. */
+  readonly draftOwner: string;
   readonly api: ConsoleApi;
   /** Spares reads their wait while the page's node is known to lag. */
   readonly setLagging: (isLagging: boolean) => void;
@@ -53,11 +57,13 @@ export function ConsoleProvider({
   clusterId,
   clusterName,
   command,
-  session,
+  session: renderedSession,
   choice: initialChoice,
   children,
 }: ConsoleProviderProps): ReactElement {
   const queries = useQueryClient();
+  const [session, setSession] = useState(renderedSession);
+  const [draftOwner] = useState(renderedSession.actor.id);
   const [dropped, setDropped] = useState<readonly DroppedVersion[]>([]);
   const [choice, setChoice] = useState(initialChoice);
   const [reads] = useState(() => browserReads(initialChoice));
@@ -104,6 +110,8 @@ export function ConsoleProvider({
       clusterName,
       command,
       session,
+      setSession,
+      draftOwner,
       choice,
       api: { client, options: reads.options },
       setLagging: reads.setLagging,
@@ -121,7 +129,7 @@ export function ConsoleProvider({
         if (added.length > 0) setDropped((before) => [...before, ...added]);
       },
     };
-  }, [clusterId, clusterName, command, session, choice, client, reads, queries, dropped]);
+  }, [clusterId, clusterName, command, session, draftOwner, choice, client, reads, queries, dropped]);
 
   return (
     <Context value={value}>

@@ -44,8 +44,8 @@ function save(owner: string, drafts: Drafts): void {
 
 /** Unsaved input by its subject. It belongs to one user and tab, and survives navigation and reloads. */
 export function useStoredDrafts(): readonly [Drafts, (update: (drafts: Drafts) => Drafts) => void] {
-  const { clusterId, session } = useConsole();
-  const owner = `_${clusterId}_${session.actor.id}`;
+  const { clusterId, draftOwner } = useConsole();
+  const owner = `_${clusterId}_${draftOwner}`;
   const drafts = useSyncExternalStore(
     subscribe,
     () => load(owner),

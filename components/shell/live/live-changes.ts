@@ -1,6 +1,6 @@
 import type { AuditEvent } from '../../../lib/contract/model.ts';
 import type { WatchEvent } from '../../../lib/contract/schemas/audit.ts';
-import type { SummariesEvent } from '../../../lib/contract/schemas/change-requests.ts';
+import type { ApprovalsEvent, SummariesEvent } from '../../../lib/contract/schemas/change-requests.ts';
 import type { PoliciesEvent } from '../../../lib/contract/schemas/policies.ts';
 import type { ReadersEvent } from '../../../lib/contract/schemas/readers.ts';
 import type { LiveChange } from '../queries/depends-on.ts';
@@ -27,6 +27,10 @@ export function changesOf(event: string, data: unknown): readonly LiveChange[] {
       const changes = paths.map((namespace): LiveChange => ({ action: 'policy.changed', namespace, key: null, version }));
       // No summaries follow, so the lists of requests are read again.
       return [...changes, { action: 'summaries', namespace: '', key: null }];
+    }
+    case 'approvals': {
+      const { paths, version } = data as ApprovalsEvent;
+      return paths.map((namespace) => ({ action: 'approvals', namespace, key: null, version }));
     }
     case 'readers':
       return [{ action: 'readers', namespace: '', key: null, paths: (data as ReadersEvent).changed }];

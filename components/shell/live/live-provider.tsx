@@ -22,6 +22,7 @@ import { useNow } from '../../ui/time.tsx';
 import { isStalled, summarize } from './cluster-summary.ts';
 import { type Staleness, stalenessOf } from './staleness.ts';
 import { refresherOf } from './refresher.ts';
+import { useLiveSession } from './use-live-session.ts';
 
 /** Time for which a successful poll of the leader counts. */
 const SYNCED_MS = 8000;
@@ -85,7 +86,7 @@ export function LiveProvider({
   readonly renderedAt: number;
   readonly children: ReactNode;
 }): ReactElement {
-  const { api, clusterId, setLagging } = useConsole();
+  const { api, clusterId, draftOwner, setLagging } = useConsole();
   const queries = useQueryClient();
   const [stream] = useState(() => {
     const refresher = refresherOf(queries);
@@ -98,11 +99,12 @@ export function LiveProvider({
     });
   });
 
+  useLiveSession(stream);
   useEffect(() => {
     const controller = new AbortController();
-    void stream.run(controller.signal);
+    void stream.run(controller.signal, draftOwner);
     return () => controller.abort();
-  }, [stream]);
+  }, [stream, draftOwner]);
 
   const { status } = useSyncExternalStore(stream.subscribe, stream.state, stream.state);
   const isLagging = status !== null && (isStalled(status, status.node) || status.cluster.verdict === 'unavailable');

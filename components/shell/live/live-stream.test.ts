@@ -20,7 +20,7 @@ function tab(streamed: readonly ConsoleEvent[], signal: AbortSignal) {
   }
   const stream = new LiveStream({ events } as unknown as CoreClient, 'tabs-of-a-test', null, 0, hooks);
   stream.listen(hooks.onEvent);
-  return { hooks, stream, ended: stream.run(signal) };
+  return { hooks, stream, ended: stream.run(signal, 'ana') };
 }
 
 test('every tab is notified once of the version from which it receives all changes', async () => {

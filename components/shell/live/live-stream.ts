@@ -2,14 +2,16 @@ import { type Sample, sampleOf, withSample } from './lag-samples.ts';
 import type { ConsoleEvent } from '../../../lib/client/console-events.ts';
 import type { CoreClient } from '../../../lib/client/core-client.ts';
 import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
+import type { AccessEvent } from '../../../lib/contract/schemas/access.ts';
 import { runInElectedTab } from './tab-election.ts';
 
 /** Pause before a refused stream is requested again. */
 const RETRY_MS = 5_000;
+const TOPICS = ['cluster', 'changes', 'audit', 'moves', 'readers', 'requests'] as const;
 
 /** Messages between the tabs: the events of the shared stream, and the request of a new tab for the current state. */
 export type LiveMessage =
-  | { readonly type: 'hello' }
+  | { readonly type: 'hello'; readonly actor?: string }
   | ({ readonly type: 'connection' } & Pick<LiveState, 'connection' | 'partial'>)
   /** Every change after this state is reported. A new connection does not report those since the previous one. */
   | { readonly type: 'from'; readonly token: string; readonly isNewConnection?: boolean }
@@ -54,6 +56,9 @@ export class LiveStream {
   #reportedUpTo: string | null = null;
   /** Whether this tab knows the state from which it receives all changes. */
   #hasStarted = false;
+  /** The last event `access` of this tab's connection. */
+  #access: AccessEvent | null = null;
+  #reconnect = (): void => undefined;
 
   constructor(client: CoreClient, name: string, initial: ClusterStatus | null, nowMs: number, hooks: LiveHooks) {
     this.#client = client;
@@ -81,13 +86,13 @@ export class LiveStream {
 
   readonly state = (): LiveState => this.#state;
 
-  /** Receives events until the signal aborts. */
-  async run(signal: AbortSignal): Promise<void> {
+  /** Receives events until the signal aborts. @param actor id of the user for whom the page was rendered */
+  async run(signal: AbortSignal, actor: string): Promise<void> {
     if (typeof BroadcastChannel !== 'undefined') {
       const channel = new BroadcastChannel(this.#name);
       this.#channel = channel;
       channel.addEventListener('message', ({ data }: MessageEvent<LiveMessage>) => this.#receive(data));
-      channel.postMessage({ type: 'hello' } satisfies LiveMessage);
+      channel.postMessage({ type: 'hello', actor } satisfies LiveMessage);
       signal.addEventListener('abort', () => channel.close(), { once: true });
     }
     await runInElectedTab(this.#name, signal, (turn) => this.#readStream(turn));
@@ -96,15 +101,19 @@ export class LiveStream {
   async #readStream(signal: AbortSignal): Promise<void> {
     this.#ownsStream = true;
     while (!signal.aborted) {
+      const connection = new AbortController();
+      this.#reconnect = () => connection.abort();
+      signal.addEventListener('abort', this.#reconnect, { signal: connection.signal });
       try {
-        for await (const event of this.#client.events({ topics: ['cluster', 'changes', 'audit', 'moves', 'readers', 'requests'], signal }))
-          this.#onEvent(event);
+        for await (const event of this.#client.events({ topics: TOPICS, signal: connection.signal })) this.#onEvent(event);
       } catch {
-        if (signal.aborted) break;
+        if (connection.signal.aborted) continue;
         // The stream was refused, for example because the session has ended. The page tries again, because the user may sign in again
         // without leaving it.
         this.#broadcast({ type: 'connection', connection: 'lost', partial: false });
-        await sleep(RETRY_MS, signal);
+        await sleep(RETRY_MS, connection.signal);
+      } finally {
+        connection.abort();
       }
     }
     this.#ownsStream = false;
@@ -114,6 +123,7 @@ export class LiveStream {
     switch (event.type) {
       case 'connected':
         this.#isComplete = false;
+        this.#access = null;
         this.#broadcast({ type: 'connection', connection: 'live', partial: false });
         return;
       case 'disconnected':
@@ -125,6 +135,7 @@ export class LiveStream {
         if (event.event === 'bookmark') this.#isComplete = true;
         if (this.#state.partial === this.#isComplete)
           this.#broadcast({ type: 'connection', connection: 'live', partial: !this.#isComplete });
+        if (event.event === 'access') this.#access = event.data as AccessEvent;
         if (event.id !== null) this.#reportedUpTo = event.id;
         if (event.event === 'bookmark' && event.id !== null) this.#broadcast({ type: 'from', token: event.id, isNewConnection });
         this.#broadcast({ type: 'event', event: event.event, data: event.data });
@@ -142,6 +153,11 @@ export class LiveStream {
     switch (message.type) {
       case 'hello':
         if (!this.#ownsStream) return;
+        if (this.#access !== null) {
+          // Somebody else has signed in, and the stream has only what its own user may see.
+          if (this.#access.session.actor.id !== (message.actor ?? this.#access.session.actor.id)) return this.#reconnect();
+          this.#channel?.postMessage({ type: 'event', event: 'access', data: this.#access } satisfies LiveMessage);
+        }
         this.#channel?.postMessage({
           type: 'connection',
           connection: this.#state.connection,

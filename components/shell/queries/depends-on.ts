@@ -5,7 +5,7 @@ import type { SummariesEvent } from '../../../lib/contract/schemas/change-reques
 /** A write that the event stream has reported. */
 export interface LiveChange {
   /** Its audit action, or the name of an event without one. Restoring an entry counts as `config.created` or `config.updated`. */
-  readonly action: AuditAction | 'readers' | 'summaries';
+  readonly action: AuditAction | 'approvals' | 'readers' | 'summaries';
   /** The namespace, or the path of a policy. Empty for the root's policy, and for what has no namespace, such as an API key. */
   readonly namespace: string;
   readonly key: string | null;
@@ -73,8 +73,9 @@ export function changesPolicy(change: LiveChange, namespaces: readonly string[])
   return isPolicyChange(change) && namespaces.some((name) => keyPrefixBelow(change.namespace, name) !== null);
 }
 
-/** Whether a write is a step of a change request or rollout in one of the namespaces. */
+/** Whether a write is a step of a change request or rollout in one of the namespaces, or changes who sees or approves their requests. */
 export function changesRequests({ action, namespace }: LiveChange, namespaces: readonly string[]): boolean {
+  if (action === 'approvals') return namespaces.some((name) => isWithin(name, namespace));
   return /^(?:request|rollout)\./.test(action) && namespaces.includes(namespace);
 }
 

@@ -20,7 +20,8 @@ function dependsOnList(filter: RequestFilter): Dependency<RequestPages> {
   if (filter !== 'open' && filter !== 'waiting')
     return dependsOn<RequestPages>((change, list) => {
       const namespaces = list?.pages.flatMap(({ data }) => data.items.map(({ namespace }) => namespace)) ?? [];
-      return ADDING_STEPS[filter].test(change.action) || changesRequests(change, namespaces) || changesPolicy(change, namespaces);
+      const mayAdd = ADDING_STEPS[filter].test(change.action) || (change.action === 'approvals' && change.namespace === '');
+      return mayAdd || changesRequests(change, namespaces) || changesPolicy(change, namespaces);
     });
   const isListed = ({ state, waitingForMe }: RequestSummary): boolean => (filter === 'open' ? state === 'open' : waitingForMe);
   return dependsOn<RequestPages>(

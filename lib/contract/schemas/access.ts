@@ -121,6 +121,11 @@ export const Session = z
   .meta({ id: 'Session' });
 export type Session = z.infer<typeof Session>;
 
+/** Data of the event `access`. */
+export interface AccessEvent {
+  readonly session: Session;
+}
+
 export const SignOutAnswer = z
   .object({
     signedOut: z.literal(true),

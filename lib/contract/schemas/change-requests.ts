@@ -267,6 +267,13 @@ export type RequestSummary = z.infer<typeof RequestSummary>;
 export const RequestList = pageOf(RequestSummary).meta({ id: 'RequestList' });
 export type RequestList = { readonly items: readonly RequestSummary[]; readonly nextCursor: string | null };
 
+/** Data of the event `approvals`. */
+export interface ApprovalsEvent {
+  /** Paths at or below which a change of access has changed requests. The empty path is the root. */
+  readonly paths: readonly string[];
+  readonly version: string;
+}
+
 /** Data of the event `summaries`. */
 export interface SummariesEvent {
   /** Namespaces with steps of requests or with writes beside open ones, and paths of changed policies. */

@@ -1,4 +1,5 @@
 /** Who may see and approve change requests, and what a request still needs. An instance serves one operation, by this node's current rules. */
+import { isDeepStrictEqual } from 'node:util';
 import { actorKind } from '../../../lib/contract/names.ts';
 import type { ReviewInForce, ReviewRule } from '../../../lib/contract/policy.ts';
 import type { RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
@@ -16,7 +17,7 @@ import { LOCAL_ISSUER } from '../../../lib/contract/users.ts';
 import { policyName } from '../../services/rules/policy-names.ts';
 
 /** The access rules that a user or workload matches, and the grants that follow. */
-interface Membership {
+export interface Membership {
   readonly rules: readonly string[];
   readonly grants: readonly Grant[];
 }
@@ -64,6 +65,10 @@ export class Approvals {
 
   hasRule(name: string): boolean {
     return this.#accessRules.has(name);
+  }
+
+  hasSameRules(other: Approvals): boolean {
+    return isDeepStrictEqual([this.#accessRules, this.#voidRules], [other.#accessRules, other.#voidRules]);
   }
 
   #match(issuer: string, claims: Claims): Membership {

@@ -2,17 +2,19 @@
 import { keyPrefixBelow } from '../../../lib/contract/coverage.ts';
 import type { AuditEvent } from '../../../lib/contract/model.ts';
 import { requestOf } from '../../../lib/contract/text-v06.ts';
-import type { RequestSummary, SummariesEvent } from '../../../lib/contract/schemas/change-requests.ts';
-import { parseToken } from '../../../lib/contract/token.ts';
+import type { ApprovalsEvent, RequestSummary, SummariesEvent } from '../../../lib/contract/schemas/change-requests.ts';
+import { DEFAULT_GROUP, formatVersion, parseToken } from '../../../lib/contract/token.ts';
 import type { Principal } from '../../auth/principal.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
+import { allGroupsBut } from '../../services/lists/needed-groups.ts';
 import type { StreamEvent } from '../../services/streams/stream-event.ts';
 import type { Query } from '../../state/types.ts';
 import { Approvals } from './approvals.ts';
 import { pendingDependencies } from './dependencies.ts';
 import { dependsOnOf } from './facts.ts';
 import { scanRequests } from './read.ts';
+import { type ChangedMember, type Roster, concernsRequest } from './roster.ts';
 import { summaryOf } from './summary.ts';
 
 /** Maximum number of unfinished requests that are searched for one event, and of those that it describes. */
@@ -83,6 +85,43 @@ export async function summariesEvents(services: Services, call: Call, audit: rea
   // Without items the receiver reads its lists, and learns of the failure there.
   const data: SummariesEvent = { paths, versions, items: await summariesWithin(services, current, paths).catch(() => null) };
   return [{ event: 'summaries', data }];
+}
+
+/**
+ * Names the namespaces whose requests look different to the caller after a change of users, groups or access rules. It tells nothing that
+ * the caller could not read in those requests.
+ */
+export async function approvalsEvents(
+  services: Services,
+  call: Call,
+  roster: Roster,
+  members: readonly ChangedMember[],
+  missingGroups: ReadonlySet<string>,
+): Promise<readonly StreamEvent[]> {
+  const version = formatVersion(DEFAULT_GROUP, services.engine.read(DEFAULT_GROUP, { type: 'guard' }).applied);
+  // The caller's own access decides which requests they see at all.
+  const isOwn = members.some(({ id }) => id === call.principal.keyId);
+  const paths = isOwn ? [''] : await concernedNamespaces(services, call, roster, members, missingGroups).catch(() => ['']);
+  if (paths.length === 0) return [];
+  const items = missingGroups.size === 0 ? await summariesWithin(services, call, paths).catch(() => null) : null;
+  return [
+    { event: 'approvals', data: { paths, version } satisfies ApprovalsEvent },
+    { event: 'summaries', data: { paths, versions: [version], items } satisfies SummariesEvent },
+  ];
+}
+
+async function concernedNamespaces(
+  services: Services,
+  call: Call,
+  roster: Roster,
+  members: readonly ChangedMember[],
+  missingGroups: ReadonlySet<string>,
+): Promise<string[]> {
+  const { rows, more } = await scanRequests(services, call, activeRequests(call.principal, null), allGroupsBut(missingGroups));
+  if (more) return [''];
+  const approvals = new Approvals(services);
+  const concerned = rows.filter((row) => concernsRequest(services, roster, members, row) && approvals.maySee(call.principal, row));
+  return [...new Set(concerned.map(({ namespace }) => namespace))];
 }
 
 /** @returns null if there are too many */

@@ -27,7 +27,7 @@ import { changesWithFacts } from './facts.ts';
 const [SCAN_ROWS, SCANS_MAX] = [200, 25];
 
 /** Maximum number of users among whom the eligible approvers of a request are counted. */
-const USERS_MAX = 200;
+export const USERS_MAX = 200;
 /** Steps that keep their iteration readable. Any other iteration may have been a private draft, or a mistake that was corrected at once. */
 const RETAINING_STEPS: ReadonlySet<StepKind> = new Set(['approve', 'request-changes', 'rollout-start']);
 

@@ -20,6 +20,7 @@ import { requireRight } from '../../services/guards.ts';
 import { disambiguateActors } from '../audit/disambiguate-actors.ts';
 import { MovesFollower, PROGRESS_MS } from '../shards/move-events.ts';
 import type { StartPosition } from '../../services/streams/moved-changes.ts';
+import { AccessFollower } from './access-events.ts';
 import { PoliciesFollower } from './policy-events.ts';
 import { READERS_MS, ReadersFollower } from './reader-events.ts';
 import type { Subscribers } from '../../services/streams/subscribers.ts';
@@ -57,6 +58,7 @@ export async function startEvents(
   const missingGroups = new Set(isTolerant ? dispatcher.unreadable.groups : []);
   const withoutMissingGroups = (token: Token): Token => token.filter(({ group }) => !missingGroups.has(group));
   const caller = { ...call, consistency: { ...call.consistency, token: withoutMissingGroups(call.consistency.token) } };
+  const access = input.topics.has('audit') && input.topics.has('requests') ? new AccessFollower(services) : null;
   const { positions, ...facts } = await streamStart(
     services,
     caller,
@@ -65,7 +67,7 @@ export async function startEvents(
   );
   // Whoever opens the console is likely to search.
   void services.engine.prepareSearch();
-  return { ...facts, data: async (sink) => new ConsoleStream(services, call, input, context, sink).run(positions, missingGroups) };
+  return { ...facts, data: async (sink) => new ConsoleStream(services, call, input, context, sink).run(positions, missingGroups, access) };
 }
 
 function compactedEvent({ version, token }: StreamPosition): StreamEvent {
@@ -97,7 +99,7 @@ class ConsoleStream {
   }
 
   /** @param missingGroups groups that the stream goes without. It sends a bookmark only if there are none */
-  async run(start: ReadonlyMap<string, StartPosition>, missingGroups: ReadonlySet<string>): Promise<void> {
+  async run(start: ReadonlyMap<string, StartPosition>, missingGroups: ReadonlySet<string>, access: AccessFollower | null): Promise<void> {
     const { topics } = this.#input;
     if (topics.has('cluster')) {
       const unsubscribe = this.#context.statuses.subscribe((status) => {
@@ -112,7 +114,7 @@ class ConsoleStream {
     const { position } = changes.feed;
     if (missingGroups.size > 0) await this.#send([compactedEvent(position)]);
     else if (hasToken) await this.#send([bookmarkEvent(position)]);
-    await Promise.all([this.#sendOtherTopics(start, missingGroups), topics.has('changes') ? changes.run() : null]);
+    await Promise.all([this.#sendOtherTopics(start, missingGroups, access), topics.has('changes') ? changes.run() : null]);
   }
 
   /** The position from which a new stream gets more groups than this one; null while none of them is back. */
@@ -124,7 +126,11 @@ class ConsoleStream {
   }
 
   /** Sends everything but the changes. The dispatcher wakes this loop only for what the caller may see. */
-  async #sendOtherTopics(start: ReadonlyMap<string, StartPosition>, missingGroups: ReadonlySet<string>): Promise<void> {
+  async #sendOtherTopics(
+    start: ReadonlyMap<string, StartPosition>,
+    missingGroups: ReadonlySet<string>,
+    access: AccessFollower | null,
+  ): Promise<void> {
     const [services, call, { topics }] = [this.#services, this.#call, this.#input];
     const { dispatcher, map } = services;
     const audit = topics.has('audit') || topics.has('requests') ? new AuditFollower(services, call, start, missingGroups) : null;
@@ -148,6 +154,7 @@ class ConsoleStream {
       const { isAuditDue } = seen;
       Object.assign(seen, { scope: caller.scope, epoch: map.epoch, isAuditDue: dispatcher.position === null });
       await this.#sendStatus();
+      if (access !== null && isAuditDue) await this.#send(await access.next({ ...eventualCall(call), principal: caller }, missingGroups));
       if (audit !== null && isAuditDue) await this.#send(await audit.next(caller, topics));
       if (moves !== null) await this.#send(await moves.next(caller));
       if (readers !== null) await this.#send(readers.next());

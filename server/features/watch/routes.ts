@@ -103,7 +103,10 @@ export const streamRoutes = [
     query: queries.EventsQuery,
     headers: { 'Last-Event-ID': 'Continue after this event' },
     responses: {
-      200: { description: 'Events `cluster`, `change`, `audit`, `moves`, `request`, `bookmark`, `compacted`', media: [EVENT_STREAM] },
+      200: {
+        description: 'Events `cluster`, `change`, `audit`, `moves`, `request`, `access`, `approvals`, `bookmark`, `compacted`',
+        media: [EVENT_STREAM],
+      },
     },
     handle: async (context) => {
       const { api, call, query } = context;

@@ -1,0 +1,60 @@
+'use client';
+
+import { useQueryClient } from '@tanstack/react-query';
+import { useRouter } from 'next/navigation';
+import { useEffect, useEffectEvent, useRef } from 'react';
+import { exchangeOf } from '../../../lib/client/core-client.ts';
+import type { AccessEvent, Session } from '../../../lib/contract/schemas/access.ts';
+import { isClusterAdmin } from '../administers.ts';
+import { useConsole } from '../console-provider.tsx';
+import type { LiveStream } from './live-stream.ts';
+import { refresherOf } from './refresher.ts';
+
+/** What of a session every response depends on. */
+const accessOf = ({ actor, grants }: Session): string => JSON.stringify([actor.id, grants]);
+
+/** Keeps the console's session current, and has everything read again when the user's permissions change. */
+export function useLiveSession(stream: LiveStream): void {
+  const { api, session, setSession } = useConsole();
+  const queries = useQueryClient();
+  const router = useRouter();
+  // Several events may arrive before the next render.
+  const latest = useRef(session);
+  const adopt = useEffectEvent((next: Session) => {
+    const before = latest.current;
+    if (JSON.stringify(next) === JSON.stringify(before)) return;
+    latest.current = next;
+    setSession(next);
+    if (accessOf(next) !== accessOf(before)) refresherOf(queries).reportGap();
+    // The server decides whether to render the pages of administrators.
+    if (isClusterAdmin(next) !== isClusterAdmin(before)) router.refresh();
+  });
+
+  useEffect(() => {
+    let read = new AbortController();
+    let { connection } = stream.state();
+    const unlisten = stream.listen((event, data) => {
+      if (event !== 'access') return;
+      read.abort();
+      adopt((data as AccessEvent).session);
+    });
+    // Nodes up to 0.7.0 send no such event, but they end the stream when a permission is lost.
+    const unsubscribe = stream.subscribe(() => {
+      const wasLost = connection === 'lost';
+      ({ connection } = stream.state());
+      if (!wasLost || connection !== 'live') return;
+      read.abort();
+      read = new AbortController();
+      const { signal } = read;
+      exchangeOf(api.client)
+        .call<Session>({ kind: 'read', method: 'GET', path: '/api/v1/session', options: { session: false, signal }, expects: 'role' })
+        .then(({ data }) => signal.aborted || adopt(data))
+        .catch(() => undefined);
+    });
+    return () => {
+      read.abort();
+      unlisten();
+      unsubscribe();
+    };
+  }, [stream, api.client]);
+}
