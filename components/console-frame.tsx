@@ -13,6 +13,7 @@ import { ToastHost } from './ui/toast-host.tsx';
 import { useConsole } from './shell/console-provider.tsx';
 import { NodeVersion, StatusBars, StatusButton } from './cluster/live-status.tsx';
 import { useStoredDrafts } from './shell/use-stored-draft.ts';
+import { OutOfDateBar } from './shell/reads/out-of-date-bar.tsx';
 
 const Palette = lazyPart(async () => (await import('./palette.tsx')).Palette);
 const RestoredNotice = optionalPart(async () => (await import('./shell/reads/restored-notice.tsx')).RestoredNotice);
@@ -66,6 +67,7 @@ export function ConsoleFrame({ children }: { readonly children: ReactNode }): Re
         {children}
       </div>
       <NodeVersion />
+      <OutOfDateBar />
       <ReviewHost />
       <ToastHost />
       <MissingNotice />

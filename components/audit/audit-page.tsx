@@ -28,6 +28,7 @@ import { useLoadMore } from '../shell/queries/use-load-more.ts';
 import { type AuditTail, useAuditTail } from './use-audit-tail.ts';
 import { useExport } from './use-export.tsx';
 import { ConsolePage } from '../shell/console-page.tsx';
+import { FOR_INPUT, dependsOn } from '../shell/queries/depends-on.ts';
 
 const RedactDialog = lazyPart(async () => (await import('./redact-dialog.tsx')).RedactDialog);
 
@@ -40,7 +41,8 @@ export function AuditPage({ failure }: { readonly failure: FirstFailure | null }
   const filter = useMemo(() => JSON.parse(filterJson) as AuditFilter, [filterJson]);
   const following = address.get('live') !== 'off';
   const options = auditQuery(api, filter);
-  const list = useInfiniteQuery(options);
+  // While the page follows new events, they reach it through the tail.
+  const list = useInfiniteQuery(following ? { ...options, meta: dependsOn(() => false) } : options);
   const more = useLoadMore(list, options.queryKey);
   const loadedEvents = useMemo(() => list.data?.pages.flatMap(({ data }) => data.items) ?? [], [list.data]);
   const tail = useAuditTail(filter, following);
@@ -183,6 +185,7 @@ function NewEventsBar({ waiting, capped, show }: AuditTail): ReactElement {
       {count === 0 ? null : (
         <button
           type="button"
+          data-testid="out-of-date"
           onClick={show}
           className="flex w-full items-center justify-center gap-2 bg-accent-wash px-4 py-1.5 text-sm font-medium text-accent hover:underline"
         >
@@ -230,7 +233,7 @@ function Suggestions({
   readonly onFilter: (part: AuditFilter) => void;
 }): ReactElement | null {
   const { api } = useConsole();
-  const { data } = useInfiniteQuery(auditQuery(api, { search: text }));
+  const { data } = useInfiniteQuery({ ...auditQuery(api, { search: text }), meta: FOR_INPUT });
   const names = namesLike(data?.pages.flatMap((page) => page.data.items) ?? [], field, text).slice(0, SUGGESTIONS_MAX);
   if (names.length === 0) return null;
   return (

@@ -8,6 +8,7 @@ import { isConfmanError } from '../../lib/client/errors.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
 import { keys } from '../shell/queries/keys.ts';
 import { subjectOf } from '../../lib/contract/text-v06.ts';
+import { UNCHANGING } from '../shell/queries/depends-on.ts';
 
 /** Values before and after a change, or the reason why they cannot be shown. */
 export type Change =
@@ -35,6 +36,7 @@ function useDocumentChange(event: AuditEvent): Change | null {
   const revision = newRevision ?? 0;
   const { data, error } = useQuery({
     queryKey: keys.documentChange(id),
+    meta: UNCHANGING,
     enabled,
     queryFn: async ({ signal }) => {
       const options = { signal, limit: 2, cursor: String(revision + 1), minVersion: version };

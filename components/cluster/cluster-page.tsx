@@ -29,6 +29,7 @@ import { useIsClusterAdmin } from '../shell/permissions.ts';
 import { ConsolePage } from '../shell/console-page.tsx';
 import { fullClient } from '../../lib/client/create-client.ts';
 import { keys } from '../shell/queries/keys.ts';
+import { polled } from '../shell/queries/depends-on.ts';
 
 const BackupDialog = lazyPart(async () => (await import('./backup-dialog.tsx')).BackupDialog);
 const TransferDialog = lazyPart(async () => (await import('./transfer-leadership-dialog.tsx')).TransferDialog);
@@ -53,7 +54,7 @@ function useCurrentStatus(localStatus: ClusterStatus | null): ClusterStatus | nu
     queryKey: keys.status(leader),
     queryFn: async ({ signal }) => (await fullClient(client).cluster.status({ node: leader, session: false, retry: false, signal })).data,
     enabled: leader !== undefined,
-    refetchInterval: LEADER_POLL_MS,
+    ...polled(LEADER_POLL_MS),
     gcTime: 0,
   });
   return localStatus === null || data === undefined || isError ? localStatus : { ...data, node: localStatus.node };

@@ -5,6 +5,7 @@ import { newestEvents } from '../audit/newest-events.ts';
 import { keys } from '../shell/queries/keys.ts';
 import type { ConsoleApi } from '../shell/queries/console-api.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
+import { polled, dependsOn } from '../shell/queries/depends-on.ts';
 
 const POLL_MS = 30_000;
 const RETRY_MS = 3000;
@@ -21,7 +22,7 @@ export interface NodeJournal {
 export function journalQuery(api: ConsoleApi, group: string, node: string): UseQueryOptions<NodeJournal> {
   return {
     queryKey: [...keys.journals(group), node],
-    refetchInterval: ({ state }) => (state.error === null ? POLL_MS : RETRY_MS),
+    ...polled(({ error }) => (error === null ? POLL_MS : RETRY_MS)),
     queryFn: async ({ signal }) => {
       const { data } = await fullClient(api.client).cluster.journal(group, { node, retry: false, signal });
       return { node, journal: data, receivedAtMs: Date.now() };
@@ -36,6 +37,7 @@ const EVENTS_PER_ACTION = 20;
 export function clusterAuditQuery(api: ConsoleApi, pagesMax: number = Infinity) {
   return queryOptions({
     queryKey: keys.clusterAudit(),
+    meta: dependsOn(({ action }) => ACTIONS.some((one) => one === action)),
     queryFn: async ({ signal }): Promise<readonly AuditEvent[]> => {
       const options = { ...api.options(), limit: EVENTS_PER_ACTION, signal };
       const events = await Promise.all(ACTIONS.map((action) => newestEvents(api, { ...options, action }, pagesMax)));

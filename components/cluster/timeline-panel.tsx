@@ -51,7 +51,6 @@ export function TimelinePanel({ status, group }: { readonly status: ClusterStatu
     // oxlint-disable-next-line react/set-state-in-effect -- remembers the value that the effect has handled
     setHandledKey(statusKey);
     void queries.invalidateQueries({ queryKey: keys.journals(group.id) });
-    void queries.invalidateQueries({ queryKey: keys.clusterAudit() });
   }, [handledKey, statusKey, queries, group.id]);
 
   // A read can also fail on its way to the page's own node, which says nothing about the others.

@@ -14,6 +14,7 @@ import { useConsole } from '../shell/console-provider.tsx';
 import { keys as queryKeys } from '../shell/queries/keys.ts';
 import type { ConsoleApi } from '../shell/queries/console-api.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
+import { polled } from '../shell/queries/depends-on.ts';
 
 const ENCRYPTION_POLL_MS = 3000;
 
@@ -21,7 +22,7 @@ const ENCRYPTION_POLL_MS = 3000;
 function encryptionQuery(api: ConsoleApi): UseQueryOptions<EncryptionStatus> {
   return {
     queryKey: queryKeys.encryption(),
-    refetchInterval: ENCRYPTION_POLL_MS,
+    ...polled(ENCRYPTION_POLL_MS),
     staleTime: 0,
     queryFn: async ({ signal }) => (await fullClient(api.client).cluster.encryption({ consistency: 'eventual', signal })).data,
   };

@@ -33,6 +33,7 @@ import { PathHeader } from './path-header.tsx';
 import { bareVersion } from '../shell/reads/freshness-badge.tsx';
 import { VersionLine } from './version-line.tsx';
 import { MatchingRows, useListFilter } from '../ui/list-filter.tsx';
+import { polled } from '../shell/queries/depends-on.ts';
 
 const TONES = { has: 'ok', told: 'neutral', behind: 'warn', stalled: 'bad', waiting: 'accent', held: 'warn', fallback: 'bad' } as const;
 
@@ -73,7 +74,7 @@ export function ClientsPage({ namespace, requestsBar }: { readonly namespace: st
     queryKey: ['client-search', namespace, key, search],
     queryFn: async ({ signal }) => api.client.readers.list(namespace, { ...api.options(), key, search, signal }),
     enabled: isPartial && search !== '',
-    refetchInterval: SEARCH_REFRESH_MS,
+    ...polled(SEARCH_REFRESH_MS),
     gcTime: 0,
   });
   const foundRows = isPartial && found.isSuccess ? found.data.data.readers : undefined;

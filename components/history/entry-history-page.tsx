@@ -28,6 +28,7 @@ import { VersionLine } from '../entries/version-line.tsx';
 import { isConfmanError } from '../../lib/client/errors.ts';
 import { lazyPart } from '../ui/lazy-part.ts';
 import { sourceOf } from '../../lib/contract/text-v06.ts';
+import { dependsOnEntry } from '../entries/queries/changed-entries.ts';
 
 const PurgeDialog = lazyPart(async () => (await import('./purge-dialog.tsx')).PurgeDialog);
 
@@ -101,7 +102,7 @@ function History({ namespace, entryKey, revisions, newest, oldestKept, notices, 
   const pair = pairOf(query);
   const before = useSide(namespace, entryKey, pair.from, revisions);
   const after = useSide(namespace, entryKey, pair.to, revisions);
-  const sources = useWriteSources(namespace, entryKey, newest.version);
+  const sources = useWriteSources(namespace, entryKey);
   const [restoring, setRestoring] = useState(false);
   const [revisionToPurge, setRevisionToPurge] = useState<number | null>(null);
   const isAdmin = useHasRole('admin', namespace);
@@ -185,14 +186,9 @@ function useSide(namespace: string, key: string, revision: number, loaded: reado
 }
 
 /** Returns the program that has written each version. The audit knows it for as many changes as fit on one of its pages. */
-function useWriteSources(namespace: string, key: string, newest: string): ReadonlyMap<string, ReturnType<typeof sourceOf>> {
+function useWriteSources(namespace: string, key: string): ReadonlyMap<string, ReturnType<typeof sourceOf>> {
   const { api } = useConsole();
-  const { data, isFetching, refetch } = useInfiniteQuery(auditQuery(api, { namespace, key }));
-  const [fetchedFor, setFetchedFor] = useState(newest);
-  if (fetchedFor !== newest && !isFetching) {
-    setFetchedFor(newest);
-    void refetch();
-  }
+  const { data } = useInfiniteQuery({ ...auditQuery(api, { namespace, key }), meta: dependsOnEntry(namespace, key) });
   return useMemo(
     () =>
       new Map(

@@ -8,14 +8,14 @@ import { POLL_MS } from '../inheritance/queries.ts';
 import { LATEST, type ConsoleApi } from '../shell/queries/console-api.ts';
 import { keys } from '../shell/queries/keys.ts';
 import { isNamed } from './change-name.ts';
-import { type Dependency, dependsOnValues, isWithin } from '../shell/queries/depends-on.ts';
+import { type Dependency, dependsOnValues, isWithin, polled } from '../shell/queries/depends-on.ts';
 
 /** It is polled, because sources that the user may not read cause no events. */
 export function timelineQuery(api: ConsoleApi, path: string, subtree: boolean, include: readonly TimelineExtra[] = TIMELINE_EXTRAS) {
   return infiniteQueryOptions({
     queryKey: [...keys.timelines(), path, subtree],
     staleTime: 0,
-    refetchInterval: POLL_MS,
+    ...polled(POLL_MS),
     initialPageParam: undefined as string | undefined,
     queryFn: ({ pageParam, signal }): Promise<Answer<Timeline>> =>
       fullClient(api.client)
@@ -44,6 +44,11 @@ export function changeQuery(
 ): UseQueryOptions<TimelineChange | null> {
   return {
     queryKey: [...keys.pastChange(path, version), subtree],
+    // Of a past change, only the state of its rollout and what is restricted can differ later.
+    meta: dependsOnValues(
+      () => [path],
+      ({ action, namespace }) => /^(?:rollout|policy)\./.test(action) && (subtree ? isWithin(namespace, path) : namespace === path),
+    ),
     staleTime: Number.POSITIVE_INFINITY,
     queryFn: async ({ signal }) => {
       for await (const change of fullClient(api.client).timeline(path, {

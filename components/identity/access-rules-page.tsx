@@ -19,6 +19,7 @@ import { fullClient } from '../../lib/client/create-client.ts';
 import { MatchingRows, useListFilter } from '../ui/list-filter.tsx';
 import { bySegment } from '../../lib/contract/name-order.ts';
 import { conditionText } from '../../lib/contract/conditions.ts';
+import { accessRulesQuery } from './queries.ts';
 
 const RuleDialog = lazyPart(async () => (await import('./rule-dialog.tsx')).RuleDialog);
 const TestAccessDialog = lazyPart(async () => (await import('./test-access-dialog.tsx')).TestAccessDialog);
@@ -30,7 +31,7 @@ const DELETED_REVISION = 0;
 /** Page with the access rules, which give access to accounts and tokens of other systems. */
 export function AccessRulesPage(): ReactElement {
   const { api } = useConsole();
-  const list = useQuery({ queryKey: keys.accessRules(), queryFn: ({ signal }) => fullClient(api.client).accessRules.list({ signal }) });
+  const list = useQuery(accessRulesQuery(api));
   const [editedRule, setEditedRule] = useState<AccessRuleDocument | 'new' | null>(null);
   const [ruleToDelete, setRuleToDelete] = useState<AccessRuleDocument | null>(null);
   const [isTesting, setTesting] = useState(false);

@@ -8,6 +8,7 @@ import { keys } from '../shell/queries/keys.ts';
 import { Button } from '../ui/button.tsx';
 import { lazyPart } from '../ui/lazy-part.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
+import { DEPENDS_ON_USERS } from './queries.ts';
 
 const FirstAccountDialog = lazyPart(async () => (await import('./first-account-dialog.tsx')).FirstAccountDialog);
 
@@ -18,6 +19,7 @@ export function FirstAccount(): ReactElement | null {
   const enabled = session.actor.kind === 'key' && isClusterAdmin(session);
   const { data: isFirst } = useQuery({
     queryKey: [...keys.people(), 'first'],
+    meta: DEPENDS_ON_USERS,
     enabled,
     staleTime: 0,
     queryFn: async ({ signal }) => {

@@ -15,7 +15,9 @@ import { readState } from '../shell/reads/read-state.ts';
 import { ConsolePage } from '../shell/console-page.tsx';
 import { fullClient } from '../../lib/client/create-client.ts';
 import { useKeyDialogs } from './use-key-dialogs.tsx';
+import { polled } from '../shell/queries/depends-on.ts';
 
+const POLL_MS = 5000;
 const LEAD =
   'A personal access token lets scripts act as you. It never exceeds your permissions, and is suspended after 30 days without a sign-in.';
 
@@ -28,6 +30,8 @@ export function OwnKeysPage(): ReactElement {
   const isPerson = session.issuer !== undefined;
   const list = useQuery({
     queryKey: keys.ownKeys(),
+    // Only administrators get the events of keys.
+    ...polled(POLL_MS),
     queryFn: ({ signal }) => fullClient(api.client).ownKeys.list({ signal }),
     enabled: isPerson,
   });

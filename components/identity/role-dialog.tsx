@@ -6,21 +6,15 @@ import { type Role, ROLES } from '../../lib/contract/model.ts';
 import { LOCAL_ISSUER } from '../../lib/contract/users.ts';
 import { LATEST } from '../shell/queries/console-api.ts';
 import { useConsole } from '../shell/console-provider.tsx';
-import { keys } from '../shell/queries/keys.ts';
 import { FormDialog } from '../shell/writes/form-dialog.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { RoleChoice } from './role-choice.tsx';
 import { useChangeRule } from './use-change-rule.ts';
-import { fullClient } from '../../lib/client/create-client.ts';
+import { accessRulesQuery } from './queries.ts';
 
 /** Changes the role in the access rule that a local user's invitation has created. */
 export function RoleDialog({ username, onClose }: { readonly username: string; readonly onClose: () => void }): ReactElement {
-  const { client } = useConsole().api;
-  const list = useQuery({
-    queryKey: keys.accessRules(),
-    queryFn: async ({ signal }) => fullClient(client).accessRules.list({ ...LATEST, signal }),
-    staleTime: 0,
-  });
+  const list = useQuery({ ...accessRulesQuery(useConsole().api, LATEST), staleTime: 0 });
   const change = useChangeRule(onClose, () => undefined);
   const [chosen, setChosen] = useState<Role | ''>('');
   const name = `user-${username}`;

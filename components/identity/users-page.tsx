@@ -33,6 +33,7 @@ import { warnOfPendingNodes } from './warn-of-pending-nodes.ts';
 import { tableStyle } from '../ui/table-style.ts';
 import { MatchingRows, useListFilter } from '../ui/list-filter.tsx';
 import { bySegment } from '../../lib/contract/name-order.ts';
+import { DEPENDS_ON_USERS } from './queries.ts';
 
 const USER_ACTION_LABELS = {
   end: 'End sessions',
@@ -125,6 +126,7 @@ export function UsersPage(): ReactElement {
   const client = fullClient(useConsole().api.client);
   const list = useQuery({
     queryKey: keys.people(),
+    meta: DEPENDS_ON_USERS,
     queryFn: async ({ signal }) => {
       const [people, { data }] = await Promise.all([client.people.list({ signal, limit: 1000 }).all(), client.users.list({ signal })]);
       return { users: userRows(people, data.items), canInvite: data.enabled };

@@ -7,6 +7,7 @@ import { keys } from '../shell/queries/keys.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { fullClient } from '../../lib/client/create-client.ts';
 import type { ConsoleApi } from '../shell/queries/console-api.ts';
+import { polled } from '../shell/queries/depends-on.ts';
 
 /** Time limit for one node, so that a dead one does not delay the others' responses. */
 const NODE_TIMEOUT_MS = 1500;
@@ -17,6 +18,7 @@ const NODE_TIMEOUT_MS = 1500;
 function labQuery(api: ConsoleApi, nodes: readonly string[]) {
   return queryOptions({
     queryKey: [...keys.lab(), ...nodes],
+    ...polled(2000),
     queryFn: ({ signal }): Promise<readonly { readonly node: string; readonly lab: LabState | null }[]> =>
       Promise.all(
         nodes.map(async (node) => {
@@ -72,7 +74,7 @@ export function useFaults(status: ClusterStatus | null, via: string, enabled: bo
   const queries = useQueryClient();
   const ids = status?.nodes.map(({ id }) => id) ?? [];
   const leaders = status?.groups.map(({ leader }) => leader) ?? [];
-  const { data } = useQuery({ ...labQuery(api, ids), enabled: enabled && ids.length > 0, refetchInterval: enabled ? 2_000 : false });
+  const { data } = useQuery({ ...labQuery(api, ids), enabled: enabled && ids.length > 0 });
   const labOf = (id: string): FaultNode['lab'] => data?.find(({ node }) => node === id)?.lab ?? null;
   const dropsOf = (id: string): readonly string[] => labOf(id)?.dropPeers ?? [];
 

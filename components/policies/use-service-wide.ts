@@ -13,6 +13,7 @@ import { useRoleCheck } from '../shell/permissions.ts';
 import { type ConsoleApi, LATEST, LATEST_LISTED } from '../shell/queries/console-api.ts';
 import { keys } from '../shell/queries/keys.ts';
 import { latestPolicies } from './queries.ts';
+import { FOR_INPUT } from '../shell/queries/depends-on.ts';
 
 const CONCURRENCY = 6;
 
@@ -66,6 +67,7 @@ export function useServiceWide(names: readonly EntryName[]): ServiceWide {
   );
   const { data, isLoading } = useQuery({
     queryKey: keys.unusedKeys(wanted),
+    meta: FOR_INPUT,
     queryFn: async ({ signal }) =>
       (await Promise.all(wanted.map(async ([service, some]) => unusedKeys(api, service, some, signal)))).flat(),
     enabled: wanted.length > 0,

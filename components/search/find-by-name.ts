@@ -3,6 +3,7 @@ import type { Entry } from '../../lib/contract/model.ts';
 import { keys } from '../shell/queries/keys.ts';
 import type { ConsoleApi } from '../shell/queries/console-api.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
+import { dependsOn } from '../shell/queries/depends-on.ts';
 
 const PAGE_SIZE = 200;
 const PAGES_MAX = 5;
@@ -50,6 +51,11 @@ export function findQuery(api: ConsoleApi, searchText: string, namespaces: reado
   const words = wordsOf(searchText);
   return queryOptions({
     queryKey: keys.find(searchText, count),
+    meta: dependsOn<readonly Entry[]>(({ action, namespace, key }, found) =>
+      action === 'namespace.deleted'
+        ? (found?.some((entry) => entry.namespace === namespace) ?? true)
+        : action.startsWith('config.') && key !== null && matchesName({ namespace, key }, words),
+    ),
     queryFn: async ({ signal }): Promise<readonly Entry[]> => {
       const options = { ...api.options(), values: false, limit: PAGE_SIZE, signal };
       const found: Entry[] = [];

@@ -6,7 +6,7 @@ import type { SearchProgressProps } from './search-progress.tsx';
 import type { Answer } from '../../lib/client/types.ts';
 import type { Entry } from '../../lib/contract/model.ts';
 import type { SearchPage } from '../../lib/contract/schemas/entries.ts';
-import { SEARCH_PAGE, type SearchScope, searchQuery } from '../entries/queries/search.ts';
+import { SEARCH_PAGE, type SearchScope, searchQuery, isScan } from '../entries/queries/search.ts';
 
 const STALE_MS = 30_000;
 
@@ -27,8 +27,8 @@ export function useSearch(query: string, where: SearchScope): Search {
   const list = useInfiniteQuery({
     ...options,
     enabled: query !== '',
-    // A scan of encrypted values is too expensive to repeat unless it is invalidated.
-    staleTime: ({ state }) => (state.error === null && state.data?.pages[0]?.data.progress !== undefined ? Infinity : STALE_MS),
+    refetchOnWindowFocus: ({ state }) => !isScan(state.data),
+    staleTime: ({ state }) => (state.error === null && isScan(state.data) ? Infinity : STALE_MS),
   });
   const queries = useQueryClient();
   const [targetCount, setTargetCount] = useState(SEARCH_PAGE);

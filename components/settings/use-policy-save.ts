@@ -15,6 +15,7 @@ import { toast } from '../ui/toast.ts';
 import type { EditedPolicy, PolicyDrafts } from './use-policy-drafts.ts';
 import { truncateList } from '../../lib/kernel/truncate.ts';
 import { withSettingsLabels } from '../policies/settings-terms.ts';
+import { FOR_INPUT } from '../shell/queries/depends-on.ts';
 
 /** Pause in typing before a dry run. */
 const DEBOUNCE_MS = 400;
@@ -112,7 +113,8 @@ export function usePolicySave({ edited, isComplete, discard }: PolicyDrafts): Po
       return { edited: one, error: error as Error };
     }
   };
-  const dryRuns = { queryKey: keys.policyPreview(content), queryFn: async () => Promise.all(edited.map(dryRun)), gcTime: 0 };
+  const queryFn = async () => Promise.all(edited.map(dryRun));
+  const dryRuns = { queryKey: keys.policyPreview(content), meta: FOR_INPUT, queryFn, gcTime: 0 };
   const { data } = useQuery({
     ...dryRuns,
     enabled: isValid && debounced === content,

@@ -6,6 +6,7 @@ import { currentEntries } from '../entries/queries/change.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { useFirstNamesBelow, useNamesAt } from '../shell/queries/use-namespace-names.ts';
 import { keys } from '../shell/queries/keys.ts';
+import { FOR_INPUT } from '../shell/queries/depends-on.ts';
 
 const NAMESPACES_MAX = 12;
 const SUGGESTIONS_MAX = 500;
@@ -24,6 +25,7 @@ export function useSchemaHelp(path: string): SchemaHelp {
   const last = names.at(-1);
   const { data } = useQuery({
     queryKey: keys.keySuggestions(last),
+    meta: FOR_INPUT,
     enabled: last !== undefined,
     queryFn: async ({ signal }) => api.client.config.list(last ?? '', { values: false, limit: SUGGESTIONS_MAX, signal }).page(),
   });

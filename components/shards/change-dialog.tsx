@@ -18,6 +18,7 @@ import { useConsole } from '../shell/console-provider.tsx';
 import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
 import { useIdempotent } from '../shell/writes/use-idempotent.ts';
 import { outcomeOf } from '../entries/review/save-outcome.ts';
+import { FOR_INPUT } from '../shell/queries/depends-on.ts';
 
 /** Time limit for a change. It is longer than an election. */
 const CHANGE_TIMEOUT_MS = 20_000;
@@ -105,6 +106,7 @@ function usePlan({ request, onInvalid, plain = false, epoch }: ChangeDialogProps
   const isRequested = request !== null && requestedId === request.id;
   const { data, error, isFetching, refetch } = useQuery({
     queryKey: keys.shardPlan(request?.id ?? '', epoch),
+    meta: FOR_INPUT,
     queryFn: async ({ signal }) => {
       if (request === null) return null;
       return (

@@ -10,6 +10,7 @@ import { Ago } from '../ui/time.tsx';
 import { Table, Td, TableHead } from '../ui/table.tsx';
 import { fullClient } from '../../lib/client/create-client.ts';
 import { keys } from '../shell/queries/keys.ts';
+import { UNCHANGING } from '../shell/queries/depends-on.ts';
 
 const InfoDialog = lazyPart(async () => (await import('../ui/info-dialog.tsx')).InfoDialog);
 
@@ -19,7 +20,12 @@ export function resultText({ status, error }: WebhookDelivery): string {
 
 function Payload({ name, id }: { readonly name: string; readonly id: string }): ReactElement {
   const { webhooks } = fullClient(useConsole().api.client);
-  const { data, error } = useQuery({ queryKey: keys.webhookPayload(name, id), queryFn: async () => webhooks.payload(name, id), gcTime: 0 });
+  const { data, error } = useQuery({
+    queryKey: keys.webhookPayload(name, id),
+    meta: UNCHANGING,
+    queryFn: async () => webhooks.payload(name, id),
+    gcTime: 0,
+  });
   return (
     <pre className="font-mono text-xs break-all whitespace-pre-wrap">
       {data === undefined ? (error?.message ?? 'Loading') : JSON.stringify(data.data.body, null, 2)}

@@ -20,6 +20,7 @@ import { writeFailure } from '../shell/writes/write-failure.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
 import { MatchingRows, useListFilter } from '../ui/list-filter.tsx';
 import { bySegment } from '../../lib/contract/name-order.ts';
+import { polled } from '../shell/queries/depends-on.ts';
 
 const CONFIRMATIONS = {
   rotate: {
@@ -48,7 +49,7 @@ type OpenDialog =
 
 export function WebhooksPage(): ReactElement {
   const { webhooks } = fullClient(useConsole().api.client);
-  const list = useQuery({ queryKey: QUERY_KEY, queryFn: ({ signal }) => webhooks.list({ signal }), refetchInterval: REFRESH_MS });
+  const list = useQuery({ queryKey: QUERY_KEY, queryFn: ({ signal }) => webhooks.list({ signal }), ...polled(REFRESH_MS) });
   const [open, setOpen] = useState<OpenDialog | null>(null);
   const queries = useQueryClient();
   const idempotent = useIdempotent();

@@ -114,7 +114,7 @@ export function DraftNotices({
       )}
       {deleted ? (
         <Notice variant="warn" live="polite" title="This key has been deleted">
-          {readOnly ? null : 'You still see its last value below. If you save it, the key is created again.'}
+          {readOnly ? null : 'Your draft is kept. If you save it, the key is created again.'}
         </Notice>
       ) : null}
       {since === null || entry === null ? null : <ChangedNotice seen={since} entry={entry} onSeen={onSeen} />}

@@ -5,7 +5,7 @@ import { TYPE_LABELS } from '../labels.ts';
 import { useSchemaError } from './schema-hint.tsx';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { useValueFocus } from './focus-value.ts';
-import { useDraft } from './use-draft.ts';
+import { useDraft, draftNameOf } from './use-draft.ts';
 import { useHasRole } from '../../shell/permissions.ts';
 import { type SaveResult, useSave } from './use-save.ts';
 import { Secret } from '../../policies/secret.tsx';
@@ -51,7 +51,7 @@ export function EntryEditor(props: EntryEditorProps): ReactElement {
   const { namespace, entryKey, entry, deleted = false, about, notices, blocked = null, onSaved } = props;
   const { clusterId } = useConsole();
   const base = useMemo(() => baseOf(entry), [entry]);
-  const draftName = `confman_draft_${clusterId}_${JSON.stringify([namespace, base === null ? '' : entryKey])}`;
+  const draftName = draftNameOf(clusterId, namespace, base === null ? '' : entryKey);
   const { draft, dispatch, restored, hasOthers, showOther } = useDraft(draftName, base, `${entry?.key ?? 'New key'} in ${namespace}`);
   useInheritedType(props, dispatch);
   const saving = useSave(namespace, entryKey);

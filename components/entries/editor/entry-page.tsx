@@ -33,6 +33,7 @@ import { InheritedNotices, InheritedProvider, useInherited, useInheritedIn } fro
 import { Origin } from '../../inheritance/origin.tsx';
 import { Notice } from '../../ui/notice.tsx';
 import { Menu } from '../../ui/menu.tsx';
+import { draftNameOf, useHasDraft } from './use-draft.ts';
 
 const ActionDialog = lazyPart(async () => (await import('../actions/action-dialog.tsx')).ActionDialog);
 
@@ -44,15 +45,15 @@ export interface EntryPageProps {
 
 /** Page that shows and edits one entry. */
 export function EntryPage({ namespace, entryKey, failure }: EntryPageProps): ReactElement {
-  const { api } = useConsole();
+  const { api, clusterId } = useConsole();
   const canWrite = useHasRole('editor', namespace);
   const router = useRouter();
   const [action, setAction] = useState<EntryAction | null>(null);
   const query = useQuery(entryQuery(api, namespace, entryKey));
-  const entry = query.data?.data;
-  const isRestricted = isRestrictedKey(useEnvironment(namespace), entryKey) || entry?.restricted === true;
   const state = readState(query, failure);
-  const isMissing = state.failure?.code === 'entry-not-found' || state.failure?.code === 'namespace-not-found';
+  const hasDraft = useHasDraft(draftNameOf(clusterId, namespace, entryKey));
+  const { entry, isMissing } = useShownEntry(query.data?.data, state.failure, hasDraft);
+  const isRestricted = isRestrictedKey(useEnvironment(namespace), entryKey) || entry?.restricted === true;
   const inherited = useInheritedIn([namespace]);
   const sourceEntry = inherited.entries.get(editId({ namespace, key: entryKey }));
   // Information about a deleted entry must not look as if it still existed. A draft for it is kept.
@@ -112,6 +113,21 @@ export function EntryPage({ namespace, entryKey, failure }: EntryPageProps): Rea
       )}
     </InheritedProvider>
   );
+}
+
+interface ShownEntry {
+  readonly entry: Entry | undefined;
+  readonly isMissing: boolean;
+}
+
+/** The cache drops a deleted entry. The page keeps it for as long as the user has a draft of it, also during later reads. */
+function useShownEntry(read: Entry | undefined, failure: FirstFailure | null, hasDraft: boolean): ShownEntry {
+  const [last, setLast] = useState<ShownEntry>({ entry: read, isMissing: false });
+  const isNotFound = failure?.code === 'entry-not-found' || failure?.code === 'namespace-not-found';
+  const isMissing = isNotFound || (last.isMissing && read === undefined && failure === null);
+  const entry = read ?? (isMissing && hasDraft ? last.entry : undefined);
+  if (entry !== last.entry || isMissing !== last.isMissing) setLast({ entry, isMissing });
+  return { entry, isMissing };
 }
 
 function WithoutEntry({ namespace, entryKey, writes }: Omit<EntryPageProps, 'failure'> & { readonly writes: boolean }): ReactElement {

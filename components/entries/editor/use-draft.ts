@@ -19,6 +19,18 @@ export interface DraftState {
   readonly showOther: () => void;
 }
 
+const subjectOf = (name: string): string => `editor/${name}`;
+
+/** @param key empty for a new entry */
+export function draftNameOf(clusterId: string, namespace: string, key: string): string {
+  return `confman_draft_${clusterId}_${JSON.stringify([namespace, key])}`;
+}
+
+/** Whether this tab has unsaved input in the draft of that name. */
+export function useHasDraft(name: string): boolean {
+  return useStoredDraft(subjectOf(name))[0] !== null;
+}
+
 /**
  * Keeps a draft in this browser until it is saved or discarded, so that a closed tab, a crash or an expired session loses nothing. Each tab
  * has a draft of its own.
@@ -75,7 +87,7 @@ export function useDraft(name: string, base: Base | null, label: string): DraftS
     };
   }, []);
 
-  const [subject] = useState(`editor/${name}`);
+  const [subject] = useState(subjectOf(name));
   const [, updateLink] = useStoredDraft(subject);
   const list = useEffectEvent((on: boolean) => updateLink(() => (on ? { label, href: location.pathname + location.search } : null)));
   const dirty = isDirty(draft);

@@ -2,7 +2,7 @@ import { queryOptions } from '@tanstack/react-query';
 import { fullClient } from '../../../lib/client/create-client.ts';
 import type { Answer } from '../../../lib/client/types.ts';
 import type { AuditEvent } from '../../../lib/contract/model.ts';
-import { dependsOn } from '../../shell/queries/depends-on.ts';
+import { dependsOn, UNCHANGING } from '../../shell/queries/depends-on.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import type { ConsoleApi } from '../../shell/queries/console-api.ts';
 import { isSharing } from '../../../lib/contract/text-v06.ts';
@@ -59,6 +59,7 @@ export function latestChanges(events: readonly AuditEvent[], hasOlder = false): 
 function keyCountQuery(api: ConsoleApi, namespace: string, { change, version }: AuditEvent) {
   return queryOptions({
     queryKey: [...keys.pastChange(namespace, version), 'count'],
+    meta: UNCHANGING,
     staleTime: Number.POSITIVE_INFINITY,
     queryFn: async (): Promise<Pick<LatestChange, 'entries' | 'isTruncated'>> => {
       const options = { ...api.options(), namespace, subtree: false, change, limit: COUNTED_MAX };
@@ -72,7 +73,7 @@ function keyCountQuery(api: ConsoleApi, namespace: string, { change, version }: 
 export function latestChangesQuery(api: ConsoleApi) {
   return queryOptions({
     queryKey: keys.latest(),
-    meta: dependsOn(({ action }) => /^(?:config|namespace|request|rollout)\.|^policy\.weakened$/.test(action)),
+    meta: dependsOn(({ action }) => /^(?:config|namespace|request|rollout|restart)\.|^policy\.weakened$/.test(action)),
     queryFn: async ({ signal, client: queries }): Promise<Answer<readonly LatestChange[]>> => {
       const client = fullClient(api.client);
       const options = { ...api.options(), limit: PAGE_SIZE, signal };

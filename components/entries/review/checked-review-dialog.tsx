@@ -11,6 +11,7 @@ import type { Proposal } from './proposal.ts';
 import { withRestrictions } from './restrictions.ts';
 import type { SaveChoices } from './submit.ts';
 import { useNewSecrets } from './use-new-secrets.tsx';
+import { UNCHANGING } from '../../shell/queries/depends-on.ts';
 
 interface CheckedReviewProps extends Omit<ReviewDialogProps, 'onSubmit'>, Pick<Proposal, 'hasVisibility'> {
   readonly onSubmit: (choices: SaveChoices) => void;
@@ -29,7 +30,7 @@ export function CheckedReviewDialog(props: CheckedReviewProps): ReactElement {
   const { marks, isChecking, notices } = useNewSecrets(props.edits, props.hasVisibility !== true, props.locked);
   const edits = useMemo(() => withRestrictions(props.edits, marks, context.policyOf), [props.edits, marks, context]);
   const needsParser = edits.some((edit) => mayHaveRestrictedFields(edit, context));
-  const { data: leavesOf, isError } = useQuery({ queryKey: ['parser'], queryFn: loadParser, enabled: needsParser });
+  const { data: leavesOf, isError } = useQuery({ queryKey: ['parser'], meta: UNCHANGING, queryFn: loadParser, enabled: needsParser });
   const reasons = useMemo(() => {
     const found = new Map<string, string>();
     for (const one of findHazards(edits, { ...context, leavesOf }))

@@ -3,6 +3,7 @@ import { isConfmanError } from '../../../lib/client/errors.ts';
 import { LATEST, type ConsoleApi } from '../queries/console-api.ts';
 import { keys } from '../queries/keys.ts';
 import { isOlder, metaOf } from '../queries/newest.ts';
+import { UNCHANGING } from '../queries/depends-on.ts';
 
 /** Longest wait for refetches. They continue after it, and so does polling. */
 const REFETCH_MS = 3000;
@@ -19,6 +20,8 @@ const refetchedAt = new WeakMap<Query, string>();
 export function leaderSyncQuery(api: ConsoleApi): UseQueryOptions<null> {
   return {
     queryKey: keys.leaderSync(),
+    // Its response is empty.
+    meta: UNCHANGING,
     gcTime: 0,
     retry: false,
     queryFn: async ({ client, signal }) => {

@@ -24,6 +24,8 @@ interface Progress {
   needsRead: boolean;
   /** Whether its values were read before a change of a policy, which may have restricted them. */
   mayBeRestricted: boolean;
+  /** Whether a write since the read may have changed it, without being worth another read. */
+  isInDoubt: boolean;
   repeats: number;
   isThrottled: boolean;
   isUpdating: boolean;
@@ -31,6 +33,8 @@ interface Progress {
 
 /** Changes, or a test for the responses that may lack unreported ones. */
 type LoggedEvent = readonly LiveChange[] | ((data: unknown) => boolean);
+
+const isIn = (data: unknown, { version }: LiveChange): boolean => version !== undefined && reachesVersion(data, version);
 
 /**
  * Refreshes the queries that declare with `dependsOn` what affects them. It never cancels a read: events wait in a log until the response
@@ -85,6 +89,7 @@ class Refresher {
         missing: [],
         needsRead: false,
         mayBeRestricted: false,
+        isInDoubt: false,
         repeats: 0,
         isThrottled: false,
         isUpdating: false,
@@ -101,13 +106,15 @@ class Refresher {
     const action = event.type === 'updated' ? event.action : null;
     if (action?.type === 'fetch') progress.readFrom = action.meta?.fetchMore === undefined ? this.#count : null;
     // Hydration is the only change of the state that leaves out the fetch status.
-    if (action?.type === 'setState' && action.state.fetchStatus === undefined) Object.assign(progress, { seen: 0, isUndated: true });
+    if (action?.type === 'setState' && action.state.fetchStatus === undefined)
+      Object.assign(progress, { seen: 0, isUndated: true, isInDoubt: false });
     if (progress.readFrom !== null && (action?.type === 'error' || (action?.type === 'success' && action.manual !== true))) {
       const mayRepeat = action.type === 'success' && progress.repeats < REPEATS_MAX;
       const missing = mayRepeat ? progress.missing.filter(({ version }) => precedesVersion(query.state.data, version)) : [];
       const repeats = missing.length === 0 ? 0 : progress.repeats + 1;
       Object.assign(progress, { seen: progress.readFrom, readFrom: null, isUndated: false, missing, needsRead: repeats > 0, repeats });
-      if (action.type === 'success') progress.mayBeRestricted &&= repeats > 0;
+      if (action.type === 'success')
+        Object.assign(progress, { mayBeRestricted: progress.mayBeRestricted && repeats > 0, isInDoubt: false });
     }
     // The cache also notifies while React renders.
     queueMicrotask(() => this.#check(query));
@@ -117,11 +124,11 @@ class Refresher {
     const dependency = query.meta as Dependency | undefined;
     const progress = this.#progressOf(query);
     const { fetchStatus, status } = query.state;
-    if (dependency === undefined || fetchStatus !== 'idle' || status === 'pending' || progress.isUpdating) return;
+    if (dependency?.upkeep !== 'events' || fetchStatus !== 'idle' || status === 'pending' || progress.isUpdating) return;
     this.#compare(query.state.data, dependency, progress);
     if (progress.mayBeRestricted && query.state.data !== undefined && (status === 'error' || query.getObserversCount() === 0))
       return this.#drop(query);
-    if (!progress.needsRead && progress.missing.length === 0) return;
+    if (!progress.needsRead && progress.missing.length === 0) return progress.isInDoubt ? query.invalidate() : undefined;
     if (!query.isActive()) query.invalidate();
     else if (!progress.isThrottled) void this.#refresh(query, dependency, progress);
   }
@@ -132,17 +139,17 @@ class Refresher {
   }
 
   /** Compares a response with the events that it has not seen. */
-  #compare(data: unknown, { isAffected, hasValues = false }: Dependency, progress: Progress): void {
+  #compare(data: unknown, { isAffected, mayBeAffected, hasValues = false }: Dependency, progress: Progress): void {
     const { isUndated } = progress;
     const start = progress.seen - (this.#count - this.#log.length);
     if (start < 0) progress.needsRead ||= !isUndated || [...this.#forgotten.values()].some((version) => precedesVersion(data, version));
-    const isIncluded = ({ version }: LiveChange): boolean => isUndated && version !== undefined && reachesVersion(data, version);
     for (const event of this.#log.slice(Math.max(0, start))) {
       if (typeof event === 'function') progress.needsRead ||= event(data);
       else {
-        const missing = [...progress.missing, ...event.filter((change) => isAffected(change, data) && !isIncluded(change))];
+        const missing = [...progress.missing, ...event.filter((change) => isAffected(change, data) && !(isUndated && isIn(data, change)))];
         progress.needsRead ||= missing.length > CHANGES_MAX;
         progress.mayBeRestricted ||= hasValues && missing.some(isPolicyChange);
+        progress.isInDoubt ||= event.some((change) => mayBeAffected?.(change, data) === true && !isIn(data, change));
         progress.missing = missing.slice(-CHANGES_MAX);
       }
     }

@@ -19,12 +19,42 @@ export interface LiveChange {
   readonly summaries?: SummariesEvent | undefined;
 }
 
+/** The `meta` that every query needs: how its response stays current. */
+export type Upkeep = { readonly upkeep: 'events' | 'polling' | 'unchanging' | 'input' };
+
+/** For a response that no write changes, such as a past revision of a policy. */
+export const UNCHANGING: Upkeep = { upkeep: 'unchanging' };
+
+/** For a response that no page presents as the current state: what a dialog starts from, a dry run, a suggestion. */
+export const FOR_INPUT: Upkeep = { upkeep: 'input' };
+
+/** Returns the options of a query whose changes cause no event. Unlike `refetchInterval` alone, it cannot stop polling. */
+export function polled<Data = unknown>(intervalMs: number | ((state: PolledState<Data>) => number)): Polled {
+  return {
+    meta: { upkeep: 'polling' },
+    refetchInterval: ({ state }) => (typeof intervalMs === 'number' ? intervalMs : intervalMs(state as PolledState<Data>)),
+  };
+}
+
+interface Polled {
+  readonly meta: Upkeep;
+  readonly refetchInterval: (query: { readonly state: PolledState<unknown> }) => number;
+}
+
+interface PolledState<Data> {
+  readonly data: Data | undefined;
+  readonly error: Error | null;
+}
+
 export type Dependency<Data = unknown> = {
+  readonly upkeep: 'events';
   readonly isAffected: (change: LiveChange, data: Data | undefined) => boolean;
   /** Adds changes to a response more cheaply than a refetch. Returns null if it cannot. */
   readonly update: ((changes: readonly LiveChange[], data: Data) => Promise<Data | null> | Data | null) | undefined;
   /** Whether the response has values, which a change of a policy may restrict. */
   readonly hasValues?: boolean;
+  /** Whether a write may change the response, but is not worth a read. The page then says that it is out of date. */
+  readonly mayBeAffected?: (change: LiveChange, data: Data | undefined) => boolean;
 };
 
 /**
@@ -35,7 +65,15 @@ export function dependsOn<Data = unknown>(
   isAffected: Dependency<Data>['isAffected'],
   update?: Dependency<Data>['update'],
 ): Dependency<Data> {
-  return { isAffected, update };
+  return { upkeep: 'events', isAffected, update };
+}
+
+/** Adds the writes after which a query is read again only when the user asks for it. By default, no other write affects it. */
+export function outdatedBy<Data = unknown>(
+  mayBeAffected: Dependency<Data>['isAffected'],
+  dependency: Dependency<Data> = dependsOn(() => false),
+): Dependency<Data> {
+  return { ...dependency, mayBeAffected };
 }
 
 /**
@@ -48,6 +86,7 @@ export function dependsOnValues<Data = unknown>(
   update?: Dependency<Data>['update'],
 ): Dependency<Data> {
   return {
+    upkeep: 'events',
     isAffected: (change, data) => isAffected(change, data) || (isPolicyChange(change) && changesPolicy(change, namespacesOf(data))),
     update,
     hasValues: true,

@@ -1,12 +1,14 @@
-import { QueryClient } from '@tanstack/react-query';
+import { QueryCache, QueryClient } from '@tanstack/react-query';
 import { isConfmanError } from '../../../lib/client/errors.ts';
 import { retryWhileBehind } from './retry.ts';
+import { dropRefused } from './refusals.ts';
 
 const RETRY_MS = 3000;
 
 /** Creates the browser's cache of responses. */
 export function createQueryClient(): QueryClient {
   return new QueryClient({
+    queryCache: new QueryCache({ onError: dropRefused }),
     defaultOptions: {
       queries: {
         // Requests are sent even if the browser reports that it is offline, because the node may be on this machine or in the local

@@ -14,6 +14,7 @@ import { cx } from '../../ui/cx.ts';
 import { OnDemand } from '../../ui/on-demand.tsx';
 import type { OwnChange } from './own-change.ts';
 import { commitLagText } from './format-freshness.ts';
+import { useOutOfDateSince } from './out-of-date-bar.tsx';
 
 /** Waiting time in milliseconds from which users notice a delay. */
 const NOTICEABLE_WAIT_MS = 100;
@@ -48,12 +49,18 @@ function currentRole(replica: ReplicaReport, status: ClusterStatus | null): stri
   return (status?.groups.find(({ id }) => id === replica.group)?.members.find(({ node }) => node === replica.node) ?? replica).role;
 }
 
+function StateIcon({ isCalm, isIncluded }: { readonly isCalm: boolean; readonly isIncluded: boolean }): ReactElement {
+  if (!isCalm) return <TriangleAlert className="size-3 shrink-0" aria-hidden />;
+  return isIncluded ? <Check className="size-3.5 shrink-0 text-ok" aria-hidden /> : <Server className="size-3 shrink-0" aria-hidden />;
+}
+
 /** One line that says which version a page shows, which node served it, and that node's current commit lag. A click shows the details. */
 export function FreshnessBadge({ read, own = null }: { readonly read: ShownMeta; readonly own?: OwnChange | null }): ReactElement | null {
   const lagOf = useLagOf();
   const { replicas } = read;
   const staleness = useStalenessOf(read);
   const { status } = useLive();
+  const isOutOfDate = useOutOfDateSince() !== null;
   const [replica] = replicas;
   if (replica === undefined) return null;
   // A response from several groups is as late and as stale as its worst part.
@@ -62,7 +69,6 @@ export function FreshnessBadge({ read, own = null }: { readonly read: ShownMeta;
   const staleRead = replicas.find(({ stale, node }) => stale && node !== status?.node);
   const warning = staleness === null ? staleRead && `${staleRead.node} is stale` : warningOf(staleness, read);
   const stale = warning !== undefined;
-  const Icon = stale ? TriangleAlert : Server;
   const lags = replicas.flatMap(({ node, lag }) => (lagOf(node) === undefined ? lag : lagOf(node)) ?? []);
   const isAddedLocally = own?.included === false && read.withOwnWrites === true;
   const isIncluded = own?.included === true || isAddedLocally;
@@ -79,17 +85,15 @@ export function FreshnessBadge({ read, own = null }: { readonly read: ShownMeta;
           data-version
           className={cx(
             'tnum inline-flex min-h-6 max-w-full text-left items-center gap-1.5 rounded-md px-1.5 text-2xs',
-            stale ? 'border border-bad/40 bg-bad-wash font-medium text-bad' : 'text-ink-faint hover:bg-ink/6 hover:text-ink',
+            stale
+              ? 'border border-bad/40 bg-bad-wash font-medium text-bad'
+              : cx('hover:bg-ink/6 hover:text-ink', isOutOfDate ? 'text-warn' : 'text-ink-faint'),
           )}
         >
-          {isIncluded && !stale ? (
-            <Check className="size-3.5 shrink-0 text-ok" aria-hidden />
-          ) : (
-            <Icon className="size-3 shrink-0" aria-hidden />
-          )}
+          <StateIcon isCalm={!stale && !isOutOfDate} isIncluded={isIncluded} />
           <span className="flex min-w-0 flex-wrap">
             {stale ? (
-              <span>
+              <span data-testid={isOutOfDate ? undefined : 'out-of-date'}>
                 {warning}
                 <span className="whitespace-pre max-sm:invisible"> · </span>
               </span>
