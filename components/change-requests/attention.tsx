@@ -11,7 +11,7 @@ import { restartsQuery } from '../rollouts/restarts-query.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { paths } from '../shell/paths.ts';
 import { requestsQuery } from '../shell/queries/requests.ts';
-import { useOpenRequests } from '../shell/queries/use-open-requests.ts';
+import { useHasMoreOpenRequests, useOpenRequests } from '../shell/queries/use-open-requests.ts';
 import { Badge } from '../ui/badge.tsx';
 import { pluralize } from '../ui/format.ts';
 import { Link } from '../ui/link.tsx';
@@ -69,7 +69,7 @@ export function Attention(): ReactElement | null {
   const requests = [...new Map([...waiting, ...rollouts].map((request) => [paths.request(request), request])).values()];
   if (!useHydrated() || requests.length + failing.length === 0) return null;
   return (
-    <Panel title="Needs attention" flush className="mb-6">
+    <Panel title="Needs attention" flush className="mb-4">
       <ul aria-label="Needs attention" className="divide-y">
         {failing.slice(0, SHOWN_MAX).map(([namespace, names]) => (
           <li key={namespace}>
@@ -96,18 +96,20 @@ export function Attention(): ReactElement | null {
 }
 
 /** Counts the open requests, rollouts and failing instances of a service. */
-export function ServiceActivity({ service }: { readonly service: string }): ReactElement {
-  const isInService = (namespace: string): boolean => (serviceOf(namespace) || namespace) === service;
+export function ServiceActivity({ path, namespaces }: { readonly path: string; readonly namespaces: readonly string[] }): ReactElement {
+  // A request may propose the first key of an environment.
+  const isInService = (namespace: string): boolean => serviceOf(namespace) === path || namespaces.includes(namespace);
+  const atLeast = useHasMoreOpenRequests() ? 'At least ' : '';
   const requests = useOpenRequests().filter(({ namespace }) => isInService(namespace));
   const rollouts = requests.filter(({ rollout }) => isActive(rollout?.state)).length;
   const waiting = requests.filter((request) => phaseOf(request) === 'waiting').length;
   const failing = new Set([...useFailingInstances()].flatMap(([namespace, names]) => (isInService(namespace) ? [...names] : []))).size;
   return (
-    <div className="flex flex-wrap gap-1.5 empty:hidden">
-      {requests.length === 0 ? null : <Badge>{pluralize(requests.length, 'open request', 'open requests')}</Badge>}
+    <>
+      {requests.length === 0 ? null : <Badge>{atLeast + pluralize(requests.length, 'open request', 'open requests')}</Badge>}
       {rollouts === 0 ? null : <Badge tone="accent">{pluralize(rollouts, 'rollout', 'rollouts')}</Badge>}
       {waiting === 0 ? null : <Badge tone="accent">{waiting} waiting</Badge>}
       {failing === 0 ? null : <Badge tone="bad">{pluralize(failing, 'failing instance', 'failing instances')}</Badge>}
-    </div>
+    </>
   );
 }

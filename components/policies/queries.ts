@@ -3,15 +3,13 @@ import { type QueryClient, queryOptions } from '@tanstack/react-query';
 import { isConfmanError } from '../../lib/client/errors.ts';
 import type { Answer, ReadOptions } from '../../lib/client/types.ts';
 import { isNamespace } from '../../lib/contract/names.ts';
-import { FILTER_PATHS_MAX, type PolicyFilters, PolicyIndex } from '../../lib/contract/policy-selection.ts';
+import { type PolicyFilters, PolicyIndex, fitsFilter } from '../../lib/contract/policy-selection.ts';
 import type { PolicyContent } from '../../lib/contract/policy.ts';
 import { type ConsoleApi, LATEST } from '../shell/queries/console-api.ts';
 import { dependsOn } from '../shell/queries/depends-on.ts';
 import { keys } from '../shell/queries/keys.ts';
 import { type LoadedPolicies, type Selection, type Subject, combineSelections, isAffectedBy } from './loaded-policies.ts';
 
-/** Keeps a URL within the limits of proxies. */
-const QUERY_CHARS_MAX = 4000;
 const RETRY_MS = 3000;
 
 type Select = (subject: Subject) => Answer<Selection>;
@@ -42,12 +40,9 @@ interface Batch {
 /** A batch is open only until it is sent, so no read gets a response that was requested before it began. */
 const openBatches = new WeakMap<ConsoleApi, Batch>();
 
-const fits = (subjects: readonly Subject[]): boolean =>
-  subjects.length <= FILTER_PATHS_MAX && encodeURIComponent(subjects.map(({ path }) => path).join()).length <= QUERY_CHARS_MAX;
-
 async function readSelection(api: ConsoleApi, subject: Subject, consistency: Batch['consistency']): Promise<Answer<Selection>> {
   let batch = openBatches.get(api);
-  if (batch === undefined || batch.consistency !== consistency || !fits([...batch.subjects, subject])) {
+  if (batch === undefined || batch.consistency !== consistency || !fitsFilter([...batch.subjects, subject].map(({ path }) => path))) {
     const subjects: Subject[] = [];
     const response = Promise.resolve().then(async () => {
       openBatches.delete(api);

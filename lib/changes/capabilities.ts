@@ -12,6 +12,8 @@ export interface Capabilities {
   readonly hasRolloutQueue?: boolean | undefined;
   /** Whether `inForce` of a policy has the rules for rollouts and shared values too. */
   readonly hasAllRulesInForce?: boolean | undefined;
+  /** Whether one request counts the readers of several namespaces. */
+  readonly hasReaderTotals?: boolean | undefined;
   /** Whether a stage also waits for the offsets and subqueries of its metrics. */
   readonly hasMetricWindows?: boolean | undefined;
 }

@@ -6,6 +6,13 @@ import { covers } from './scope.ts';
 
 /** Maximum number of paths in one filter. */
 export const FILTER_PATHS_MAX = 50;
+/** Keeps a URL within the limits of proxies. */
+const QUERY_CHARS_MAX = 4000;
+
+/** Whether one request can name these paths. */
+export function fitsFilter(paths: readonly string[]): boolean {
+  return paths.length <= FILTER_PATHS_MAX && encodeURIComponent(paths.join()).length <= QUERY_CHARS_MAX;
+}
 
 /** Filters of the list of policies. A policy is listed if any of them selects it. */
 export interface PolicyFilters {

@@ -2,7 +2,7 @@
 
 import { notifyManager, useQuery, useQueryClient } from '@tanstack/react-query';
 import { Plus } from 'lucide-react';
-import { type ReactElement, type ReactNode, useSyncExternalStore } from 'react';
+import { type ReactElement, type ReactNode, useState, useSyncExternalStore } from 'react';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { ReadNotices } from '../../shell/reads/read-notices.tsx';
 import { readState } from '../../shell/reads/read-state.ts';
@@ -11,8 +11,8 @@ import { EmptyState } from '../../ui/empty-state.tsx';
 import { EnvironmentBadge } from '../../policies/environment.tsx';
 import { paths } from '../../shell/paths.ts';
 import { pluralize } from '../../ui/format.ts';
-import { type ActivityProps, RecentServiceCards, ServiceCards } from '../service/service-cards.tsx';
-import { servicesIn, servicesSelection } from '../service/service-list.ts';
+import { type ActivityProps, RecentServiceList, ServiceList } from '../service/service-rows.tsx';
+import { servicesIn, servicesQuery } from '../service/service-list.ts';
 import { Ago } from '../../ui/time.tsx';
 import { Button } from '../../ui/button.tsx';
 import { Link } from '../../ui/link.tsx';
@@ -20,7 +20,6 @@ import { Panel } from '../../ui/page.tsx';
 import { SkeletonLines } from '../../ui/skeleton.tsx';
 import { useHydrated } from '../../ui/use-hydrated.ts';
 import { type LatestChange, latestChangesQuery } from '../queries/latest-changes.ts';
-import { namespacesQuery } from '../../shell/queries/namespace-lists.ts';
 import { useOpenRequests } from '../../shell/queries/use-open-requests.ts';
 import { useHasRole } from '../../shell/permissions.ts';
 import { useActionDialog } from '../actions/use-action-dialog.tsx';
@@ -28,12 +27,15 @@ import { NOTHING_READABLE } from '../labels.ts';
 import { VersionFooter } from '../../shell/console-page.tsx';
 import { requestOf } from '../../../lib/contract/text-v06.ts';
 
+/** Number of changes above the services, on a screen that has no room for them side by side. */
+const STACKED_MAX = 3;
+
 type ConfigHomeProps = ActivityProps & { readonly attention: ReactNode; readonly offer: ReactNode };
 
 /** First page of the configuration: what needs the user, services and latest changes, or the way to the first service. */
 export function ConfigHome({ attention, offer, Activity }: ConfigHomeProps): ReactElement {
   const { api, session, command } = useConsole();
-  const listOptions = namespacesQuery(api, servicesSelection(''));
+  const listOptions = servicesQuery(api, '');
   const list = useQuery(listOptions);
   const isLarge = servicesIn(list.data?.data).hasMore;
   const options = latestChangesQuery(api);
@@ -70,20 +72,16 @@ export function ConfigHome({ attention, offer, Activity }: ConfigHomeProps): Rea
               {createButton}
             </div>
             <ReadNotices state={readState(noticed, null)} queryKey={noticedKey} className="mb-3" />
-            {attention}
-            {isLarge ? <RecentServiceCards Activity={Activity} /> : null}
-            <ServiceCards folder="" Activity={Activity} />
-            <Panel title="Latest changes" flush className="mt-6" actions={isLarge ? refreshButton : undefined}>
-              {latest.data === undefined ? (
-                <SkeletonLines className="p-4" />
-              ) : (
-                <ul className="divide-y">
-                  {latest.data.data.map((change) => (
-                    <ChangeLine key={change.namespace} change={change} />
-                  ))}
-                </ul>
-              )}
-            </Panel>
+            <div className="grid grid-cols-1 items-start gap-x-4 xl:grid-cols-[minmax(0,1fr)_20rem] xl:grid-rows-[auto_1fr]">
+              <div>{attention}</div>
+              <Panel title="Latest changes" flush className="max-xl:mb-4 xl:row-span-2" actions={isLarge ? refreshButton : undefined}>
+                {latest.data === undefined ? <SkeletonLines className="p-4" /> : <ChangeLines changes={latest.data.data} />}
+              </Panel>
+              <div>
+                {isLarge ? <RecentServiceList Activity={Activity} /> : null}
+                <ServiceList folder="" Activity={Activity} />
+              </div>
+            </div>
           </div>
         </div>
       ) : createButton === null ? (
@@ -108,17 +106,36 @@ export function ConfigHome({ attention, offer, Activity }: ConfigHomeProps): Rea
   );
 }
 
-function ChangeLine({ change: { namespace, event, entries, isTruncated } }: { readonly change: LatestChange }): ReactElement {
+function ChangeLines({ changes }: { readonly changes: readonly LatestChange[] }): ReactElement {
+  const [isExpanded, setExpanded] = useState(false);
+  return (
+    <>
+      <ul aria-label="Latest changes" className="divide-y">
+        {changes.map((change, at) => (
+          <ChangeLine key={change.namespace} change={change} className={at < STACKED_MAX || isExpanded ? undefined : 'max-xl:hidden'} />
+        ))}
+      </ul>
+      {changes.length <= STACKED_MAX ? null : (
+        <Button variant="quiet" size="sm" className="m-1 xl:hidden" aria-expanded={isExpanded} onClick={() => setExpanded(!isExpanded)}>
+          Earlier changes
+        </Button>
+      )}
+    </>
+  );
+}
+
+function ChangeLine({ change, className }: { readonly change: LatestChange; readonly className: string | undefined }): ReactElement {
+  const { namespace, event, entries, isTruncated } = change;
   const number = /^(?:request|rollout)\./.test(event.action) ? (requestOf(event) ?? null) : null;
   const request = useOpenRequests().find((one) => one.namespace === namespace && one.number === number);
   const pageHref = event.action === 'policy.weakened' ? paths.settings(namespace) : paths.namespace(namespace);
   const changeHref = event.key === null ? pageHref : paths.change(namespace, event.version);
   const mayOpen = useHasRole('editor', namespace) || request !== undefined;
   return (
-    <li>
+    <li className={className}>
       <Link
         href={number !== null && mayOpen ? paths.request({ namespace, number }) : changeHref}
-        className="grid items-center gap-x-4 gap-y-0.5 px-4 py-2.5 text-sm -outline-offset-2 hover:bg-ink/4 lg:grid-cols-[16rem_1fr_auto]"
+        className="grid grid-cols-1 items-center gap-x-4 px-4 py-2 text-sm -outline-offset-2 hover:bg-ink/4 lg:max-xl:grid-cols-[16rem_1fr_auto]"
       >
         <span className="flex min-w-0 items-center gap-2">
           <span className="truncate font-medium">{namespace}</span>

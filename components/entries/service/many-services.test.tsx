@@ -1,5 +1,6 @@
 import { expect } from 'vitest';
 import { paths } from '../../shell/paths.ts';
+import { program } from '../../testing/actors.ts';
 import { consoleTest } from '../../testing/console-test.ts';
 import { all, dialog, expectText, fill, find, press, select, the, user } from '../../testing/page.ts';
 import { expectOf, first, strip } from '../../testing/steps.ts';
@@ -15,16 +16,16 @@ test.beforeAll(async ({ api }) => {
 
 test('a folder has pages in natural order, and a filter', async ({ as }) => {
   await as('viewer', paths.service('teams'));
-  const cards = () =>
+  const rows = () =>
     [...the('list', 'Services')().querySelectorAll('a')].map(({ textContent }) => textContent).filter((text) => text.startsWith('teams/'));
   for (const count of [12, 24]) {
-    await expect.poll(cards).toEqual(SERVICES.slice(0, count));
+    await expect.poll(rows).toEqual(SERVICES.slice(0, count));
     await press('Show more services');
   }
-  await expect.poll(cards).toEqual(SERVICES);
+  await expect.poll(rows).toEqual(SERVICES);
   await expectOf(the('button', 'End of the list', the('main'))).toHaveFocus();
   await fill('Filter services', 'SVC220');
-  await expect.poll(cards).toEqual([LAST]);
+  await expect.poll(rows).toEqual([LAST]);
 });
 
 test('the home page leads with the recent services, and reads the latest changes only on demand', async ({ as, api }) => {
@@ -39,6 +40,23 @@ test('the home page leads with the recent services, and reads the latest changes
   expect(tab.sent(/\/api\/v1\/audit/)).toHaveLength(before);
   await press('Show newer changes');
   await find(the('link', /^teams\/svc200\/dev.*pool/));
+});
+
+test('a row follows the last change, the instances and the open requests of its service', async ({ as, api }) => {
+  const tab = await as('editor', paths.home);
+  const row = first('li', the('list', 'Services'));
+  await expectText(strip, 'live');
+  await expectText(row, 'No instances');
+
+  const { data: entry } = await api.client.config.put('teams/svc0/dev', 'pool', { value: '5' });
+  const { changedAt } = (await api.client.namespaces.get('teams/svc0/dev')).data;
+  await expectOf(first('time', row)).toHaveAttribute('datetime', changedAt);
+  await program('web-1').readers.report('teams/svc0/dev', entry.version);
+  await program('web-2').readers.report('teams/svc0/prod', entry.version);
+  await expectText(row, '2 instances');
+  await api.client.changeRequests.create('teams/svc0/prod', { title: 'Pool', operations: [{ op: 'put', key: 'pool', value: '5' }] });
+  await expectText(row, '1 open request');
+  expect(tab.sent(/\/api\/v1\/readers\?namespace/)).toEqual([]);
 });
 
 test('Enter in the palette waits for the service that was typed', async ({ as }) => {

@@ -14,11 +14,10 @@ import { EmptyState } from '../../ui/empty-state.tsx';
 import { environmentsOf } from '../../../lib/contract/stages.ts';
 import { paths } from '../../shell/paths.ts';
 import { NOTHING_READABLE } from '../labels.ts';
-import { ServiceCards } from './service-cards.tsx';
+import { ServiceList } from './service-rows.tsx';
 import { lazyPart } from '../../ui/lazy-part.ts';
 import { SkeletonLines } from '../../ui/skeleton.tsx';
-import { namespacesQuery } from '../../shell/queries/namespace-lists.ts';
-import { servicesSelection } from './service-list.ts';
+import { servicesQuery } from './service-list.ts';
 import { useActionDialog } from '../actions/use-action-dialog.tsx';
 import { ServiceMatrix, type ServiceMatrixProps } from './service-matrix.tsx';
 import { PathHeader } from '../path-header.tsx';
@@ -31,7 +30,7 @@ export function ServicePage({ service, RequestsBar }: Pick<ServiceMatrixProps, '
   const { api, choice } = useConsole();
   const names = useNamesAt(service);
   const environments = useMemo(() => environmentsOf(service, names ?? []), [service, names]);
-  const options = namespacesQuery(api, servicesSelection(service));
+  const options = servicesQuery(api, service);
   const list = useQuery({ ...options, enabled: environments.length === 0 });
   const isEmpty = environments.length === 0 && list.data?.data.items.length === 0;
   // No 404 tells that a path is missing from the list, so the leader is asked here.
@@ -52,7 +51,7 @@ export function ServicePage({ service, RequestsBar }: Pick<ServiceMatrixProps, '
         <ServiceMatrix service={service} environments={environments} RequestsBar={RequestsBar} onAction={open} />
       ) : !isEmpty ? (
         <div className="scroll-thin min-h-0 flex-1 overflow-auto bg-ground p-4">
-          <ServiceCards folder={service} />
+          <ServiceList folder={service} />
         </div>
       ) : (
         <EmptyState title="No namespaces yet" lead={NOTHING_READABLE} />

@@ -22,10 +22,12 @@ export interface Selection extends NameWalk {
   readonly search?: string | undefined;
   /** Most namespaces to read; all that match by default. */
   readonly count?: number;
+  /** Whether to keep `changedAt`. The query then has to follow changes of entries too. */
+  readonly isDated?: true;
 }
 
 /** Events do not update `entries`. */
-export type ListedNamespace = Pick<Namespace, 'namespace' | 'description' | 'owner' | 'entries'>;
+export type ListedNamespace = Pick<Namespace, 'namespace' | 'description' | 'owner' | 'entries' | 'changedAt'>;
 
 export interface Listed {
   readonly items: readonly ListedNamespace[];
@@ -48,13 +50,17 @@ function toListed({ namespace, description, owner, entries }: ListedNamespace): 
   return { namespace, description, owner, entries };
 }
 
-async function readPages(api: ConsoleApi, { count = Infinity, ...selection }: Selection, options: ReadOptions): Promise<Answer<Listed>> {
+async function readPages(
+  api: ConsoleApi,
+  { count = Infinity, isDated, ...selection }: Selection,
+  options: ReadOptions,
+): Promise<Answer<Listed>> {
   const items: ListedNamespace[] = [];
   const order = selection.order === 'bytes' ? undefined : 'natural';
   const read = async (cursor?: string): Promise<Answer<string | null>> => {
     const limit = Math.min(count - items.length, PAGE_SIZE_MAX);
     const { data, meta } = await api.client.namespaces.list({ ...options, ...selection, order, limit, cursor }).page();
-    items.push(...data.items.map(toListed));
+    items.push(...data.items.map((item) => (isDated ? { ...toListed(item), changedAt: item.changedAt } : toListed(item))));
     return { data: data.nextCursor, meta };
   };
   const first = await read();
@@ -75,7 +81,7 @@ export async function readNamespaces(api: ConsoleApi, selection: Selection, opti
       throw error;
   }
   const { within = '*', prefix = enclosingScope([within])?.[0] ?? '', count = Infinity } = selection;
-  const { data, meta } = await readPages(api, { order: 'bytes', prefix }, options);
+  const { data, meta } = await readPages(api, { order: 'bytes', prefix, isDated: true }, options);
   const { walkItems } = await import('../../../lib/contract/name-walk.ts');
   const selected = data.items.filter(({ namespace }) => selects(selection, namespace));
   const items = walkItems(selected, selection, null, count + 1);

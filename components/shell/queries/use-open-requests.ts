@@ -10,6 +10,11 @@ import { requestsQuery } from './requests.ts';
 /** Maximum number of pages of open requests that are loaded. The inbox has all of them. */
 const PAGES_MAX = 10;
 
+/** Whether `useOpenRequests` lacks older requests. */
+export function useHasMoreOpenRequests(): boolean {
+  return useInfiniteQuery(requestsQuery(useConsole().api, 'open')).hasNextPage;
+}
+
 /** Returns the open change requests that the user may see, newest first. */
 export function useOpenRequests(): readonly RequestSummary[] {
   const { data, hasNextPage, isFetching, isError, fetchNextPage } = useInfiniteQuery(requestsQuery(useConsole().api, 'open'));

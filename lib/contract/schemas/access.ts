@@ -113,6 +113,7 @@ export const Session = z
         hasRolloutQueue: z.boolean().optional().meta({ description: 'Whether an approved rollout waits for its turn. Absent up to 0.7.0' }),
         hasRejections: z.boolean().optional().meta({ description: 'Whether a reader may report `rejected`. Absent up to 0.7.0' }),
         hasAllRulesInForce: z.boolean().optional().meta({ description: 'Whether `inForce` of a policy has all rules. Absent up to 0.7.0' }),
+        hasReaderTotals: z.boolean().optional().meta({ description: 'Whether the list of readers takes `totalsOf`. Absent up to 0.7.0' }),
         hasMetricWindows: z.boolean().optional().meta({ description: 'Whether a bake covers offsets and subqueries. Absent up to 0.7.0' }),
       })
       .optional()

@@ -1,6 +1,7 @@
 /** Schemas of subscribers, which the API calls readers: programs that follow a namespace, and the version that each has reached. */
 import * as z from 'zod';
 import { KeyName, NamespaceName, Version } from './common.ts';
+import { pathList } from './policies.ts';
 import { InstanceFailure, RolloutId } from './rollouts.ts';
 import { CONDITIONS } from '../restarts.ts';
 import { FINAL_STATUSES, LIVE_STATUSES, REJECTION_REASONS } from '../rollouts.ts';
@@ -65,6 +66,16 @@ export const ReaderList = z
     missing: z.array(z.string()).meta({ description: 'Nodes that did not answer: their readers are not counted' }),
     revision: z.string().meta({ description: 'Differs whenever anything here may have changed' }),
     changed: ChangedPaths,
+    totals: z
+      .array(
+        z.object({
+          namespace: NamespaceName,
+          count: z.int(),
+          names: z.array(z.string()).optional().meta({ description: 'Only between nodes' }),
+        }),
+      )
+      .optional()
+      .meta({ description: 'Number of readers of each namespace in `totalsOf` that has any' }),
   })
   .meta({ id: 'ReaderList' });
 export type ReaderList = z.infer<typeof ReaderList>;
@@ -112,6 +123,7 @@ export const ReadersQuery = z.strictObject({
     .max(500)
     .optional()
     .meta({ description: 'Only readers with all these words in their name. The counts cover all readers' }),
+  totalsOf: pathList('Also count the readers of these namespaces'),
 });
 export type ReadersQuery = z.infer<typeof ReadersQuery>;
 

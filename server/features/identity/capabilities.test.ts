@@ -10,7 +10,14 @@ test('the capabilities that 0.7.0 lacks are reported only once no node can retur
     apis.cluster.raiseLevel(level);
     const has = level === QUEUE_LEVEL;
     expect((await api.get('/api/v1/session')).json).toMatchObject({
-      capabilities: { hasChangeRecords: true, hasRolloutQueue: has, hasRejections: has, hasAllRulesInForce: has, hasMetricWindows: has },
+      capabilities: {
+        hasChangeRecords: true,
+        hasRolloutQueue: has,
+        hasRejections: has,
+        hasAllRulesInForce: has,
+        hasReaderTotals: has,
+        hasMetricWindows: has,
+      },
     });
   }
 });

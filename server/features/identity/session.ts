@@ -61,6 +61,7 @@ export function whoAmI(services: Services, principal: Principal): Session {
       // These store nothing, but only the level proves that no node of 0.7.0 gets the next request.
       hasRejections: level >= QUEUE_LEVEL,
       hasAllRulesInForce: level >= QUEUE_LEVEL,
+      hasReaderTotals: level >= QUEUE_LEVEL,
       hasMetricWindows: level >= QUEUE_LEVEL,
     },
   };

@@ -36,14 +36,15 @@ export interface ReadersInput {
   readonly since?: string | undefined;
   /** Words that the names of the listed readers contain. */
   readonly search?: string | undefined;
+  /** Namespaces whose readers are only counted. */
+  readonly totalsOf?: readonly string[] | undefined;
   /** Finds the instances that do not run the current values. */
   readonly restarts?: ((namespace: string) => Promise<Pick<Restarts, 'instances'>>) | undefined;
 }
 
 export async function listReaders(services: Services, readers: Subscribers, call: Call, input: ReadersInput): Promise<ReaderList> {
   const { namespace, key } = input;
-  if (namespace === null) requireRight(call.principal, 'read');
-  else checkNames(call, namespace, key);
+  checkInput(call, input);
   // A caller's request that is relayed always has a maximum wait, and `fetchFromNode` sends none. That holds for every release.
   const isPeerRequest = call.relayed && call.consistency.maxWaitMs === null;
   const otherNodes = isPeerRequest ? [] : services.engine.members().filter(({ node }) => node !== services.engine.nodeId);
@@ -84,7 +85,25 @@ export async function listReaders(services: Services, readers: Subscribers, call
     missing: responses.filter(({ list }) => list === null).map(({ node }) => node),
     revision: [readers.revision, ...responses.map(({ list }) => list?.revision ?? '')].join(),
     changed: input.since === undefined ? undefined : changedPaths(readers, call, input.since, responses),
+    totals: input.totalsOf && totals(readers, input.totalsOf, responses, isPeerRequest),
   };
+}
+
+/** A reader that several nodes know counts once, so the nodes send each other names. */
+function totals(
+  readers: Subscribers,
+  namespaces: readonly string[],
+  responses: readonly { readonly list: ReaderList | null }[],
+  isPeerRequest: boolean,
+): ReaderList['totals'] {
+  const remote = responses.flatMap(({ list }) => list?.totals ?? []);
+  return [...new Set(namespaces)].flatMap((namespace) => {
+    const names = new Set([
+      ...readers.followersOf(namespace).map(({ name }) => name),
+      ...remote.flatMap((total) => (total.namespace === namespace ? (total.names ?? []) : [])),
+    ]);
+    return names.size === 0 ? [] : [{ namespace, count: names.size, names: isPeerRequest ? [...names] : undefined }];
+  });
 }
 
 /** Merges what has changed on each node; undefined if one does not know, or if other nodes respond than before. */
@@ -100,6 +119,12 @@ function changedPaths(
   return parts.every((part) => part !== undefined) ? [...new Set(parts.flat())] : undefined;
 }
 
+function checkInput(call: Call, { namespace, key, totalsOf = [] }: ReadersInput): void {
+  for (const counted of totalsOf) requireNamespace(call.principal, 'read', counted);
+  if (namespace === null) requireRight(call.principal, 'read');
+  else checkNames(call, namespace, key);
+}
+
 function checkNames(call: Call, namespace: string, key: string | null): void {
   const errors = [
     { parameter: 'namespace', detail: namespaceError(namespace) },
@@ -113,11 +138,13 @@ async function fetchFromNode(
   services: Services,
   call: Call,
   node: string,
-  { namespace, key, since }: ReadersInput,
+  { namespace, key, since, totalsOf }: ReadersInput,
 ): Promise<ReaderList | null> {
   const query = new URLSearchParams({ ...(namespace === null ? {} : { namespace }), ...(key === null ? {} : { key }) });
   // Nodes up to 0.6.0 refuse the parameter.
   if (since !== undefined && services.engine.view(CLUSTER_GROUP).level >= CHANGES_LEVEL) query.set('since', since);
+  // Nodes up to 0.7.0 refuse this one, and are then named as missing.
+  if (totalsOf !== undefined) query.set('totalsOf', totalsOf.join());
   const url = `/api/v1/readers?${query.toString()}`;
   const headers = { accept: 'application/json', 'x-request-id': call.requestId };
   const request = { method: 'GET', url, headers, body: null, principal: encodePrincipal(call.principal) };

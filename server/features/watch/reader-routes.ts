@@ -66,6 +66,7 @@ export const readerRoutes = [
           namespace: query.namespace ?? null,
           key: query.key ?? null,
           since: query.since,
+          totalsOf: query.totalsOf,
           restarts: async (namespace) => api.services.restarts.gather({ namespace, scope: null }),
         }),
       );
