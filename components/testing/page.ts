@@ -3,6 +3,7 @@ import { setTimeout } from 'node:timers/promises';
 import { type ByRoleMatcher, queryAllByLabelText, queryAllByRole } from '@testing-library/dom';
 import { userEvent } from '@testing-library/user-event';
 import { expect, vi } from 'vitest';
+import { reactIdle } from './react-idle.ts';
 
 /** A whole accessible name or label, or a pattern for it. */
 type Name = string | RegExp;
@@ -81,6 +82,7 @@ export function row(text: string, within: Part = reachable): () => HTMLElement {
  */
 export async function eventually<T>(check: () => T | Promise<T>): Promise<T> {
   for (let waitedMs = 0, pauseMs = 5; ; waitedMs += pauseMs, pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX)) {
+    await reactIdle();
     try {
       return await check();
     } catch (error) {

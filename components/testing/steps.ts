@@ -20,6 +20,7 @@ import {
   user,
   type Part,
 } from './page.ts';
+import { reactIdle } from './react-idle.ts';
 
 /** The first element that matches a selector. */
 export function first(selector: string, within: Part = () => document.body): () => HTMLElement {
@@ -41,7 +42,8 @@ export const cell = (name: string): (() => HTMLElement) => the('button', new Reg
 export const way = (name: 'Gradually' | 'All at once'): (() => HTMLElement) => the('radio', new RegExp(`^${name}`));
 
 /** Waits for a matcher of elements, as in `await expectOf(way('Gradually')).toBeChecked()`. */
-export const expectOf = (part: () => HTMLElement): ReturnType<typeof expect.poll<HTMLElement>> => expect.poll(part);
+export const expectOf = (part: () => HTMLElement): ReturnType<typeof expect.poll<HTMLElement>> =>
+  expect.poll(async () => reactIdle().then(part));
 
 /** Replaces the text of the code editor, once that is loaded. */
 export async function replaceCode(text: string, within: Part = main): Promise<void> {
