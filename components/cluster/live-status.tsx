@@ -53,7 +53,7 @@ export function StatusButton(): ReactElement {
   const status = useKnownStatus();
   const { mode, node } = useConsole().choice;
   const verdict = status?.cluster.verdict ?? null;
-  const isLost = status !== live.status || live.connection === 'lost';
+  const isLost = isSilent(live, useNow(1000));
   const title = verdict === null ? (isLost ? 'Connection lost' : 'Connecting') : VERDICT_LABELS[verdict];
   return (
     <section aria-label="Cluster status" className="flex items-center">

@@ -90,7 +90,7 @@ export function LiveProvider({
   const queries = useQueryClient();
   const [stream] = useState(() => {
     const refresher = refresherOf(queries);
-    return new LiveStream(api.client, `confman-events-${clusterId}`, first, renderedAt, {
+    return new LiveStream(api.client, `confman-stream-${clusterId}`, first, renderedAt, {
       onStart: (token) => {
         void catchUp(queries, token);
         refresher.reportStart(token);
@@ -102,7 +102,7 @@ export function LiveProvider({
   useLiveSession(stream);
   useEffect(() => {
     const controller = new AbortController();
-    void stream.run(controller.signal, draftOwner);
+    stream.run(controller.signal, draftOwner);
     return () => controller.abort();
   }, [stream, draftOwner]);
 

@@ -3,18 +3,22 @@ import type { ConsoleEvent } from '../../../lib/client/console-events.ts';
 import type { CoreClient } from '../../../lib/client/core-client.ts';
 import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
 import type { AccessEvent } from '../../../lib/contract/schemas/access.ts';
-import { runInElectedTab } from './tab-election.ts';
+import { SILENT_MS } from './staleness.ts';
+import { TICK_MS, type TabElection } from './tab-election.ts';
+import { joinElection } from './tab-turn.ts';
 
 /** Pause before a refused stream is requested again. */
 const RETRY_MS = 5_000;
 const TOPICS = ['cluster', 'changes', 'audit', 'moves', 'readers', 'requests'] as const;
 
-/** Messages between the tabs: the events of the shared stream, and the request of a new tab for the current state. */
+/** Messages between the tabs: the events of the shared stream, and the request of a tab for the current state. */
 export type LiveMessage =
-  | { readonly type: 'hello'; readonly actor?: string }
+  | { readonly type: 'hello'; readonly actor: string | null }
   | ({ readonly type: 'connection' } & Pick<LiveState, 'connection' | 'partial'>)
   /** Every change after this state is reported. A new connection does not report those since the previous one. */
   | { readonly type: 'from'; readonly token: string; readonly isNewConnection?: boolean }
+  /** The last status again, for tabs that have none from the stream. */
+  | { readonly type: 'status'; readonly status: ClusterStatus }
   | { readonly type: 'event'; readonly event: string; readonly data: unknown };
 
 export interface LiveState {
@@ -24,6 +28,10 @@ export interface LiveState {
   readonly status: ClusterStatus | null;
   /** Time when the status arrived; null if there is none. */
   readonly statusAtMs: number | null;
+  /** Time of the last status on the stream, or else when this tab began to listen; null before that. It is always of the browser's clock. */
+  readonly heardAtMs: number | null;
+  /** Whether the status is overdue although the tab that holds the stream responds. */
+  readonly isNodeSilent: boolean;
   /** Lag of the replicas in the last minutes. */
   readonly samples: readonly Sample[];
 }
@@ -39,7 +47,7 @@ export type LiveListener = (event: string, data: unknown) => void;
 
 /**
  * The event stream of this browser. Browsers allow only six connections per host, so one tab holds the connection and passes the events to
- * the others. When it is closed, another tab takes over.
+ * the others. When it is closed or suspended, another tab takes over. Listeners get the event `resumed` after each gap.
  */
 export class LiveStream {
   #state: LiveState;
@@ -48,8 +56,12 @@ export class LiveStream {
   readonly #client: CoreClient;
   readonly #name: string;
   readonly #hooks: LiveHooks;
-  #channel: BroadcastChannel | null = null;
-  #ownsStream = false;
+  #election: TabElection<LiveMessage> | null = null;
+  /** Whether events may have been lost since the connection was last reported as live. */
+  #mayHaveMissed = false;
+  #ticksWithoutStatus = 0;
+  /** Whether a status has arrived on the stream. */
+  #hasStatus = false;
   /** Whether the stream has reported the state from which it contains all changes. */
   #isComplete = false;
   /** State up to which the stream has reported all changes; null before it has begun. */
@@ -69,6 +81,8 @@ export class LiveStream {
       partial: false,
       status: initial,
       statusAtMs: initial === null ? null : nowMs,
+      heardAtMs: null,
+      isNodeSilent: false,
       samples: initial === null ? [] : [sampleOf(initial, nowMs)],
     };
   }
@@ -87,25 +101,43 @@ export class LiveStream {
   readonly state = (): LiveState => this.#state;
 
   /** Receives events until the signal aborts. @param actor id of the user for whom the page was rendered */
-  async run(signal: AbortSignal, actor: string): Promise<void> {
-    if (typeof BroadcastChannel !== 'undefined') {
-      const channel = new BroadcastChannel(this.#name);
-      this.#channel = channel;
-      channel.addEventListener('message', ({ data }: MessageEvent<LiveMessage>) => this.#receive(data));
-      channel.postMessage({ type: 'hello', actor } satisfies LiveMessage);
-      signal.addEventListener('abort', () => channel.close(), { once: true });
-    }
-    await runInElectedTab(this.#name, signal, (turn) => this.#readStream(turn));
+  run(signal: AbortSignal, actor: string): void {
+    let turn = new AbortController();
+    signal.addEventListener('abort', () => turn.abort(), { once: true });
+    this.#set({ ...this.#state, heardAtMs: Date.now() });
+    const election = joinElection<LiveMessage>(this.#name, signal, {
+      onTurn: (isHolder) => {
+        turn.abort();
+        turn = new AbortController();
+        if (isHolder) void this.#readStream(turn.signal);
+      },
+      onContact: (mayHaveMissed) => {
+        this.#mayHaveMissed ||= mayHaveMissed;
+        this.#ticksWithoutStatus = 0;
+        if (!election.isHolder) election.ask({ type: 'hello', actor: mayHaveMissed ? null : actor });
+      },
+      onMessage: (message) => this.#receive(message),
+      onTick: (isHolderResponsive) => {
+        this.#ticksWithoutStatus += 1;
+        const isNodeSilent = isHolderResponsive && this.#ticksWithoutStatus >= SILENT_MS / TICK_MS;
+        if (isNodeSilent !== this.#state.isNodeSilent) this.#set({ ...this.#state, isNodeSilent });
+      },
+    });
+    this.#election = election;
   }
 
   async #readStream(signal: AbortSignal): Promise<void> {
-    this.#ownsStream = true;
+    [this.#access, this.#reportedUpTo, this.#hasStatus] = [null, null, false];
+    if (this.#state.connection === 'live') this.#broadcast({ type: 'connection', connection: 'connecting', partial: false });
     while (!signal.aborted) {
       const connection = new AbortController();
       this.#reconnect = () => connection.abort();
       signal.addEventListener('abort', this.#reconnect, { signal: connection.signal });
       try {
-        for await (const event of this.#client.events({ topics: TOPICS, signal: connection.signal })) this.#onEvent(event);
+        for await (const event of this.#client.events({ topics: TOPICS, signal: connection.signal })) {
+          if (connection.signal.aborted) break;
+          this.#onEvent(event);
+        }
       } catch {
         if (connection.signal.aborted) continue;
         // The stream was refused, for example because the session has ended. The page tries again, because the user may sign in again
@@ -116,7 +148,6 @@ export class LiveStream {
         connection.abort();
       }
     }
-    this.#ownsStream = false;
   }
 
   #onEvent(event: ConsoleEvent): void {
@@ -145,37 +176,39 @@ export class LiveStream {
 
   /** Handles a message in this tab, and sends it to the others. */
   #broadcast(message: LiveMessage): void {
-    this.#channel?.postMessage(message);
-    this.#receive(message);
+    this.#election?.publish(message);
+  }
+
+  /** Repeats the current state for a tab that is new, or has missed messages. */
+  #welcome(actor: string | null): void {
+    // Somebody else has signed in, and the stream has only what its own user may see.
+    if (actor !== null && this.#access !== null && this.#access.session.actor.id !== actor) return this.#reconnect();
+    const { connection, partial, status } = this.#state;
+    this.#broadcast({ type: 'connection', connection, partial });
+    if (this.#access !== null && connection === 'live') this.#broadcast({ type: 'event', event: 'access', data: this.#access });
+    // An old status would look new to the receiver.
+    if (status !== null && this.#hasStatus && this.#ticksWithoutStatus <= 1) this.#broadcast({ type: 'status', status });
+    if (this.#reportedUpTo !== null) this.#broadcast({ type: 'from', token: this.#reportedUpTo });
   }
 
   #receive(message: LiveMessage): void {
     switch (message.type) {
       case 'hello':
-        if (!this.#ownsStream) return;
-        if (this.#access !== null) {
-          // Somebody else has signed in, and the stream has only what its own user may see.
-          if (this.#access.session.actor.id !== (message.actor ?? this.#access.session.actor.id)) return this.#reconnect();
-          this.#channel?.postMessage({ type: 'event', event: 'access', data: this.#access } satisfies LiveMessage);
-        }
-        this.#channel?.postMessage({
-          type: 'connection',
-          connection: this.#state.connection,
-          partial: this.#state.partial,
-        } satisfies LiveMessage);
-        if (this.#state.status !== null)
-          this.#channel?.postMessage({ type: 'event', event: 'cluster', data: this.#state.status } satisfies LiveMessage);
-        if (this.#reportedUpTo !== null) this.#channel?.postMessage({ type: 'from', token: this.#reportedUpTo } satisfies LiveMessage);
-        return;
+        return this.#welcome(message.actor);
+      case 'status':
+        return this.#hasStatus ? undefined : this.#setStatus(message.status);
       case 'from':
         if (this.#hasStarted && message.isNewConnection !== true) return;
         this.#hasStarted = true;
         this.#hooks.onStart(message.token);
         return;
       case 'connection': {
-        const recovered = this.#state.connection === 'lost' && message.connection === 'live';
+        const hasResumed = this.#mayHaveMissed && message.connection === 'live';
+        this.#mayHaveMissed = !hasResumed && (this.#mayHaveMissed || message.connection === 'lost');
         this.#set({ ...this.#state, connection: message.connection, partial: message.partial });
-        if (recovered) this.#hooks.onGap();
+        if (!hasResumed) return;
+        this.#hooks.onGap();
+        for (const listener of this.#eventListeners) listener('resumed', null);
         return;
       }
       case 'event':
@@ -188,7 +221,9 @@ export class LiveStream {
 
   #setStatus(status: ClusterStatus): void {
     const nowMs = Date.now();
-    this.#set({ ...this.#state, status, statusAtMs: nowMs, samples: withSample(this.#state.samples, sampleOf(status, nowMs)) });
+    [this.#hasStatus, this.#ticksWithoutStatus] = [true, 0];
+    const samples = withSample(this.#state.samples, sampleOf(status, nowMs));
+    this.#set({ ...this.#state, status, statusAtMs: nowMs, heardAtMs: nowMs, isNodeSilent: false, samples });
   }
 
   #set(state: LiveState): void {

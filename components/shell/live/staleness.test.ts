@@ -6,7 +6,7 @@ import { stalenessOf } from './staleness.ts';
 function liveState(lagMs: number, ...reasons: readonly Omit<Reason, 'text' | 'help'>[]): Parameters<typeof stalenessOf>[0] {
   const status = statusOf({ commit: 9, leader: 'n2', replicas: [{ node: 'n1', last: 9, applied: 8, lagMs }] });
   const cluster = { ...status.cluster, reasons: reasons.map((reason) => ({ ...reason, text: '', help: '' })) };
-  return { status: { ...status, cluster }, connection: 'live', statusAtMs: 1000 };
+  return { status: { ...status, cluster }, connection: 'live', statusAtMs: 1000, heardAtMs: 1000, isNodeSilent: false };
 }
 
 test('a node is current while it applies a write, and while another node or group has a problem', () => {
@@ -17,7 +17,18 @@ test('a node is current while it applies a write, and while another node or grou
 
 test('names the cause, with an age that grows between two statuses', () => {
   expect(stalenessOf(liveState(4000), 1500)).toEqual({ node: 'n1', cause: 'is behind', ageMs: 4500 });
-  expect(stalenessOf(liveState(0), 7000)).toMatchObject({ cause: 'does not respond', ageMs: 6000 });
+  expect(stalenessOf({ ...liveState(0), isNodeSilent: true }, 7000)).toMatchObject({ cause: 'does not respond', ageMs: 6000 });
   expect(stalenessOf(liveState(0, { code: 'store-unreachable', node: 'n1', group: 'default' }), 1500)?.cause).toBe('is cut off');
   expect(stalenessOf(liveState(0, { code: 'no-leader', group: 'far' }), 1500, ['default', 'far'])?.cause).toBe('has no leader');
+});
+
+test('a page without a status warns, also while it is connecting, and does not blame the node without a reason', () => {
+  const connecting = { ...liveState(0), connection: 'connecting' } as const;
+  expect(stalenessOf(connecting, 6000)).toBeNull();
+  for (const live of [liveState(0), connecting, { ...connecting, status: null }])
+    expect(stalenessOf(live, 6001)).toMatchObject({ node: 'This tab', cause: 'gets no live updates' });
+});
+
+test("the server's clock does not make a page warn", () => {
+  expect(stalenessOf({ ...liveState(0), connection: 'connecting', heardAtMs: 60_000 }, 61_000)).toBeNull();
 });

@@ -1,22 +1,23 @@
 import type { LiveState } from './live-stream.ts';
 
-/** Time without a status after which a node counts as frozen. It sends one every second. */
-const SILENT_MS = 5000;
+/** Time without a status after which a page warns. A node sends one every second. */
+export const SILENT_MS = 5000;
 /** Time after which a node that is behind counts as stale, even if it makes progress. */
 const BEHIND_MS = 2000;
 
 export interface Staleness {
+  /** The id of the node, or "This tab" while nothing says that the node is the cause. */
   readonly node: string;
-  readonly cause: 'does not respond' | 'is cut off' | 'has no leader' | 'is behind';
+  readonly cause: 'gets no live updates' | 'does not respond' | 'is cut off' | 'has no leader' | 'is behind';
   /** Time since the node was known to be current; null if it does not know, like a former leader. */
   readonly ageMs: number | null;
 }
 
-type Contact = Pick<LiveState, 'connection' | 'statusAtMs'>;
+type Contact = Pick<LiveState, 'connection' | 'heardAtMs'>;
 
-/** Whether the connection is lost, or the latest status is too old to rely on. */
-export function isSilent({ connection, statusAtMs }: Contact, nowMs: number): boolean {
-  return connection === 'lost' || (connection === 'live' && nowMs - (statusAtMs ?? nowMs) > SILENT_MS);
+/** Whether the connection is lost, or a status is overdue. */
+export function isSilent({ connection, heardAtMs }: Contact, nowMs: number): boolean {
+  return connection === 'lost' || nowMs - (heardAtMs ?? nowMs) > SILENT_MS;
 }
 
 /**
@@ -24,8 +25,14 @@ export function isSilent({ connection, statusAtMs }: Contact, nowMs: number): bo
  *
  * @param shownGroups groups that matter; by default all
  */
-export function stalenessOf(live: Contact & Pick<LiveState, 'status'>, nowMs: number, shownGroups?: readonly string[]): Staleness | null {
-  if (live.status === null) return null;
+export function stalenessOf(
+  live: Contact & Pick<LiveState, 'status' | 'statusAtMs' | 'isNodeSilent'>,
+  nowMs: number,
+  shownGroups?: readonly string[],
+): Staleness | null {
+  const ofTab = { node: 'This tab', cause: 'gets no live updates' } as const;
+  if (live.status === null) return isSilent(live, nowMs) ? { ...ofTab, ageMs: null } : null;
+  const isTabSilent = isSilent(live, nowMs) && live.connection !== 'lost' && !live.isNodeSilent;
   const { node, groups, cluster } = live.status;
   const isRelevant = (group: string | undefined): boolean => group === undefined || (shownGroups?.includes(group) ?? true);
   const nodeReplicas = groups.filter(({ id }) => isRelevant(id)).flatMap(({ members }) => members.filter((member) => member.node === node));
@@ -44,8 +51,7 @@ export function stalenessOf(live: Contact & Pick<LiveState, 'status'>, nowMs: nu
   const ageMs = behindMs + Math.max(0, nowMs - (live.statusAtMs ?? nowMs));
   return (
     cause && {
-      node,
-      cause,
+      ...(isTabSilent ? ofTab : { node, cause }),
       ageMs: nodeReplicas.length === 0 || nodeReplicas.some(({ lastContactMs }) => lastContactMs === null) ? null : ageMs,
     }
   );

@@ -1,85 +1,61 @@
-type Message = { readonly type: 'ask' | 'held' | 'left'; readonly id: string };
+/** Runs the election of `tab-election.ts` with the browser's channels, timers and locks. */
+import { type ElectionListener, type Envelope, TICK_MS, TabElection } from './tab-election.ts';
+
+/** Without locks, the time after which a new tab assumes that it is the only one. */
+const RESPONSE_MS = 250;
 
 /**
- * Decides by messages between the tabs which one holds the turn. A tab that hears no other takes it. If two take it at once, the one with
- * the lower id keeps it.
+ * Takes part in an election until the signal aborts.
+ *
+ * The holder also has a lock, which tells the next tab at once that there is no holder. Pages that were loaded without HTTPS from another
+ * machine have no locks.
+ *
+ * @param name name of the election, which is the same in all tabs
  */
-export class Turn {
-  readonly #id = Math.random().toString(36).slice(2);
-  readonly #channel: BroadcastChannel;
-  readonly #signal: AbortSignal;
-  readonly #responseMs: number;
-  readonly #checkMs: number;
-  #workController: AbortController | null = null;
-  /** Whether another tab holds the turn, or has priority. */
-  #isTurnTaken = false;
-  #wake = (): void => undefined;
+export function joinElection<Message>(name: string, signal: AbortSignal, listener: ElectionListener<Message>): TabElection<Message> {
+  const locks = globalThis.navigator?.locks as LockManager | undefined;
+  const channel = new BroadcastChannel(name);
+  const send = (envelope: Envelope<Message>): void => (signal.aborted ? undefined : channel.postMessage(envelope));
+  let lock = { release: new AbortController(), isGranted: false };
 
-  constructor(channel: BroadcastChannel, signal: AbortSignal, responseMs: number, checkMs: number) {
-    this.#channel = channel;
-    this.#signal = signal;
-    this.#responseMs = responseMs;
-    this.#checkMs = checkMs;
-  }
+  const onTurn = (isHolder: boolean): void => {
+    if (!isHolder || !lock.isGranted) requestLock(isHolder);
+    listener.onTurn(isHolder);
+  };
+  const election = new TabElection({ tab: Math.random().toString(36).slice(2), nowMs: Date.now, send }, { ...listener, onTurn });
 
-  async run(work: (signal: AbortSignal) => Promise<void>): Promise<void> {
-    const onMessage = ({ data }: MessageEvent<Message>): void => this.#receive(data);
-    const onAbort = (): void => {
-      this.#workController?.abort();
-      this.#wake();
+  /** @param steal whether to take the lock from a silent holder, instead of waiting for it */
+  function requestLock(steal: boolean): void {
+    lock.release.abort();
+    const own = { release: new AbortController(), isGranted: false };
+    lock = own;
+    const { signal: released } = own.release;
+    const hold = async (): Promise<void> => {
+      if (released.aborted) return;
+      own.isGranted = true;
+      election.takeOver();
+      await new Promise((resolve) => {
+        released.addEventListener('abort', resolve, { once: true });
+      });
     };
-    this.#channel.addEventListener('message', onMessage);
-    this.#signal.addEventListener('abort', onAbort, { once: true });
-    try {
-      while (!this.#signal.aborted) {
-        this.#isTurnTaken = false;
-        this.#broadcast('ask');
-        await this.#sleep(this.#responseMs);
-        if (this.#signal.aborted) break;
-        if (this.#isTurnTaken) {
-          await this.#sleep(this.#checkMs);
-          continue;
-        }
-        this.#workController = new AbortController();
-        this.#broadcast('held');
-        await work(this.#workController.signal);
-        this.#workController = null;
-        this.#broadcast('left');
-      }
-    } finally {
-      this.#channel.removeEventListener('message', onMessage);
-      this.#channel.close();
-    }
+    // The request fails when it is aborted or the lock is stolen.
+    locks?.request(name, steal ? { steal } : { signal: released }, hold).catch(() => undefined);
   }
 
-  #broadcast(type: Message['type']): void {
-    this.#channel.postMessage({ type, id: this.#id } satisfies Message);
-  }
-
-  #receive({ type, id }: Message): void {
-    switch (type) {
-      case 'ask':
-        if (this.#workController !== null) this.#broadcast('held');
-        else if (id < this.#id) this.#isTurnTaken = true;
-        return;
-      case 'held':
-        if (this.#workController === null) this.#isTurnTaken = true;
-        else if (id < this.#id) this.#workController.abort();
-        else this.#broadcast('held');
-        return;
-      case 'left':
-        this.#wake();
-    }
-  }
-
-  /** Resolves after some time, or when another tab gives up the turn, or when the signal aborts. */
-  #sleep(ms: number): Promise<void> {
-    return new Promise((resolve) => {
-      const timer = setTimeout(resolve, ms);
-      this.#wake = () => {
-        clearTimeout(timer);
-        resolve();
-      };
-    });
-  }
+  const leave = (): void => (locks === undefined && election.isHolder ? send({ type: 'left' }) : undefined);
+  channel.addEventListener('message', ({ data }: MessageEvent<Envelope<Message>>) => election.receive(data));
+  globalThis.addEventListener?.('pagehide', leave);
+  const ticker = setInterval(() => election.tick(), TICK_MS);
+  const start = setTimeout(() => (locks !== undefined || election.hasHeardHolder ? undefined : election.takeOver()), RESPONSE_MS);
+  signal.addEventListener('abort', () => {
+    clearInterval(ticker);
+    clearTimeout(start);
+    globalThis.removeEventListener?.('pagehide', leave);
+    channel.close();
+    lock.release.abort();
+  });
+  election.ask();
+  // The caller needs the election before its listener is called.
+  queueMicrotask(() => (signal.aborted ? undefined : requestLock(false)));
+  return election;
 }

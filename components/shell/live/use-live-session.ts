@@ -32,29 +32,21 @@ export function useLiveSession(stream: LiveStream): void {
 
   useEffect(() => {
     let read = new AbortController();
-    let { connection } = stream.state();
     const unlisten = stream.listen((event, data) => {
-      if (event !== 'access') return;
+      if (event !== 'access' && event !== 'resumed') return;
       read.abort();
-      adopt((data as AccessEvent).session);
-    });
-    // Nodes up to 0.7.0 send no such event, but they end the stream when a permission is lost.
-    const unsubscribe = stream.subscribe(() => {
-      const wasLost = connection === 'lost';
-      ({ connection } = stream.state());
-      if (!wasLost || connection !== 'live') return;
-      read.abort();
+      if (event === 'access') return adopt((data as AccessEvent).session);
+      // Nodes up to 0.7.0 send no sessions, but they end the stream when a permission is lost.
       read = new AbortController();
       const { signal } = read;
       exchangeOf(api.client)
         .call<Session>({ kind: 'read', method: 'GET', path: '/api/v1/session', options: { session: false, signal }, expects: 'role' })
-        .then(({ data }) => signal.aborted || adopt(data))
+        .then((response) => signal.aborted || adopt(response.data))
         .catch(() => undefined);
     });
     return () => {
       read.abort();
       unlisten();
-      unsubscribe();
     };
   }, [stream, api.client]);
 }

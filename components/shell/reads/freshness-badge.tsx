@@ -45,6 +45,9 @@ function useStalenessOf({ replicas }: ShownMeta): Staleness | null {
   return useIsSynced() && bypassedNode !== null && replicas.every(({ node }) => node !== bypassedNode) ? null : staleness;
 }
 
+const lacksStatus = (staleness: Staleness | null): boolean =>
+  staleness?.cause === 'does not respond' || staleness?.cause === 'gets no live updates';
+
 function currentRole(replica: ReplicaReport, status: ClusterStatus | null): string {
   return (status?.groups.find(({ id }) => id === replica.group)?.members.find(({ node }) => node === replica.node) ?? replica).role;
 }
@@ -72,7 +75,7 @@ export function FreshnessBadge({ read, own = null }: { readonly read: ShownMeta;
   const lags = replicas.flatMap(({ node, lag }) => (lagOf(node) === undefined ? lag : lagOf(node)) ?? []);
   const isAddedLocally = own?.included === false && read.withOwnWrites === true;
   const isIncluded = own?.included === true || isAddedLocally;
-  const lag = lags.length < replicas.length || staleness?.cause === 'does not respond' ? null : Math.max(...lags);
+  const lag = lags.length < replicas.length || lacksStatus(staleness) ? null : Math.max(...lags);
   return (
     <OnDemand
       kind="dialog"
