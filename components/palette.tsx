@@ -41,6 +41,7 @@ import { environmentsOf, serviceOf } from '../lib/contract/stages.ts';
 import { CLUSTER_TABS, morePages } from './shell/navigation/more-pages.ts';
 import { lazyPart } from './ui/lazy-part.ts';
 import { useMatchingNamespaces, useNamesAt } from './shell/queries/use-namespace-names.ts';
+import { useOutOfDateSince } from './shell/reads/out-of-date-bar.tsx';
 
 const NewKey = lazyPart(async () => (await import('./entries/actions/new-key-dialog.tsx')).NewKey);
 
@@ -75,6 +76,7 @@ export function Palette({ query, onQuery, addingTo, onNewKey, onClose }: Palette
   const policyOf = usePolicyOf((valueMatches.data?.pages[0]?.data.items ?? []).map(({ namespace }) => namespace));
   const actions = useActions(onNewKey);
   const pages = usePages();
+  const isOutOfDate = useOutOfDateSince() !== null;
   if (addingTo !== null)
     return (
       <SecretsProvider>
@@ -120,7 +122,7 @@ export function Palette({ query, onQuery, addingTo, onNewKey, onClose }: Palette
       })),
     },
     {
-      label: 'Found in values',
+      label: isOutOfDate ? 'Found in values, may be out of date' : 'Found in values',
       items: values
         .filter((entry) => !entries.some(({ namespace, key }) => namespace === entry.namespace && key === entry.key))
         .map(({ namespace, key, value = '' }) => ({

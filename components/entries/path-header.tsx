@@ -18,6 +18,7 @@ import { useActionDialog } from './actions/use-action-dialog.tsx';
 import { cx } from '../ui/cx.ts';
 import { Menu } from '../ui/menu.tsx';
 import { OnDemand } from '../ui/on-demand.tsx';
+import { DeletedNotice, useDeletion } from './deleted-namespace.tsx';
 
 const loadMenu = () => import('./path-menu-popup.tsx');
 
@@ -50,6 +51,8 @@ export function PathHeader(props: PathHeaderProps): ReactElement {
   // A service has no record of its own, so its last environment describes it.
   const main = namespaces.at(-1);
   const about = useQuery({ ...namespaceQuery(api, main ?? path), enabled: main !== undefined }).data?.data;
+  // Settings take a deleted namespace for a service without environments.
+  const deletion = useDeletion(path, props.current === 'Settings' ? path : environments === undefined ? serviceOf(path) : null);
   const [open, dialog] = useActionDialog(path);
   const partners = defaultPromotion(main ?? path, useNamesAt(main === undefined ? null : serviceOf(main)) ?? []);
   const isFolder = main === undefined && props.isLoading !== true;
@@ -57,58 +60,61 @@ export function PathHeader(props: PathHeaderProps): ReactElement {
   const summary = [about?.description, about?.owner && `Owner: ${about.owner}`].filter(Boolean).join(' · ');
   const hasMenu = environments === undefined || may('admin', path) || environments.some((one) => may('editor', one));
   return (
-    <div className="shrink-0 border-b px-4 pt-3">
-      <div className="flex items-start gap-2">
-        <div className="flex min-h-8 min-w-0 flex-1 flex-wrap items-center gap-x-3">
-          <h1 className="min-w-0 text-lg font-semibold break-words max-sm:basis-full">
-            {parent === '' ? null : (
-              <>
-                <Link href={paths.service(parent)} className="font-normal text-ink-soft hover:text-accent hover:underline">
-                  {parent}
-                </Link>
-                /
-              </>
-            )}
-            {leafOf(path)}
-          </h1>
-          <EnvironmentBadge namespace={path} />
-          <p className="h-5 min-w-0 flex-1 truncate text-sm text-ink-soft" title={summary}>
-            {summary}
-          </p>
-        </div>
-        {main === undefined ? null : (
-          <>
-            <Button onClick={() => open({ kind: 'connect', environments: namespaces })}>
-              <Plug aria-hidden />
-              <span className="max-lg:sr-only">Connect</span>
-            </Button>
-            <Link href={paths.compare(partners?.from ?? main, partners?.to)} className={buttonStyle()}>
-              <GitCompareArrows aria-hidden />
-              <span className="max-lg:sr-only">Compare</span>
-            </Link>
-          </>
-        )}
-        {isFolder && props.current === 'Keys' && may('admin', path) ? (
-          <Button variant="primary" onClick={() => open({ kind: 'new-service' })}>
-            New service
-          </Button>
-        ) : null}
-        {hasMenu ? (
-          <OnDemand
-            kind="menu"
-            load={loadMenu}
-            popup={{ path, environments, about, open }}
-            trigger={
-              <Button size="icon" aria-label="More actions" title="More actions">
-                <Ellipsis aria-hidden />
+    <>
+      <div className="shrink-0 border-b px-4 pt-3">
+        <div className="flex items-start gap-2">
+          <div className="flex min-h-8 min-w-0 flex-1 flex-wrap items-center gap-x-3">
+            <h1 className="min-w-0 text-lg font-semibold break-words max-sm:basis-full">
+              {parent === '' ? null : (
+                <>
+                  <Link href={paths.service(parent)} className="font-normal text-ink-soft hover:text-accent hover:underline">
+                    {parent}
+                  </Link>
+                  /
+                </>
+              )}
+              {leafOf(path)}
+            </h1>
+            <EnvironmentBadge namespace={path} />
+            <p className="h-5 min-w-0 flex-1 truncate text-sm text-ink-soft" title={summary}>
+              {summary}
+            </p>
+          </div>
+          {main === undefined ? null : (
+            <>
+              <Button onClick={() => open({ kind: 'connect', environments: namespaces })}>
+                <Plug aria-hidden />
+                <span className="max-lg:sr-only">Connect</span>
               </Button>
-            }
-          />
-        ) : null}
+              <Link href={paths.compare(partners?.from ?? main, partners?.to)} className={buttonStyle()}>
+                <GitCompareArrows aria-hidden />
+                <span className="max-lg:sr-only">Compare</span>
+              </Link>
+            </>
+          )}
+          {isFolder && props.current === 'Keys' && may('admin', path) ? (
+            <Button variant="primary" onClick={() => open({ kind: 'new-service' })}>
+              New service
+            </Button>
+          ) : null}
+          {hasMenu && deletion === null ? (
+            <OnDemand
+              kind="menu"
+              load={loadMenu}
+              popup={{ path, environments, about, open }}
+              trigger={
+                <Button size="icon" aria-label="More actions" title="More actions">
+                  <Ellipsis aria-hidden />
+                </Button>
+              }
+            />
+          ) : null}
+        </div>
+        <Tabs {...props} isFolder={isFolder} />
+        {dialog}
       </div>
-      <Tabs {...props} isFolder={isFolder} />
-      {dialog}
-    </div>
+      <DeletedNotice namespace={path} deletion={deletion} />
+    </>
   );
 }
 

@@ -48,7 +48,12 @@ export function ConfigHome({ attention, offer, Activity }: ConfigHomeProps): Rea
     () => false,
   );
   const refreshButton = (
-    <Button size="sm" className={isOutdated ? undefined : 'invisible'} onClick={() => void latest.refetch({ cancelRefetch: false })}>
+    <Button
+      size="sm"
+      data-testid={isOutdated ? 'out-of-date' : undefined}
+      className={isOutdated ? undefined : 'invisible'}
+      onClick={() => void latest.refetch({ cancelRefetch: false })}
+    >
       Show newer changes
     </Button>
   );

@@ -12,10 +12,14 @@ export interface ChangedEntry {
   readonly entry: Entry | null;
 }
 
+export function changesEntry(change: LiveChange, namespace: string, key: string): boolean {
+  return changesEntries(change, [namespace]) && (change.key ?? key) === key;
+}
+
 export function dependsOnEntry(namespace: string, key: string): Dependency {
   return dependsOnValues(
     () => [namespace],
-    (change) => changesEntries(change, [namespace]) && (change.key ?? key) === key,
+    (change) => changesEntry(change, namespace, key),
   );
 }
 

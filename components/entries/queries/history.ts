@@ -4,7 +4,7 @@ import type { DeletedList, History } from '../../../lib/contract/schemas/entries
 import { keys } from '../../shell/queries/keys.ts';
 import type { ConsoleApi } from '../../shell/queries/console-api.ts';
 import { changesEntries, dependsOnValues } from '../../shell/queries/depends-on.ts';
-import { dependsOnEntry } from './changed-entries.ts';
+import { changesEntry } from './changed-entries.ts';
 
 /** Revisions per page. There are few, because each includes its value. */
 const HISTORY_PAGE = 30;
@@ -14,7 +14,10 @@ const DELETED_PAGE = 100;
 export function historyQuery(api: ConsoleApi, namespace: string, key: string) {
   return infiniteQueryOptions({
     queryKey: keys.history(namespace, key),
-    meta: dependsOnEntry(namespace, key),
+    meta: dependsOnValues(
+      () => [namespace],
+      (change) => changesEntry(change, namespace, key) || change.action === 'retention.applied',
+    ),
     initialPageParam: undefined as string | undefined,
     queryFn: ({ pageParam, signal }): Promise<Answer<History>> =>
       api.client.config.history(namespace, key, { ...api.options(), limit: HISTORY_PAGE, cursor: pageParam, signal }).page(),
@@ -28,7 +31,7 @@ export function deletedQuery(api: ConsoleApi, namespace: string) {
     queryKey: keys.deleted(namespace),
     meta: dependsOnValues(
       () => [namespace],
-      (change) => changesEntries(change, [namespace]),
+      (change) => changesEntries(change, [namespace]) || change.action === 'retention.applied',
     ),
     initialPageParam: undefined as string | undefined,
     queryFn: ({ pageParam, signal }): Promise<Answer<DeletedList>> =>

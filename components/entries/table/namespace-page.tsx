@@ -35,6 +35,7 @@ import { KeyFilter, NewKeyButton } from './toolbar.tsx';
 import type { SelectionBarProps } from './selection-bar.tsx';
 import { useDebouncedAddress } from '../../shell/navigation/use-debounced-address.ts';
 import { ReadOnlyLock } from './read-only-lock.tsx';
+import { useDeletion } from '../deleted-namespace.tsx';
 
 const SelectionBar = optionalPart(async () => (await import('./selection-bar.tsx')).SelectionBar);
 
@@ -55,13 +56,12 @@ const NO_ENTRIES: readonly ListedEntry[] = [];
 
 export interface NamespacePageProps {
   readonly namespace: string;
-  readonly aboutFailure: FirstFailure | null;
   readonly entriesFailure: FirstFailure | null;
   readonly requestsBar: ReactNode;
 }
 
 /** Page with the entries of a namespace. */
-export function NamespacePage({ namespace, aboutFailure, entriesFailure, requestsBar }: NamespacePageProps): ReactElement {
+export function NamespacePage({ namespace, entriesFailure, requestsBar }: NamespacePageProps): ReactElement {
   const { api } = useConsole();
   const details = useQuery(namespaceQuery(api, namespace));
   const list = useInfiniteQuery(entriesQuery(api, namespace));
@@ -80,7 +80,7 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
   const entries = useMemo(() => filterKeys(allEntries), [filterKeys, allEntries]);
   const { inherits, sharedWith } = usePolicies([namespace]).get(namespace) ?? {};
   const state = readState(list, entriesFailure);
-  const isMissing = readState(details, aboutFailure).failure?.code === 'namespace-not-found';
+  const isMissing = state.failure?.code === 'namespace-not-found';
   const canWrite = useHasRole('editor', namespace);
 
   // Filtering, sorting and resolving need every key, so the whole list is loaded for them.
@@ -190,6 +190,7 @@ interface TableControlsProps {
 
 /** Right half of the bar if no entry is selected. */
 function TableControls({ summary, loading, namespace, newKey, view: { columns }, onView }: TableControlsProps): ReactElement {
+  const isDeleted = useDeletion(namespace) !== null;
   return (
     <>
       <output className="tnum text-xs text-ink-faint">
@@ -211,7 +212,7 @@ function TableControls({ summary, loading, namespace, newKey, view: { columns },
           </Button>
         }
       />
-      {useHasRole('editor', namespace) ? newKey : <ReadOnlyLock namespace={namespace} />}
+      {useHasRole('editor', namespace) ? !isDeleted && newKey : <ReadOnlyLock namespace={namespace} />}
     </>
   );
 }

@@ -36,18 +36,22 @@ export function NoEntries({ filter, canWrite, onImport, onClear }: NoEntriesProp
   );
 }
 
-export function MissingNamespace({ namespace }: { readonly namespace: string }): ReactElement {
+export function MissingNamespace({
+  namespace,
+  isDeleted,
+}: {
+  readonly namespace: string;
+  readonly isDeleted: boolean;
+}): ReactElement | null {
   const router = useRouter();
   // The server redirects a service's path too, unless its node was behind.
   const isService = (useFirstNamesBelow(namespace) ?? []).length > 0;
   useEffect(() => {
     if (isService) router.replace(paths.service(namespace));
   }, [isService, router, namespace]);
+  if (isDeleted) return null;
   return (
-    <EmptyState
-      title="Namespace not found"
-      lead={`${namespace} does not exist. It may have been deleted. Creating a key in it creates the namespace, too.`}
-    >
+    <EmptyState title="Namespace not found" lead={`${namespace} does not exist. Creating a key in it creates the namespace, too.`}>
       <Link href={paths.home} className={buttonStyle()}>
         Back to configuration
       </Link>

@@ -7,7 +7,7 @@ import { openReview } from '../review/proposal.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { ReadNotices } from '../../shell/reads/read-notices.tsx';
 import { readState } from '../../shell/reads/read-state.ts';
-import { useDraft } from '../editor/use-draft.ts';
+import { useDraft, useHasDraft } from '../editor/use-draft.ts';
 import { useHasRole } from '../../shell/permissions.ts';
 import type { StoredContent } from '../../../lib/changes/edit.ts';
 import { changedSinceText } from '../review/edit-messages.ts';
@@ -32,18 +32,27 @@ import { pluralize } from '../../ui/format.ts';
 import { PathHeader } from '../path-header.tsx';
 import { VersionLine } from '../version-line.tsx';
 import { ReadOnlyLock } from '../table/read-only-lock.tsx';
+import { useDeletion } from '../deleted-namespace.tsx';
+
+const NO_ENTRIES: readonly Entry[] = [];
+
+const draftNameOf = (clusterId: string, namespace: string): string => `confman_text_${clusterId}_${namespace}`;
 
 /** Page that edits all entries of a namespace as one text. */
 export function TextPage({ namespace }: { readonly namespace: string }): ReactElement {
-  const { api } = useConsole();
+  const { api, clusterId } = useConsole();
   const options = allEntriesQuery(api, namespace);
   const query = useQuery(options);
   const { isLoaded } = usePolicies([namespace]);
+  const isDeleted = useDeletion(namespace) !== null;
+  // A draft stays on the page, so that it can be copied or discarded.
+  const hasDraft = useHasDraft(draftNameOf(clusterId, namespace));
+  const hasText = query.data !== undefined || (isDeleted && hasDraft);
   return (
     <>
       <PathHeader path={namespace} current="Edit as text" />
-      <ReadNotices state={readState(query, null)} queryKey={options.queryKey} className="px-4 py-3" />
-      {query.data === undefined || !isLoaded ? (
+      {isDeleted ? null : <ReadNotices state={readState(query, null)} queryKey={options.queryKey} className="px-4 py-3" />}
+      {!hasText || !isLoaded ? (
         query.isError ? null : (
           <SkeletonLines lines={8} className="p-4" />
         )
@@ -55,13 +64,21 @@ export function TextPage({ namespace }: { readonly namespace: string }): ReactEl
   );
 }
 
-function TextEditor({ namespace, read }: { readonly namespace: string; readonly read: Answer<readonly Entry[]> }): ReactElement {
-  const entries = read.data;
+/** @param read undefined if the namespace was deleted */
+function TextEditor({
+  namespace,
+  read,
+}: {
+  readonly namespace: string;
+  readonly read: Answer<readonly Entry[]> | undefined;
+}): ReactElement {
+  const entries = read?.data ?? NO_ENTRIES;
   const { api, clusterId } = useConsole();
   const router = useRouter();
   const policy = useEnvironment(namespace);
   const masks = useMemo(() => masksAmong(policy, entries), [policy, entries]);
-  const canWrite = useHasRole('editor', namespace);
+  const isEditor = useHasRole('editor', namespace);
+  const canWrite = isEditor && read !== undefined;
   const ownKeys = new Set(entries.map(({ key }) => key));
   const inherited = [...useInheritedIn([namespace]).entries.values()].filter(({ key }) => !ownKeys.has(key));
   // The time of the newest entry serves as the version of the text: later entries are concurrent changes. Saves that were added to
@@ -76,7 +93,7 @@ function TextEditor({ namespace, read }: { readonly namespace: string; readonly 
     }),
     [read, entries, masks],
   );
-  const { draft, dispatch } = useDraft(`confman_text_${clusterId}_${namespace}`, base, `Text of ${namespace}`);
+  const { draft, dispatch } = useDraft(draftNameOf(clusterId, namespace), base, `Text of ${namespace}`);
   const discard = (): void => {
     dispatch({ type: 'rebased', onto: base });
     dispatch({ type: 'discarded' });
@@ -122,7 +139,7 @@ function TextEditor({ namespace, read }: { readonly namespace: string; readonly 
             Discard changes
           </Button>
         ) : null}
-        {canWrite ? null : <ReadOnlyLock namespace={namespace} />}
+        {isEditor ? null : <ReadOnlyLock namespace={namespace} />}
         <Button variant="primary" disabled={!canWrite || !isDirty(draft)} onClick={() => review.mutate()} aria-keyshortcuts="Control+S">
           Review
           <Kbd>Ctrl S</Kbd>

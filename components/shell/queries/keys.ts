@@ -5,6 +5,7 @@
 export const keys = {
   namespaces: () => ['namespaces'] as const,
   namespace: (namespace: string) => ['namespace', namespace] as const,
+  deletion: (namespace: string) => ['deletion', namespace] as const,
   owner: (path: string) => ['owner', path] as const,
   entries: (namespace: string) => ['entries', namespace] as const,
   deleted: (namespace: string) => ['deleted', namespace] as const,

@@ -12,7 +12,9 @@ import { isShown, outOfDateSince } from './out-of-date.ts';
 export function useOutOfDateSince(): number | null {
   const cache = useQueryClient().getQueryCache();
   const live = useLive();
-  const silentSinceMs = isSilent(live, useNow(1000)) ? (live.statusAtMs ?? 0) : null;
+  const nowMs = useNow(1000);
+  // A partial stream has statuses but no changes, and does not say since when.
+  const silentSinceMs = live.partial ? 0 : isSilent(live, nowMs) ? (live.statusAtMs ?? 0) : null;
   return useSyncExternalStore(
     // The cache also notifies while React renders.
     useCallback((onChange) => cache.subscribe(notifyManager.batchCalls(onChange)), [cache]),

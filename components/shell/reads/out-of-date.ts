@@ -15,7 +15,7 @@ function isOutdated({ state }: Query): boolean {
 /**
  * Returns the last time at which all of the page was known to be current; null if it still is.
  *
- * @param silentSinceMs time of the last status if the event stream is silent; otherwise null
+ * @param silentSinceMs time until which the event stream has reported changes, or 0 if that is unknown; null if it still does
  */
 export function outOfDateSince(queries: readonly Query[], silentSinceMs: number | null): number | null {
   const shown = queries.filter(isShown);

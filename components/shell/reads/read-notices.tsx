@@ -11,7 +11,7 @@ import { Notice } from '../../ui/notice.tsx';
 // These follow a response, so the node can serve their code too.
 const WaitingNotice = lazyPart(async () => (await import('./refusal-notices.tsx')).WaitingNotice);
 const RefusalNotice = lazyPart(async () => (await import('./refusal-notices.tsx')).RefusalNotice);
-const REFUSALS = new Set(['unauthenticated', 'forbidden', 'history-expired', 'encryption-key-missing']);
+const REFUSALS = new Set(['unauthenticated', 'forbidden', 'namespace-not-found', 'history-expired', 'encryption-key-missing']);
 
 export interface ReadNoticesProps {
   readonly state: ReadState;

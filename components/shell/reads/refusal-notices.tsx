@@ -47,6 +47,12 @@ export function RefusalNotice({ code, message }: Pick<FirstFailure, 'code' | 'me
       </Notice>
     );
   }
+  if (code === 'namespace-not-found')
+    return (
+      <Notice variant="info" live="polite" title="Namespace not found">
+        The node says: {message}
+      </Notice>
+    );
   if (code === 'history-expired')
     return (
       <Notice variant="info" live="polite" title="These values have expired or were purged">

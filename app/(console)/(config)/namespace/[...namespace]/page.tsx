@@ -30,11 +30,6 @@ export default async function Page({ params }: EntryAddress): Promise<ReactEleme
     if ((await failureOf(childrenPage)) === null && (await childrenPage).data.items.length > 0) redirect(paths.service(namespace));
   }
   return hydrate(
-    <NamespacePage
-      namespace={namespace}
-      aboutFailure={namespaceFailure}
-      entriesFailure={entriesFailure}
-      requestsBar={<RequestsBar namespaces={[namespace]} />}
-    />,
+    <NamespacePage namespace={namespace} entriesFailure={entriesFailure} requestsBar={<RequestsBar namespaces={[namespace]} />} />,
   );
 }
