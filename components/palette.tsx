@@ -94,23 +94,7 @@ export function Palette({ query, onQuery, addingTo, onNewKey, onClose }: Palette
   const values = searching ? (valueMatches.data?.pages[0]?.data.items ?? []) : [];
   const groups: readonly CommandGroup[] = [
     { label: 'Pages', items: pages.filter(commandFilter(search)) },
-    {
-      label: 'Services',
-      items: [...new Set(namespaces.items.map(({ namespace }) => serviceOf(namespace)))]
-        .filter((service) => service !== '' && matchesName({ namespace: service, key: '' }, words))
-        .slice(0, RESULTS_MAX)
-        .map((service) => ({ id: `service ${service}`, label: service, Icon: Columns3, run: () => router.push(paths.service(service)) })),
-    },
-    {
-      label: 'Namespaces',
-      items: namespaces.items.slice(0, RESULTS_MAX).map(({ namespace, description }) => ({
-        id: `namespace ${namespace}`,
-        label: namespace,
-        hint: description || undefined,
-        Icon: Folder,
-        run: () => router.push(paths.namespace(namespace)),
-      })),
-    },
+    ...pathGroups(namespaces, words, (address) => router.push(address)),
     {
       label: 'Keys',
       items: entries.map(({ namespace, key }) => ({
@@ -156,6 +140,36 @@ export function Palette({ query, onQuery, addingTo, onNewKey, onClose }: Palette
       onClose={onClose}
     />
   );
+}
+
+/** Returns the services and the namespaces. Enter opens the first result, so the group with the best match comes first. */
+function pathGroups(
+  { items, rankOf }: ReturnType<typeof useMatchingNamespaces>,
+  words: readonly string[],
+  open: (address: string) => void,
+): readonly CommandGroup[] {
+  const services = [...new Set(items.map(({ namespace }) => serviceOf(namespace)))]
+    .filter((service) => service !== '' && matchesName({ namespace: service, key: '' }, words))
+    .toSorted((a, b) => rankOf(a) - rankOf(b));
+  const groups: readonly CommandGroup[] = [
+    {
+      label: 'Services',
+      items: services
+        .slice(0, RESULTS_MAX)
+        .map((service) => ({ id: `service ${service}`, label: service, Icon: Columns3, run: () => open(paths.service(service)) })),
+    },
+    {
+      label: 'Namespaces',
+      items: items.slice(0, RESULTS_MAX).map(({ namespace, description }) => ({
+        id: `namespace ${namespace}`,
+        label: namespace,
+        hint: description || undefined,
+        Icon: Folder,
+        run: () => open(paths.namespace(namespace)),
+      })),
+    },
+  ];
+  return rankOf(items[0]?.namespace ?? '') < rankOf(services[0] ?? '') ? groups.toReversed() : groups;
 }
 
 /** Returns the line of a value that contains a text. */

@@ -14,6 +14,8 @@ export interface Capabilities {
   readonly hasAllRulesInForce?: boolean | undefined;
   /** Whether one request counts the readers of several namespaces. */
   readonly hasReaderTotals?: boolean | undefined;
+  /** Whether namespaces can be listed by relevance. */
+  readonly hasRankedNames?: boolean | undefined;
   /** Whether a stage also waits for the offsets and subqueries of its metrics. */
   readonly hasMetricWindows?: boolean | undefined;
 }

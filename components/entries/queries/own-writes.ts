@@ -155,7 +155,7 @@ function withNamespace(selection: Selection, list: Answer<Listed>, { namespace, 
   const isCreated = entries > 0 && !list.data.items.some((item) => item.namespace === namespace);
   const item = record === undefined && isCreated ? { namespace, description: '', owner: '', entries } : record;
   if (item === undefined || !concernsList(selection, list.data, namespace)) return list;
-  return { ...list, data: withListed(list.data, namespace, item) };
+  return { ...list, data: withListed(selection, list.data, namespace, item) };
 }
 
 function isPaged<T>(data: unknown): data is Pages<T> {

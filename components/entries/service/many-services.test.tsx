@@ -1,8 +1,9 @@
 import { expect } from 'vitest';
+import { serviceOf } from '../../../lib/contract/stages.ts';
 import { paths } from '../../shell/paths.ts';
 import { program } from '../../testing/actors.ts';
 import { consoleTest } from '../../testing/console-test.ts';
-import { all, dialog, expectText, fill, find, press, select, the, user } from '../../testing/page.ts';
+import { all, dialog, expectNoDialog, expectText, fill, find, press, select, the, user } from '../../testing/page.ts';
 import { expectOf, first, strip } from '../../testing/steps.ts';
 
 const test = consoleTest();
@@ -69,6 +70,35 @@ test('Enter in the palette waits for the service that was typed', async ({ as })
   await user.keyboard('{Enter}');
   release();
   await expect.poll(() => tab.address).toBe(paths.service('teams/svc215'));
+});
+
+test('the palette and the filters put whole segments first, then recent services, among more matches than they read', async ({
+  as,
+  api,
+}) => {
+  for (let at = 0; at < 101; at += 1) await api.client.namespaces.put(`x/api-products${at}/prod`);
+  for (const team of ['y', 'z']) await api.client.namespaces.put(`${team}/api/prod`);
+  const tab = await as('viewer', paths.home);
+  await expectText(strip, 'live');
+  await fill('Filter services', 'api prod');
+  await expectText(first('a', the('list', 'Services')), 'y/api/prod');
+  await fill('Filter namespaces', 'api prod');
+  await expectText(first('a', the('navigation', 'Namespaces')), 'y/api/prod');
+
+  const open = async (text: string, namespace: string): Promise<void> => {
+    await user.keyboard('{Control>}k{/Control}');
+    await expect.poll(() => all('option', undefined, dialog)).not.toEqual([]);
+    await fill(the('combobox', /^Search, or type a command/), text);
+    await user.keyboard('{Enter}');
+    await expect.poll(() => tab.address).toBe(paths.namespace(namespace));
+    await expectNoDialog();
+    await expect.poll(() => Object.values(localStorage).join()).toContain(serviceOf(namespace));
+  };
+  await open('api prod', 'y/api/prod');
+  await open('z/api/prod', 'z/api/prod');
+  await tab.visit(paths.audit);
+  await expectText(strip, 'live');
+  await open('/prod', 'z/api/prod');
 });
 
 test('a comparison finds a namespace of another service', async ({ as }) => {

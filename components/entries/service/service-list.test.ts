@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { CAPABILITIES_V06 } from '../../../lib/changes/capabilities.ts';
 import type { ConsoleApi } from '../../shell/queries/console-api.ts';
 import type { Dependency } from '../../shell/queries/depends-on.ts';
 import type { Listed } from '../../shell/queries/namespace-lists.ts';
@@ -19,6 +20,13 @@ test('a service whose environments may continue on the next page gets no facts f
   expect(servicesIn(list)).toMatchObject({ paths: ['org', 'org/cart'], complete: [{ path: 'org/cart' }] });
 });
 
+test('a service whose other environments match a filter less well may continue on the next page too', () => {
+  const list = listOf({ 'a-prod/prod': '2020', 'b/prod': '2021', 'c/prod': '2022', 'd-prod/prod': '2023' }, true);
+  const { paths, complete } = servicesIn(list, { search: 'prod', pages: 1, capabilities: { ...CAPABILITIES_V06, hasRankedNames: true } });
+  expect(paths).toEqual(['b/prod', 'c/prod', 'a-prod']);
+  expect(complete.map(({ path }) => path)).toEqual(['b/prod', 'c/prod']);
+});
+
 test('only a change in a listed service makes the list read again', () => {
   const data = listOf(Object.fromEntries(Array.from({ length: 13 }, (_, at) => [`svc${at}/dev`, '2020'])));
   const { isAffected } = servicesQuery({} as ConsoleApi, '').meta as Dependency;
@@ -28,7 +36,7 @@ test('only a change in a listed service makes the list read again', () => {
 
 test('a filter that finds only some environments of a service lists them, and not the service', () => {
   const list = listOf({ 'cart/prod': '2020', 'products/dev': '2021', 'products/qa': '2022' });
-  expect(servicesIn(list, 'prod').complete).toMatchObject([
+  expect(servicesIn(list, { search: 'prod', pages: 1 }).complete).toMatchObject([
     { path: 'cart/prod', changedAt: '2020' },
     { path: 'products', changedAt: '2022' },
   ]);

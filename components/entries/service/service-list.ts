@@ -1,8 +1,10 @@
 /** The rows of a list of services, from a page of namespaces. */
 import { isWithin } from '../../../lib/contract/hierarchy.ts';
-import { byPath, nameFilter } from '../../../lib/contract/name-order.ts';
+import { nameFilter } from '../../../lib/contract/name-order.ts';
+import { byRelevance } from '../../../lib/contract/name-rank.ts';
 import { environmentsOf, serviceOf } from '../../../lib/contract/stages.ts';
 import type { Answer } from '../../../lib/client/types.ts';
+import type { Capabilities } from '../../../lib/changes/capabilities.ts';
 import type { ConsoleApi } from '../../shell/queries/console-api.ts';
 import { dependsOn } from '../../shell/queries/depends-on.ts';
 import {
@@ -11,6 +13,8 @@ import {
   type Selection,
   concernsList,
   namespacesQuery,
+  orderOf,
+  searchSelection,
   selectionAt,
 } from '../../shell/queries/namespace-lists.ts';
 
@@ -25,6 +29,18 @@ export interface ServiceRow {
   readonly description: string;
   /** Undefined if it is unknown for one of the namespaces. */
   readonly changedAt: string | undefined;
+}
+
+export interface ServicesView {
+  readonly search: string;
+  readonly pages: number;
+  readonly capabilities?: Capabilities | undefined;
+}
+
+const FIRST_PAGE: ServicesView = { search: '', pages: 1 };
+
+function selectionOf({ search, pages, capabilities }: ServicesView): Selection {
+  return searchSelection(search, pages * NAMESPACES_PER_PAGE, capabilities);
 }
 
 interface Services {
@@ -54,13 +70,16 @@ export function rowAt(path: string, items: readonly ListedNamespace[], search = 
   };
 }
 
-export function servicesIn(list: Listed | undefined, search = '', pages = 1): Services {
+export function servicesIn(list: Listed | undefined, view = FIRST_PAGE): Services {
+  const { search, pages } = view;
   const { items = [], hasMore = false } = list ?? {};
-  const all = [...new Set(items.map(({ namespace }) => rowPathOf(namespace, search)))].toSorted(byPath);
+  const all = [...new Set(items.map(({ namespace }) => rowPathOf(namespace, search)))].toSorted(byRelevance(search));
   // The list may end among the environments of its last service.
   const paths = (hasMore && all.length > 1 ? all.slice(0, -1) : all).slice(0, pages * SERVICES_PER_PAGE);
   const last = items.at(-1)?.namespace ?? '';
-  const complete = paths.filter((path) => !hasMore || !isWithin(last, path)).map((path) => rowAt(path, items, search));
+  const compare = orderOf(selectionOf(view));
+  const isComplete = (path: string): boolean => !hasMore || (!isWithin(last, path) && compare(`${path}/`, last) < 0);
+  const complete = paths.filter(isComplete).map((path) => rowAt(path, items, search));
   return { paths, complete, hasMore: hasMore || paths.length < all.length };
 }
 
@@ -81,13 +100,13 @@ function datedQuery(
 }
 
 /** Query for the namespaces of the first services in a folder. */
-export function servicesQuery(api: ConsoleApi, folder: string, search = '', pages = 1): ReturnType<typeof namespacesQuery> {
-  const selection = { prefix: folder && `${folder}/`, search, count: pages * NAMESPACES_PER_PAGE };
+export function servicesQuery(api: ConsoleApi, folder: string, view = FIRST_PAGE): ReturnType<typeof namespacesQuery> {
+  const selection = { prefix: folder && `${folder}/`, ...selectionOf(view) };
   // One event can have thousands of changes.
   const shown = new WeakMap<Listed, ReadonlySet<string>>();
   return datedQuery(api, selection, (namespace, list) => {
     if (list === undefined) return false;
-    const names = shown.get(list) ?? new Set(servicesIn(list, search, pages).complete.flatMap(({ namespaces }) => namespaces));
+    const names = shown.get(list) ?? new Set(servicesIn(list, view).complete.flatMap(({ namespaces }) => namespaces));
     shown.set(list, names);
     return names.has(namespace);
   });

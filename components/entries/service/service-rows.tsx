@@ -2,6 +2,8 @@
 
 import { keepPreviousData, useQueries, useQuery } from '@tanstack/react-query';
 import { type ComponentType, type ReactElement, useDeferredValue, useState } from 'react';
+import { nameFilter } from '../../../lib/contract/name-order.ts';
+import { byRelevance } from '../../../lib/contract/name-rank.ts';
 import { leafOf } from '../../../lib/contract/stages.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { useRecentServices } from '../../shell/navigation/recent-services.ts';
@@ -26,13 +28,13 @@ export interface ActivityProps {
 }
 
 /** Returns the rows of some services, without those that the user can no longer read. A row that is not `known` is read on its own. */
-function useRows(services: readonly string[], known: readonly ServiceRow[] = []): readonly ServiceRow[] {
+function useRows(services: readonly string[], known: readonly ServiceRow[] = [], search = ''): readonly ServiceRow[] {
   const { api } = useConsole();
   const others = services.filter((service) => !known.some(({ path }) => path === service));
   const lists = useQueries({ queries: others.map((service) => serviceQuery(api, service)) });
   return services.flatMap((service) => {
     const items = lists[others.indexOf(service)]?.data?.data.items;
-    return known.find(({ path }) => path === service) ?? (items?.length === 0 ? [] : rowAt(service, items ?? []));
+    return known.find(({ path }) => path === service) ?? (items?.length === 0 ? [] : rowAt(service, items ?? [], search));
   });
 }
 
@@ -42,13 +44,18 @@ export function ServiceList({ folder, Activity }: ActivityProps & { readonly fol
   const [{ filter, pages }, setView] = useState({ filter: '', pages: 1 });
   const search = useDeferredValue(filter.trim());
   const isLong = servicesIn(useQuery(servicesQuery(api, folder)).data?.data).hasMore || filter !== '';
-  const options = servicesQuery(api, folder, search, pages);
+  const capabilities = useCapabilities();
+  const options = servicesQuery(api, folder, { search, pages, capabilities });
   const list = useQuery({ ...options, placeholderData: keepPreviousData });
   // Until its response is there, another filter shows the rows of the previous one.
   const [shown, setShown] = useState({ search, pages });
   if (!list.isPlaceholderData && (shown.search !== search || shown.pages !== pages)) setShown({ search, pages });
-  const { paths: services, complete, hasMore } = servicesIn(list.data?.data, shown.search, shown.pages);
-  const rows = useRows(services, complete);
+  const { paths: services, complete, hasMore } = servicesIn(list.data?.data, { ...shown, capabilities });
+  const recent = useRecentServices();
+  // The node does not know the recent services, so they may lie beyond the page.
+  const matching = shown.search === '' ? [] : recent.filter(nameFilter(shown.search));
+  const listed = new Set([...services, ...matching.filter((service) => folder === '' || service.startsWith(`${folder}/`))]);
+  const rows = useRows([...listed].toSorted(byRelevance(shown.search, recent)), complete, shown.search);
   const field = (
     <FilterInput
       label="Filter services"

@@ -27,12 +27,15 @@ interface Branch {
   readonly path: string;
   readonly label: string;
   isNamespace: boolean;
+  /** The best rank of the names at and below it. */
+  rank: number;
   readonly children: Map<string, Branch>;
 }
 
-function buildTree(names: readonly string[]): Branch {
-  const root: Branch = { path: '', label: '', isNamespace: false, children: new Map() };
+function buildTree(names: readonly string[], rankOf: (name: string) => number): Branch {
+  const root: Branch = { path: '', label: '', isNamespace: false, rank: 0, children: new Map() };
   for (const name of names) {
+    const rank = rankOf(name);
     let branch = root;
     for (const segment of name.split('/')) {
       let child = branch.children.get(segment);
@@ -41,10 +44,12 @@ function buildTree(names: readonly string[]): Branch {
           path: branch.path === '' ? segment : `${branch.path}/${segment}`,
           label: segment,
           isNamespace: false,
+          rank,
           children: new Map(),
         };
         branch.children.set(segment, child);
       }
+      child.rank = Math.min(child.rank, rank);
       branch = child;
     }
     branch.isNamespace = true;
@@ -56,11 +61,13 @@ function buildTree(names: readonly string[]): Branch {
  * Returns the visible rows of the tree, from top to bottom.
  *
  * @param levels the folders that are read separately, each with its gap
+ * @param rankOf puts the branches with the best matches of a filter first
  */
 export function treeRows(
   names: readonly string[],
   isOpen: (path: string) => boolean,
   levels: ReadonlyMap<string, Gap | null>,
+  rankOf: (name: string) => number = () => 0,
 ): readonly TreeRow[] {
   const rows: TreeRow[] = [];
   const addRow = (child: Branch, depth: number): void => {
@@ -78,14 +85,14 @@ export function treeRows(
   const addChildren = ({ path, children }: Branch, depth: number): void => {
     const { state, after } = levels.get(path) ?? {};
     const compare = depth === 0 || children.size > ENVIRONMENTS_MAX ? bySegment : byStage;
-    const sorted = after === null ? [] : [...children.values()].toSorted((a, b) => compare(a.label, b.label));
+    const sorted = after === null ? [] : [...children.values()].toSorted((a, b) => a.rank - b.rank || compare(a.label, b.label));
     // Beyond a gap, only folders that are read themselves are known well enough to be shown.
     const isBeyond = (child: Branch): boolean => typeof after === 'string' && byPath(child.path, after) > 0;
     for (const child of sorted) if (!isBeyond(child)) addRow(child, depth);
     if (state !== undefined) rows.push({ kind: state, path, label: '', depth, hasChildren: false, open: false });
     for (const child of sorted) if (isBeyond(child) && levels.has(child.path)) addRow(child, depth);
   };
-  addChildren(buildTree(names), 0);
+  addChildren(buildTree(names, rankOf), 0);
   return rows;
 }
 

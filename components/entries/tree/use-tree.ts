@@ -76,7 +76,7 @@ export function useTree(first: Listed, selected: string | null, filter: string):
   const state = gapState(matches.isError, matches.isPending, matches.hasMore);
   const matching = matches.items.map(({ namespace }) => namespace);
   return {
-    rows: treeRows(matching, () => true, new Map([['', state && { state }]])),
+    rows: treeRows(matching, () => true, new Map([['', state && { state }]]), matches.rankOf),
     toggle,
     showMore: () => setMatchCount({ filter, count: count * 2 }),
   };

@@ -1,10 +1,12 @@
 /** Parts of the list of namespaces. No page loads all of it. */
 import { type DataTag, type QueryKey, type UseQueryOptions, queryOptions } from '@tanstack/react-query';
+import type { Capabilities } from '../../../lib/changes/capabilities.ts';
 import { isConfmanError } from '../../../lib/client/errors.ts';
 import type { Answer, ReadOptions } from '../../../lib/client/types.ts';
 import { isWithin } from '../../../lib/contract/hierarchy.ts';
 import type { Namespace } from '../../../lib/contract/model.ts';
 import { byPath, depthOf, nameFilter } from '../../../lib/contract/name-order.ts';
+import { byRelevance } from '../../../lib/contract/name-rank.ts';
 import type { NameWalk } from '../../../lib/contract/name-walk.ts';
 import { covers, enclosingScope } from '../../../lib/contract/scope.ts';
 import { serviceOf } from '../../../lib/contract/stages.ts';
@@ -16,7 +18,7 @@ const PAGE_SIZE_MAX = 1000;
 
 /** Parameters of `GET /namespaces`, in natural order by default. */
 export interface Selection extends NameWalk {
-  readonly order?: 'bytes';
+  readonly order?: 'bytes' | 'relevance';
   readonly prefix?: string;
   readonly within?: string | undefined;
   readonly search?: string | undefined;
@@ -42,6 +44,15 @@ export function selectionAt(path: string): Selection {
   return path === '' ? { depth: 1, count: 60 } : { within: path, depth: depthOf(path) + 1 };
 }
 
+/** The first namespaces that contain some words. These are the best matches, if the cluster can rank them. */
+export function searchSelection(search: string, count: number, capabilities: Capabilities | undefined): Selection {
+  return { search, count, ...(search !== '' && capabilities?.hasRankedNames === true ? { order: 'relevance' } : {}) };
+}
+
+export function orderOf({ order, search = '' }: Selection): (a: string, b: string) => number {
+  return order === 'relevance' ? byRelevance(search) : byPath;
+}
+
 function selects({ prefix = '', within = '*', search = '', depth = Infinity, outline }: Selection, name: string): boolean {
   return name.startsWith(prefix) && covers([within], name) && nameFilter(search)(name) && (outline === true || depthOf(name) <= depth);
 }
@@ -56,7 +67,7 @@ async function readPages(
   options: ReadOptions,
 ): Promise<Answer<Listed>> {
   const items: ListedNamespace[] = [];
-  const order = selection.order === 'bytes' ? undefined : 'natural';
+  const order = selection.order === 'bytes' ? undefined : (selection.order ?? 'natural');
   const read = async (cursor?: string): Promise<Answer<string | null>> => {
     const limit = Math.min(count - items.length, PAGE_SIZE_MAX);
     const { data, meta } = await api.client.namespaces.list({ ...options, ...selection, order, limit, cursor }).page();
@@ -106,7 +117,7 @@ export function concernsList(selection: Selection, list: Listed | undefined, nam
   if (!selects(selection, name)) return false;
   const names = list?.items.map(({ namespace }) => namespace) ?? [];
   if (list === undefined || names.includes(name)) return true;
-  if (list.hasMore && (selection.order === 'bytes' || byPath(name, names.at(-1) ?? '') > 0)) return false;
+  if (list.hasMore && (selection.order === 'bytes' || orderOf(selection)(name, names.at(-1) ?? '') > 0)) return false;
   if (selection.outline !== true || depthOf(name) <= (selection.depth ?? 0)) return true;
   // An outline shows the folder that contains its two names, whatever else is in there.
   const head = name.split('/', selection.depth).join('/');
@@ -117,7 +128,8 @@ export function concernsList(selection: Selection, list: Listed | undefined, nam
 }
 
 /** Returns a list with a namespace, or without it for null. */
-export function withListed(list: Listed, name: string, item: ListedNamespace | null): Listed {
+export function withListed(selection: Selection, list: Listed, name: string, item: ListedNamespace | null): Listed {
   const others = list.items.filter(({ namespace }) => namespace !== name);
-  return { ...list, items: item === null ? others : [...others, toListed(item)].toSorted((a, b) => byPath(a.namespace, b.namespace)) };
+  const compare = orderOf(selection);
+  return { ...list, items: item === null ? others : [...others, toListed(item)].toSorted((a, b) => compare(a.namespace, b.namespace)) };
 }

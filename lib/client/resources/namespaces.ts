@@ -20,8 +20,11 @@ export interface CompareOptions extends ReadOptions, PageOptions {
 
 interface ListNamespacesOptions extends ReadOptions, PageOptions {
   readonly prefix?: string | undefined;
-  /** `natural` sorts `svc20` before `svc100`. The following options require it. Nodes up to 0.6.0 refuse all of them. */
-  readonly order?: 'bytes' | 'natural' | undefined;
+  /**
+   * `natural` sorts `svc20` before `svc100`. The following options require it. Nodes up to 0.6.0 refuse all of them. `relevance` puts the
+   * best matches of `search` first, and needs the capability `hasRankedNames`.
+   */
+  readonly order?: 'bytes' | 'natural' | 'relevance' | undefined;
   /** Only namespaces at or below this path, in which `*` stands for one segment. */
   readonly within?: string | undefined;
   /** Only names that contain all of these words, ignoring case. */

@@ -114,6 +114,7 @@ export const Session = z
         hasRejections: z.boolean().optional().meta({ description: 'Whether a reader may report `rejected`. Absent up to 0.7.0' }),
         hasAllRulesInForce: z.boolean().optional().meta({ description: 'Whether `inForce` of a policy has all rules. Absent up to 0.7.0' }),
         hasReaderTotals: z.boolean().optional().meta({ description: 'Whether the list of readers takes `totalsOf`. Absent up to 0.7.0' }),
+        hasRankedNames: z.boolean().optional().meta({ description: 'Whether namespaces can be listed by relevance. Absent up to 0.7.0' }),
         hasMetricWindows: z.boolean().optional().meta({ description: 'Whether a bake covers offsets and subqueries. Absent up to 0.7.0' }),
       })
       .optional()

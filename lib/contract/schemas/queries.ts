@@ -95,8 +95,11 @@ export type PrefixQuery = z.infer<typeof PrefixQuery>;
 
 export const NamespacesQuery = PrefixQuery.extend({
   order: z
-    .enum(['bytes', 'natural'], { error: 'it must be bytes or natural' })
-    .meta({ description: '`natural` sorts by segment, and `svc20` before `svc100`. The following parameters require it' })
+    .enum(['bytes', 'natural', 'relevance'], { error: 'it must be bytes, natural or relevance' })
+    .meta({
+      description:
+        '`natural` sorts by segment, and `svc20` before `svc100`. The following parameters require it. `relevance` is the same, but lists first the names with the most words of `search` as whole segments, and takes no `depth` or `outline`',
+    })
     .default('bytes'),
   within: NamespaceText.refine((text) => scopeError(text) === null, { error: 'it must be a path, or a pattern such as */prod' })
     .meta({ description: 'Only namespaces at or below this path, in which `*` stands for one segment' })
@@ -109,10 +112,15 @@ export const NamespacesQuery = PrefixQuery.extend({
     .transform(Number)
     .optional(),
   outline: flag(false, 'For each path with `depth` segments, list the first and the last namespace at or below it'),
-}).refine(({ order, within, search, depth, outline }) => order === 'natural' || ((within ?? search ?? depth) === undefined && !outline), {
-  path: ['order'],
-  error: 'it must be natural with within, search, depth or outline',
-});
+})
+  .refine(({ order, within, search, depth, outline }) => order !== 'bytes' || ((within ?? search ?? depth) === undefined && !outline), {
+    path: ['order'],
+    error: 'it must be natural with within, search, depth or outline',
+  })
+  .refine(({ order, depth, outline }) => order !== 'relevance' || (depth === undefined && !outline), {
+    path: ['order'],
+    error: 'it must be natural with depth or outline',
+  });
 export type NamespacesQuery = z.infer<typeof NamespacesQuery>;
 
 const At = z

@@ -18,6 +18,20 @@ test('sorts numbers by value across pages, and refuses a selection in byte order
   await expect(namespaces.list({ search: 'svc' }).page()).rejects.toMatchObject({ code: 'invalid-parameter' });
 });
 
+test('lists whole segments first across pages and groups, before and after an upgrade, within what the caller may read', async () => {
+  await fixture().group('g');
+  await fixture().routed('z', 'g');
+  const admin = clientOf();
+  const names = ['b/api/prod', 'z/api/prod', 'a/api-2/prod', 'a/api-3/prod', 'a/api-4/prod', 'a/api-10/prod', 'z/apis/preprod'];
+  for (const name of [...names, 'b/api/dev', 'hidden/api/prod']) await admin.namespaces.put(name);
+  const { namespaces } = clientOf((await admin.keys.create({ name: 'reader', role: 'viewer', scope: ['a', 'b', 'z'] })).data.secret ?? '');
+  const listed = async (): Promise<readonly string[]> =>
+    (await namespaces.list({ order: 'relevance', search: 'api prod', limit: 1 }).all()).map(({ namespace }) => namespace);
+  expect(await listed()).toEqual(names);
+  fixture().apis.cluster.raiseLevel();
+  expect(await listed()).toEqual(names);
+});
+
 test('uses only a query that 0.6.0 knows while such a node may serve the read', async () => {
   const { namespaces } = clientOf();
   for (const name of ['a/x10', 'a/x9', 'a/x9/deep', 'a/y', 'ab/x']) await namespaces.put(name);

@@ -1,6 +1,7 @@
-/** Lists a selection of namespaces in natural order. */
-import { CHANGES_LEVEL } from '../../../lib/contract/command-levels.ts';
+/** Lists a selection of namespaces in natural order, or by relevance. */
+import { CHANGES_LEVEL, QUEUE_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { nameFilter } from '../../../lib/contract/name-order.ts';
+import { mostRelevant } from '../../../lib/contract/name-rank.ts';
 import { walkItems } from '../../../lib/contract/name-walk.ts';
 import type { NamespaceList } from '../../../lib/contract/schemas/entries.ts';
 import type { NamespacesQuery } from '../../../lib/contract/schemas/queries.ts';
@@ -47,21 +48,23 @@ export async function browseNamespaces(services: Services, call: Call, input: Na
   const { prefix, within, search = '', depth, outline, limit } = input;
   const allowed = call.principal.scope;
   const scope = within === undefined ? allowed : (allowed?.flatMap((pattern) => overlap(pattern, within) ?? []) ?? [within]);
-  const listKey = ['natural-namespaces', prefix, scope, search, depth ?? null, outline];
+  const isRanked = input.order === 'relevance';
+  const listKey = [isRanked ? 'ranked-namespaces' : 'natural-namespaces', prefix, scope, search, depth ?? null, outline];
   const cursor = input.cursor === null ? null : decodeCursor(engine, listKey, input.cursor, isText);
   const after = cursor?.position ?? null;
   const root = within === undefined ? undefined : enclosingScope([within])?.[0];
   // One further row shows that there is a next page. Merging outlines can drop another one, in the path of the cursor.
-  const query = { type: 'naturalNamespaces', prefix, scope, search, depth, outline, after, rowsMax: limit + 2 } as const;
+  const query = { type: 'naturalNamespaces', prefix, scope, search, depth, outline, isRanked, after, rowsMax: limit + 2 } as const;
   const among =
     root !== undefined ? groupsOfNamespace(map, root, true) : prefix === '' ? undefined : new GroupsOfNamespaces(map, [], [prefix]);
   const pageCall = withCursorVersion(call, cursor);
+  // A node of 0.7.0 ignores `isRanked`.
   const parts =
-    engine.view(CLUSTER_GROUP).level >= CHANGES_LEVEL
+    engine.view(CLUSTER_GROUP).level >= (isRanked ? QUEUE_LEVEL : CHANGES_LEVEL)
       ? await fanOut<'naturalNamespaces'>(services, pageCall, () => query, { among })
       : await readAllMatches(services, pageCall, query, among);
   const found = parts.flatMap(({ group, data }) => data.map((row) => toNamespace(group, row)));
-  const merged = walkItems(found, input, after, limit + 1);
+  const merged = isRanked ? mostRelevant(found, search, after, limit + 1) : walkItems(found, input, after, limit + 1);
   const items = merged.slice(0, limit);
   const nextCursor = merged.length > limit ? encodeVectorCursor(engine, listKey, parts, items.at(-1)?.namespace) : null;
   return { ...mergeReadFacts(parts), data: { items, nextCursor } };

@@ -21,7 +21,7 @@ export const namespaceRoutes = [
     query: queries.NamespacesQuery,
     responses: { 200: { description: 'A page of namespaces', schema: entries.NamespaceList } },
     handle: async ({ api, call, query }) =>
-      readResponse(await (query.order === 'natural' ? browseNamespaces : listNamespaces)(api.services, call, query)),
+      readResponse(await (query.order === 'bytes' ? listNamespaces : browseNamespaces)(api.services, call, query)),
   }),
   route({
     id: 'getNamespace',

@@ -16,6 +16,7 @@ test('the capabilities that 0.7.0 lacks are reported only once no node can retur
         hasRejections: has,
         hasAllRulesInForce: has,
         hasReaderTotals: has,
+        hasRankedNames: has,
         hasMetricWindows: has,
       },
     });

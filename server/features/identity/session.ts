@@ -62,6 +62,7 @@ export function whoAmI(services: Services, principal: Principal): Session {
       hasRejections: level >= QUEUE_LEVEL,
       hasAllRulesInForce: level >= QUEUE_LEVEL,
       hasReaderTotals: level >= QUEUE_LEVEL,
+      hasRankedNames: level >= QUEUE_LEVEL,
       hasMetricWindows: level >= QUEUE_LEVEL,
     },
   };

@@ -179,7 +179,7 @@ export interface EntryQueries {
     readonly a: { readonly rows: readonly NamespaceRow[]; readonly more: boolean };
   };
   naturalNamespaces: {
-    readonly q: EntryQueries['namespaces']['q'] & NameWalk & { readonly search: string };
+    readonly q: EntryQueries['namespaces']['q'] & NameWalk & { readonly search: string; readonly isRanked?: boolean };
     readonly a: readonly NamespaceRow[];
   };
   entries: {

@@ -10,6 +10,7 @@ import type { ReadPoint } from '../../read/read-point.ts';
 import { enclosingScope } from '../../../../lib/contract/scope.ts';
 import { prepareBy } from '../../lookups.ts';
 import { nameFilter } from '../../../../lib/contract/name-order.ts';
+import { mostRelevant } from '../../../../lib/contract/name-rank.ts';
 import { type SeekName, walkNames } from '../../../../lib/contract/name-walk.ts';
 
 const p = sql.placeholder;
@@ -69,6 +70,15 @@ export function prepareNamespaces({ sqlite, db }: Connection): NamespaceReader {
     }
     return undefined;
   };
+  const allNames = (start: string, to: string, matches: (name: string) => boolean): readonly { readonly namespace: string }[] => {
+    const found: { readonly namespace: string }[] = [];
+    for (let from = start; ;) {
+      const names = selectNames.all({ from, to, rows: SKIP_ROWS_MAX });
+      found.push(...names.filter(({ namespace }) => matches(namespace)));
+      if (names.length < SKIP_ROWS_MAX) return found;
+      from = `${names.at(-1)?.namespace}\0`;
+    }
+  };
 
   return {
     naturalNamespaces: (query, { ownership }) => {
@@ -82,7 +92,11 @@ export function prepareNamespaces({ sqlite, db }: Connection): NamespaceReader {
         }
         return undefined;
       };
-      return walkNames(seek, query, query.after, query.rowsMax)
+      const ranked = (): readonly string[] => {
+        const found = ranges.flatMap(({ from, to }) => allNames(from, to ?? ABOVE_ALL_TEXT, matches));
+        return mostRelevant(found, query.search, query.after, query.rowsMax).map(({ namespace }) => namespace);
+      };
+      return (query.isRanked === true ? ranked() : walkNames(seek, query, query.after, query.rowsMax))
         .flatMap((namespace) => selectOne.get({ namespace }) ?? [])
         .map(rowOf);
     },
