@@ -22,7 +22,7 @@ import { cx } from '../ui/cx.ts';
 import { NativeSelect, FilterInput } from '../ui/field.tsx';
 import { ConsolePage } from '../shell/console-page.tsx';
 
-const methodColours: Readonly<Record<string, string>> = { GET: 'text-ink-soft', DELETE: 'text-bad', PUT: 'text-warn', POST: 'text-ok' };
+const methodColours: Readonly<Record<string, string>> = { GET: 'text-ink-soft', DELETE: 'text-bad', PUT: 'text-accent', POST: 'text-ok' };
 
 /** Name of an HTTP method, with a colour that shows whether it changes or deletes something. */
 function Method({ method }: { readonly method: string }): ReactElement {

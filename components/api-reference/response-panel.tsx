@@ -36,7 +36,7 @@ export function ResponsePanel({ attempt }: { readonly attempt: Attempt }): React
               <>
                 <Badge tone={attempt.status < 400 ? 'ok' : 'bad'}>{`${attempt.status} ${attempt.statusText}`.trim()}</Badge>
                 <span className="tnum text-xs font-normal text-ink-soft">{attempt.ms} ms</span>
-                {attempt.end === 'open' ? <Badge tone="warn">receiving</Badge> : null}
+                {attempt.end === 'open' ? <Badge tone="accent">receiving</Badge> : null}
                 {attempt.end === 'stopped' ? <Badge>stopped</Badge> : null}
               </>
             ) : null}

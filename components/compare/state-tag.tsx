@@ -6,7 +6,7 @@ import { type Sides, stateText } from './sides.ts';
 
 const variants = {
   same: { Icon: Equal, colour: 'text-ink-faint' },
-  value: { Icon: EqualNot, colour: 'text-warn' },
+  value: { Icon: EqualNot, colour: 'text-accent' },
   type: { Icon: Type, colour: 'text-warn' },
   'only-left': { Icon: CirclePlus, colour: 'text-ok' },
   'only-right': { Icon: CircleMinus, colour: 'text-bad' },

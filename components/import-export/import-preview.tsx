@@ -9,7 +9,7 @@ const KIND_LABELS = { added: 'New', changed: 'Changed', equal: 'Unchanged', refu
 
 /** Invalid rows that are listed. The counts cover all rows. */
 const SHOWN_MAX = 20;
-const TONES: Readonly<Record<ImportKind, Tone>> = { added: 'ok', changed: 'warn', equal: 'neutral', refused: 'bad' };
+const TONES: Readonly<Record<ImportKind, Tone>> = { added: 'ok', changed: 'accent', equal: 'neutral', refused: 'bad' };
 
 type ImportPreviewProps = Pick<ImportState, 'plan' | 'fault' | 'notes' | 'comparing'>;
 

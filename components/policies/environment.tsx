@@ -5,6 +5,7 @@ import { ShieldCheck } from 'lucide-react';
 import { type ReactElement, useMemo } from 'react';
 import { type PolicyInForce, type SchemaRule, policyInForce, reviewInForce, schemasOfKey } from '../../lib/contract/policy.ts';
 import { rolloutInForce } from '../../lib/contract/rollouts.ts';
+import { isProduction } from '../../lib/contract/stages.ts';
 import { cx } from '../ui/cx.ts';
 import type { Answer } from '../../lib/client/types.ts';
 import { useConsole } from '../shell/console-provider.tsx';
@@ -71,6 +72,11 @@ export function useEnvironment(namespace: string): PolicyInForce {
 export function usePolicyOf(namespaces: readonly string[]): (namespace: string) => PolicyInForce {
   const policies = usePolicies(namespaces);
   return useMemo(() => createPolicyResolver(policies), [policies]);
+}
+
+/** Whether the name or the label of a namespace says that it is production. */
+export function isProductionIn(policies: Policies, namespace: string): boolean {
+  return isProduction(namespace) || isProduction(policyInForce(namespace, policies.get).label?.value ?? '');
 }
 
 /** Returns some namespaces and their sources. */

@@ -1,8 +1,6 @@
 'use client';
 
-import { isProduction } from '../../lib/contract/stages.ts';
-import { usePoliciesWithConsumers } from '../policies/environment.tsx';
-import { policyInForce } from '../../lib/contract/policy.ts';
+import { isProductionIn, usePoliciesWithConsumers } from '../policies/environment.tsx';
 
 interface Reach {
   /** A namespace, and those that inherit from it. */
@@ -19,7 +17,6 @@ export function useReach(namespaces: readonly string[]): Reach {
   ];
   return {
     reachOf,
-    reachesProduction: (one) =>
-      reachOf(one).some((name) => isProduction(name) || isProduction(policyInForce(name, policies.get).label?.value ?? '')),
+    reachesProduction: (one) => reachOf(one).some((name) => isProductionIn(policies, name)),
   };
 }

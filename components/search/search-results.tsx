@@ -87,7 +87,7 @@ function Marked({ before, found, after }: { readonly before: string; readonly fo
   return (
     <>
       {before}
-      {found === '' ? null : <mark className="rounded-sm bg-warn-wash text-warn">{found}</mark>}
+      {found === '' ? null : <mark className="rounded-sm bg-accent-wash text-accent">{found}</mark>}
       {after}
     </>
   );

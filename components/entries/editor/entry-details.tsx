@@ -9,7 +9,9 @@ import { useConsole } from '../../shell/console-provider.tsx';
 import { useHasRole } from '../../shell/permissions.ts';
 import { useNamesAt } from '../../shell/queries/use-namespace-names.ts';
 import { editId, storedContentOf } from '../../../lib/changes/edit.ts';
-import { EnvironmentBadge, useNeedsApproval } from '../../policies/environment.tsx';
+import { EnvironmentBadge, useNeedsApproval, usePolicies } from '../../policies/environment.tsx';
+import { requiredBy } from '../../../lib/contract/required.ts';
+import { MissingValue } from '../missing-value.tsx';
 import { environmentsOf, leafOf, serviceOf } from '../../../lib/contract/stages.ts';
 import { ReadersCount } from '../../watch/readers-count.tsx';
 import { RevisionValue } from '../revision-value.tsx';
@@ -150,6 +152,7 @@ function OtherValue({ namespace, entryKey }: { readonly namespace: string; reado
   const { api } = useConsole();
   const { data, error } = useQuery(entryQuery(api, namespace, entryKey));
   const { entries, unknown } = useInheritedIn([namespace]);
+  const policies = usePolicies([namespace]);
   const isOwn = !isConfmanError(error, 'entry-not-found');
   const inherited = isOwn ? undefined : entries.get(editId({ namespace, key: entryKey }));
   return (
@@ -164,7 +167,7 @@ function OtherValue({ namespace, entryKey }: { readonly namespace: string; reado
           ) : unknown.length > 0 ? (
             <Badge>Unknown</Badge>
           ) : (
-            <Badge tone="warn">Missing</Badge>
+            <MissingValue namespace={namespace} isRequired={requiredBy(namespace, policies.get, entryKey) !== null} />
           )}
         </span>
         {inherited === undefined ? null : <Origin consumer={namespace} entry={inherited} tabIndex={null} />}

@@ -44,7 +44,7 @@ async function shown(cache: QueryClient, names: readonly [string, string], searc
   const matrix = (await cache.query({ ...matrixQuery(api, names, { search, differences: false, offset: 0 }), ...cached })).data;
   return {
     rows: matrix.items.map(({ key, state, cells }) => [key, state, cells.map(({ preview, version }) => [preview, version])]),
-    totals: [matrix.total, search === '' ? matrix.counts : null],
+    totals: [matrix.total, search === '' ? [matrix.counts, matrix.lacking] : null],
     entries: (await cache.infiniteQuery({ ...entriesQuery(api, names[1]), ...cached })).pages[0]?.data.items,
     whole: (await cache.query({ ...allEntriesQuery(api, names[0]), ...cached })).data.toSorted((a, b) => a.key.localeCompare(b.key)),
     history: (await cache.infiniteQuery({ ...historyQuery(api, names[1], 'b'), ...cached })).pages[0]?.data.items,

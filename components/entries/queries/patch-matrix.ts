@@ -1,6 +1,6 @@
 import type { Revision } from '../../../lib/contract/model.ts';
 import { previewOf } from '../../../lib/contract/preview.ts';
-import type { ComparedCell, ComparedRow } from '../../../lib/contract/schemas/compare.ts';
+import type { ComparedCell, ComparedRow, Comparison } from '../../../lib/contract/schemas/compare.ts';
 import type { Matrix, MatrixView } from './matrix.ts';
 import { compareKeys } from '../../../lib/contract/key-order.ts';
 
@@ -39,6 +39,7 @@ export function withCell(matrix: Matrix, view: MatrixView, revision: Revision): 
       ...matrix.data,
       items: items.toSpliced(at, removed.length, ...rows),
       counts: nextCounts,
+      lacking: lackingAfter(matrix.data.lacking, removed, rows),
       total: total - removed.length + rows.length,
     },
   };
@@ -56,6 +57,24 @@ function rowsOf(key: string, cells: ComparedCell[], oldRow: ComparedRow | undefi
   // Only the next read knows how inherited values compare.
   if (inherited === true && oldRow !== undefined) return [{ ...oldRow, cells }];
   return cells.every(({ state }) => state === 'missing') ? [] : [{ key, own: oldRow?.own ?? false, state: stateOf(cells), cells }];
+}
+
+function lackingAfter(
+  lacking: Comparison['lacking'],
+  removed: readonly ComparedRow[],
+  added: readonly ComparedRow[],
+): Comparison['lacking'] {
+  return lacking?.map(({ keys, required }, column) => {
+    const change = (isCounted: (cell: ComparedCell) => boolean): number => {
+      const count = (rows: readonly ComparedRow[]): number =>
+        rows.filter(({ state, cells }) => state === 'missing' && isCounted(cells[column] ?? MISSING)).length;
+      return count(added) - count(removed);
+    };
+    return {
+      keys: keys + change(({ state, inherited }) => state === 'missing' && inherited === undefined),
+      required: required + change((cell) => cell.required === true),
+    };
+  });
 }
 
 function categoryOf({ own, state }: ComparedRow): keyof Matrix['data']['counts'] {

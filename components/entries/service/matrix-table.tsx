@@ -297,7 +297,7 @@ function MatrixRow(props: MatrixRowProps): ReactElement {
             title={isOutlier ? 'Differs from most environments' : missingReason}
             className={cx(
               'group border-b border-l border-line/60 pr-2 pl-3',
-              isOutlier && 'bg-warn-wash/50',
+              isOutlier && 'bg-ink/5',
               cell.namespace !== phoneColumn && 'max-sm:hidden',
             )}
           >

@@ -27,7 +27,7 @@ import { VersionLine } from '../version-line.tsx';
 import type { EntryAction } from '../actions/action-dialog.tsx';
 import { InheritedNotices, InheritedProvider, useInheritedIn } from '../../inheritance/inherited.tsx';
 import { POLL_MS } from '../../inheritance/queries.ts';
-import { usePolicies } from '../../policies/environment.tsx';
+import { isProductionIn, usePolicies } from '../../policies/environment.tsx';
 import { KeyFilter, NewKeyButton } from '../table/toolbar.tsx';
 
 /** Limit of the compare endpoint. */
@@ -116,7 +116,7 @@ export function ServiceMatrix({ service, environments, RequestsBar, onAction }: 
         <CheckField checked={differences} onChange={(on) => setParam('show', on ? 'differences' : '')}>
           Only differences
         </CheckField>
-        {matrix === undefined ? null : <Counts counts={matrix.data.counts} />}
+        {matrix === undefined ? null : <Counts comparison={matrix.data} />}
         <span className="ml-auto flex gap-2">
           <ColumnsMenu environments={environments} columns={columns} onChange={(next) => setParam('columns', next.map(leafOf).join(','))} />
           {writable.length === 0 ? null : (
@@ -182,19 +182,23 @@ function PhoneColumn({
   );
 }
 
-function Counts({
-  counts: { missing, type, different, same, own, unknown = 0 },
-}: {
-  readonly counts: Matrix['data']['counts'];
-}): ReactElement {
+/** It warns only of values that are required, or that production lacks. A node of 0.7.0 does not count those. */
+function Counts({ comparison: { namespaces, counts, lacking = [] } }: { readonly comparison: Matrix['data'] }): ReactElement {
+  const { missing, type, different, same, own, unknown = 0 } = counts;
+  const policies = usePolicies(namespaces);
+  const needed = lacking.reduce(
+    (sum, { keys, required }, at) => sum + (isProductionIn(policies, namespaces[at] ?? '') ? keys : required),
+    0,
+  );
   return (
     <output className="tnum text-xs text-ink-faint max-sm:order-last max-sm:basis-full">
       {pluralize(missing + type + different + same + own + unknown, 'key', 'keys')}
       {type + different === 0 ? null : ` · ${formatNumber(type + different)} different`}
-      {missing === 0 ? null : (
+      {missing === 0 || needed > 0 ? null : ` · ${formatNumber(missing)} not set everywhere`}
+      {needed === 0 ? null : (
         <>
           {' '}
-          · <span className="font-medium text-warn">{formatNumber(missing)} with missing values</span>
+          · <span className="font-medium text-warn">{pluralize(needed, 'missing value', 'missing values')}</span>
         </>
       )}
     </output>

@@ -140,6 +140,25 @@ test('a secret is copied and replaced without being shown', async ({ as, api, na
   expect(await api.values(prod)).toEqual({ DB_PASSWORD: 'short', API_TOKEN: 'long' });
 });
 
+test('a missing value is a warning only if it is required or production lacks it', async ({ as, api, namespace }) => {
+  const [dev, eu] = [`${namespace}/dev`, `${namespace}/eu`];
+  await api.fill(dev, { debug: 1 });
+  await api.fill(eu, { pool: 5, zone: 'a' });
+  await as('editor', paths.service(namespace));
+  const add = (name: string) => the('button', `Missing: add ${name}`);
+  await expectText(main, '3 keys · 3 not set everywhere');
+  await expectText(add('debug in eu'), 'Not set');
+
+  await api.client.policies.put(eu, { label: 'Production' });
+  await expectText(main, '3 keys · 1 missing value');
+  await expectText(add('debug in eu'), /^Missing$/);
+  await expectText(add('pool in dev'), 'Not set');
+
+  await api.client.policies.put(dev, { required: ['pool'] }, { confirm: true });
+  await expectText(main, '3 keys · 2 missing values');
+  await find(the('button', 'Missing, required: add pool in dev'));
+});
+
 test('a key is deleted in one environment, and renamed in the others', async ({ as, api, namespace }) => {
   for (const name of ['dev', 'qa', 'prod']) await api.fill(`${namespace}/${name}`, { pool: 5, URL: `db.${name}` });
   await as('admin', paths.service(namespace));

@@ -11,6 +11,7 @@ import { AllowedSelect, useAllowedValues } from '../editor/allowed-values.tsx';
 import { Badge } from '../../ui/badge.tsx';
 import { cx } from '../../ui/cx.ts';
 import { Switch } from '../../ui/switch.tsx';
+import { MissingValue } from '../missing-value.tsx';
 import { PlainValue, type PlainValueProps } from '../plain-value.tsx';
 import { MASK, SecretLine, useMasks } from '../../policies/secret-masking.tsx';
 import { RestrictedTag } from '../../restricted/restricted-tag.tsx';
@@ -203,9 +204,7 @@ function ShownValue(props: ValueCellProps & { readonly value: string | undefined
   const allowed = useAllowedValues(cell.namespace, cell.key, type);
   const line =
     value === undefined ? (
-      <Badge tone={cell.required === true ? 'bad' : 'warn'} className="border-dashed">
-        {cell.required === true ? 'Missing, required' : 'Missing'}
-      </Badge>
+      <MissingValue namespace={cell.namespace} isRequired={cell.required === true} />
     ) : (
       <PlainValue value={value} type={type} shorten={shorten} />
     );

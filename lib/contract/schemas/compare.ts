@@ -97,6 +97,10 @@ export const Comparison = z
     counts: z
       .object({ missing: z.int(), type: z.int(), different: z.int(), same: z.int(), own: z.int(), unknown: z.int().optional() })
       .meta({ description: 'Of all keys' }),
+    lacking: z
+      .array(z.object({ keys: z.int(), required: z.int() }))
+      .optional()
+      .meta({ description: 'How many of all keys each namespace lacks, and how many of those a policy requires. Absent up to 0.7.0' }),
     total: z.int().meta({ description: 'Rows that match `only` and `search`, on all pages' }),
     nextCursor: NextCursor,
   })

@@ -188,7 +188,8 @@ export async function compareNamespaces(services: Services, call: Call, input: C
   // The cursor is compared, not looked up: its key may have been deleted since.
   const isAfterCursor = (key: string): boolean => cursor === null || Buffer.compare(Buffer.from(key), Buffer.from(cursor)) > 0;
   let total = 0;
-  for (const key of allKeys(sides)) {
+  const compared = allKeys(sides);
+  for (const key of compared) {
     const state = stateOf(sides.map(({ entries, inherited }) => entries.get(key) ?? inherited.get(key)));
     const own = policies.some((policy) => isOwnKey(policy, key));
     const category = own && state === 'different' ? 'own' : state;
@@ -207,5 +208,10 @@ export async function compareNamespaces(services: Services, call: Call, input: C
   const nextCursor = pageRows.length > limit ? (keys.at(-1) ?? null) : null;
   const linked = namespaces.map((namespace) => [...services.rules.sources(namespace)]);
   const sources = linked.some(({ length }) => length > 0) ? linked : undefined;
-  return { ...mergeReadFacts(newestOfGroups(sides)), data: { namespaces: [...namespaces], sources, items, counts, total, nextCursor } };
+  const lacking = sides.map(({ entries, inherited, lacks }) => ({
+    keys: compared.filter((key) => !entries.has(key) && !inherited.has(key)).length,
+    required: lacks.size,
+  }));
+  const data = { namespaces: [...namespaces], sources, items, counts, lacking, total, nextCursor };
+  return { ...mergeReadFacts(newestOfGroups(sides)), data };
 }
