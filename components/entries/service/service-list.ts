@@ -73,13 +73,18 @@ export function rowAt(path: string, items: readonly ListedNamespace[], search = 
 export function servicesIn(list: Listed | undefined, view = FIRST_PAGE): Services {
   const { search, pages } = view;
   const { items = [], hasMore = false } = list ?? {};
-  const all = [...new Set(items.map(({ namespace }) => rowPathOf(namespace, search)))].toSorted(byRelevance(search));
+  const byRow = new Map<string, readonly ListedNamespace[]>();
+  for (const item of items) {
+    const path = rowPathOf(item.namespace, search);
+    byRow.set(path, [...(byRow.get(path) ?? []), item]);
+  }
+  const all = [...byRow.keys()].toSorted(byRelevance(search));
   // The list may end among the environments of its last service.
   const paths = (hasMore && all.length > 1 ? all.slice(0, -1) : all).slice(0, pages * SERVICES_PER_PAGE);
   const last = items.at(-1)?.namespace ?? '';
   const compare = orderOf(selectionOf(view));
   const isComplete = (path: string): boolean => !hasMore || (!isWithin(last, path) && compare(`${path}/`, last) < 0);
-  const complete = paths.filter(isComplete).map((path) => rowAt(path, items, search));
+  const complete = paths.filter(isComplete).map((path) => rowAt(path, byRow.get(path) ?? [], search));
   return { paths, complete, hasMore: hasMore || paths.length < all.length };
 }
 

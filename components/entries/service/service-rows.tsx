@@ -30,11 +30,12 @@ export interface ActivityProps {
 /** Returns the rows of some services, without those that the user can no longer read. A row that is not `known` is read on its own. */
 function useRows(services: readonly string[], known: readonly ServiceRow[] = [], search = ''): readonly ServiceRow[] {
   const { api } = useConsole();
-  const others = services.filter((service) => !known.some(({ path }) => path === service));
+  const byPath = new Map(known.map((row) => [row.path, row]));
+  const others = services.filter((service) => !byPath.has(service));
   const lists = useQueries({ queries: others.map((service) => serviceQuery(api, service)) });
   return services.flatMap((service) => {
     const items = lists[others.indexOf(service)]?.data?.data.items;
-    return known.find(({ path }) => path === service) ?? (items?.length === 0 ? [] : rowAt(service, items ?? [], search));
+    return byPath.get(service) ?? (items?.length === 0 ? [] : rowAt(service, items ?? [], search));
   });
 }
 

@@ -70,7 +70,7 @@ export function prepareNamespaces({ sqlite, db }: Connection): NamespaceReader {
     }
     return undefined;
   };
-  const allNames = (start: string, to: string, matches: (name: string) => boolean): readonly { readonly namespace: string }[] => {
+  const allNames = (start: string, to: string | Buffer, matches: (name: string) => boolean): readonly { readonly namespace: string }[] => {
     const found: { readonly namespace: string }[] = [];
     for (let from = start; ;) {
       const names = selectNames.all({ from, to, rows: SKIP_ROWS_MAX });
