@@ -66,7 +66,7 @@ export function AuditPage({ failure }: { readonly failure: FirstFailure | null }
 
   return (
     <ConsolePage
-      fit="full"
+      fit="list"
       title="Audit"
       lead={
         groupCount > 1
@@ -89,7 +89,7 @@ export function AuditPage({ failure }: { readonly failure: FirstFailure | null }
       {exporting.notice}
       <ReadNotices state={state} queryKey={options.queryKey} className="border-b p-3" />
       {following ? <NewEventsBar {...tail} /> : null}
-      <div className="scroll-thin relative min-h-0 flex-1 overflow-auto">
+      <div className="scroll-thin relative flex-1 sm:min-h-0 sm:overflow-auto">
         {list.data === undefined ? (
           state.failure === null ? (
             <SkeletonLines lines={10} className="p-4" />

@@ -17,7 +17,7 @@ export function Breadcrumbs({ namespace, actions, children }: CrumbsProps): Reac
   const deletion = useDeletion(namespace);
   return (
     <>
-      <div className="flex items-start gap-3 border-b px-4 py-3">
+      <div className="flex items-start gap-3 border-b px-4 py-3 max-sm:pt-1.5">
         <div className="min-w-0 flex-1">
           <div className="flex items-center gap-2">
             <Link

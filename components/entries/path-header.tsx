@@ -58,13 +58,16 @@ export function PathHeader(props: PathHeaderProps): ReactElement {
   const isFolder = main === undefined && props.isLoading !== true;
   const parent = serviceOf(path);
   const summary = [about?.description, about?.owner && `Owner: ${about.owner}`].filter(Boolean).join(' · ');
-  const hasMenu = environments === undefined || may('admin', path) || environments.some((one) => may('editor', one));
+  const hasActions = environments === undefined || may('admin', path) || environments.some((one) => may('editor', one));
+  const connect = (): void => open({ kind: 'connect', environments: namespaces });
+  const compareHref = paths.compare(partners?.from ?? main, partners?.to);
+  const collapsed = main === undefined ? null : { summary, connect, compareHref };
   return (
     <>
-      <div className="shrink-0 border-b px-4 pt-3">
+      <div className="shrink-0 border-b px-4 pt-1.5 sm:pt-3">
         <div className="flex items-start gap-2">
-          <div className="flex min-h-8 min-w-0 flex-1 flex-wrap items-center gap-x-3">
-            <h1 className="min-w-0 text-lg font-semibold break-words max-sm:basis-full">
+          <div className="flex min-h-8 min-w-0 flex-1 items-center gap-x-2 sm:flex-wrap sm:gap-x-3">
+            <h1 className="min-w-0 text-base font-semibold break-words sm:text-lg">
               {parent === '' ? null : (
                 <>
                   <Link href={paths.service(parent)} className="font-normal text-ink-soft hover:text-accent hover:underline">
@@ -76,17 +79,17 @@ export function PathHeader(props: PathHeaderProps): ReactElement {
               {leafOf(path)}
             </h1>
             <EnvironmentBadge namespace={path} />
-            <p className="h-5 min-w-0 flex-1 truncate text-sm text-ink-soft" title={summary}>
+            <p className="h-5 min-w-0 flex-1 truncate text-sm text-ink-soft max-sm:hidden" title={summary}>
               {summary}
             </p>
           </div>
           {main === undefined ? null : (
             <>
-              <Button onClick={() => open({ kind: 'connect', environments: namespaces })}>
+              <Button className="max-sm:hidden" onClick={connect}>
                 <Plug aria-hidden />
                 <span className="max-lg:sr-only">Connect</span>
               </Button>
-              <Link href={paths.compare(partners?.from ?? main, partners?.to)} className={buttonStyle()}>
+              <Link href={compareHref} className={cx(buttonStyle(), 'max-sm:hidden')}>
                 <GitCompareArrows aria-hidden />
                 <span className="max-lg:sr-only">Compare</span>
               </Link>
@@ -97,13 +100,13 @@ export function PathHeader(props: PathHeaderProps): ReactElement {
               New service
             </Button>
           ) : null}
-          {hasMenu && deletion === null ? (
+          {(hasActions || collapsed !== null) && deletion === null ? (
             <OnDemand
               kind="menu"
               load={loadMenu}
-              popup={{ path, environments, about, open }}
+              popup={{ path, environments, about, open, collapsed }}
               trigger={
-                <Button size="icon" aria-label="More actions" title="More actions">
+                <Button size="icon" className={cx(!hasActions && 'sm:hidden')} aria-label="More actions" title="More actions">
                   <Ellipsis aria-hidden />
                 </Button>
               }

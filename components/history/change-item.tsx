@@ -5,7 +5,6 @@ import type { ReactElement } from 'react';
 import type { TimelineChange } from '../../lib/contract/schemas/timeline.ts';
 import { isPartlyRolledBack, summaryOf, unfinishedRolloutsOf } from '../../lib/contract/timeline.ts';
 import { joinTruncated } from '../../lib/kernel/truncate.ts';
-import { useAddress } from '../shell/navigation/use-address.ts';
 import { Badge } from '../ui/badge.tsx';
 import { Button } from '../ui/button.tsx';
 import { changeTitle, undoTargetOf, useRevert } from './changes.ts';
@@ -25,7 +24,6 @@ interface ChangeItemProps {
 
 /** A row of the timeline, with the quickest way to undo it. */
 export function ChangeItem({ change, path, href, isChosen }: ChangeItemProps): ReactElement {
-  const { write } = useAddress();
   const revert = useRevert(change, path);
   const unfinished = unfinishedRolloutsOf(change);
   const rollback = useRollback(unfinished, undoTargetOf(change, path));
@@ -53,7 +51,6 @@ export function ChangeItem({ change, path, href, isChosen }: ChangeItemProps): R
         </>
       }
       summary={summaryOf(change)}
-      onChoose={() => write(href)}
       action={
         rollback !== null ? (
           <Button

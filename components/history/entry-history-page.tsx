@@ -13,6 +13,7 @@ import { useLoadMore } from '../shell/queries/use-load-more.ts';
 import { EmptyState } from '../ui/empty-state.tsx';
 import { Comparison, type Side } from './revision-comparison.tsx';
 import { EarlierHistory } from './earlier-history.tsx';
+import { ListAndDetail } from './list-and-detail.tsx';
 import { type RevisionPair, pairFrom } from './revisions.ts';
 import { RevisionHeading, Timeline } from './timeline.tsx';
 import { paths } from '../shell/paths.ts';
@@ -63,7 +64,7 @@ export function HistoryPage({ namespace, entryKey, failure }: HistoryPageProps):
           revisions={revisions}
           newest={newest}
           oldestKept={list.data?.pages.at(-1)?.data.oldestKept ?? null}
-          notices={<ReadNotices state={state} queryKey={options.queryKey} />}
+          notices={<ReadNotices state={state} queryKey={options.queryKey} className="p-3" />}
           onOlder={more.load}
           loading={more.isLoading}
         />
@@ -120,25 +121,27 @@ function History({ namespace, entryKey, revisions, newest, oldestKept, notices, 
   const hrefOf = (revision: number): string => paths.history(namespace, entryKey, { to: revision });
 
   return (
-    <div className="scroll-thin flex min-h-0 flex-1 flex-col overflow-auto bg-ground lg:flex-row lg:overflow-hidden">
-      <section
-        aria-label="Revisions"
-        className="scroll-thin shrink-0 border-b bg-surface max-lg:max-h-36 max-lg:overflow-auto lg:w-88 lg:overflow-auto lg:border-r lg:border-b-0"
-      >
-        <Timeline
-          revisions={revisions}
-          newest={newest.revision}
-          pair={pair}
-          hrefOf={hrefOf}
-          onChoose={(revision) => write(hrefOf(revision))}
-          onOlder={onOlder}
-          loading={loading}
-          oldestKept={oldestKept}
-        />
-        <EarlierHistory namespace={namespace} entryKey={entryKey} messages={revisions.map(({ message }) => message)} />
-      </section>
-      <div className="scroll-thin flex min-w-0 flex-1 flex-col gap-3 px-4 py-3 sm:py-4 lg:overflow-auto">
-        {notices}
+    <ListAndDetail
+      label="Revisions"
+      listHref={paths.history(namespace, entryKey)}
+      isOpen={(query.get('to') ?? query.get('from')) !== null}
+      head={notices}
+      list={
+        <>
+          <Timeline
+            revisions={revisions}
+            newest={newest.revision}
+            pair={pair}
+            hrefOf={hrefOf}
+            onOlder={onOlder}
+            loading={loading}
+            oldestKept={oldestKept}
+          />
+          <EarlierHistory namespace={namespace} entryKey={entryKey} messages={revisions.map(({ message }) => message)} />
+        </>
+      }
+    >
+      <div className="flex flex-1 flex-col gap-3 bg-ground px-4 py-3 sm:py-4 lg:min-h-0">
         {selected && <RevisionHeading revision={selected} source={sources.get(selected.version)} />}
         {newest.deleted ? (
           <Notice variant="info" title={`This key was deleted by ${newest.author}`}>
@@ -169,7 +172,7 @@ function History({ namespace, entryKey, revisions, newest, oldestKept, notices, 
           onRestored={() => write(paths.history(namespace, entryKey))}
         />
       ) : null}
-    </div>
+    </ListAndDetail>
   );
 }
 

@@ -5,6 +5,7 @@ import { Button } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
 import { Link } from '../ui/link.tsx';
 import { Ago } from '../ui/time.tsx';
+import { useOpenItem } from './list-and-detail.tsx';
 
 function moveByArrow(event: KeyboardEvent<HTMLElement>): void {
   const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
@@ -57,20 +58,20 @@ interface HistoryItemProps extends Readonly<Record<'title' | 'author' | 'time' |
   /** Values that have changed, on a line of their own. */
   readonly summary?: string;
   readonly action?: ReactNode;
-  readonly onChoose: () => void;
   /** What has changed, on one line. */
   readonly children: ReactNode;
 }
 
-export function HistoryItem({ title, author, time, href, side, tag, summary, action, onChoose, children }: HistoryItemProps): ReactElement {
+export function HistoryItem({ title, author, time, href, side, tag, summary, action, children }: HistoryItemProps): ReactElement {
+  const open = useOpenItem();
   const choose = (event: MouseEvent): void => {
     // The browser handles clicks that open a new tab.
     if (event.ctrlKey || event.metaKey || event.shiftKey || event.button !== 0) return;
     event.preventDefault();
-    onChoose();
+    open(href);
   };
   return (
-    <li className={cx('flex items-center', side === 'to' ? 'bg-accent-wash' : 'hover:bg-ink/4')}>
+    <li className={cx('flex items-center', side === 'to' ? 'lg:bg-accent-wash' : 'hover:bg-ink/4')}>
       <Link
         href={href}
         onClick={choose}
@@ -80,9 +81,9 @@ export function HistoryItem({ title, author, time, href, side, tag, summary, act
       >
         <span
           className={cx(
-            'mt-1 size-3 shrink-0 rounded-full border-2',
-            side === null ? 'border-line-strong' : 'border-accent',
-            side === 'to' ? 'bg-accent' : 'bg-surface',
+            'mt-1 size-3 shrink-0 rounded-full border-2 border-line-strong bg-surface',
+            side !== null && 'lg:border-accent',
+            side === 'to' && 'lg:bg-accent',
           )}
         />
         <span className="min-w-0 flex-1 text-xs whitespace-nowrap text-ink-soft">

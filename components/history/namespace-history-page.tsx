@@ -20,6 +20,8 @@ import { VersionLine } from '../entries/version-line.tsx';
 import { PastState, TimeField, timeOf } from './past-state.tsx';
 import { ChangeView } from './change-view.tsx';
 import { HistoryList } from './history-list.tsx';
+import { ListAndDetail } from './list-and-detail.tsx';
+import { cx } from '../ui/cx.ts';
 import { environmentsOf, leafOf, serviceOf } from '../../lib/contract/stages.ts';
 import { knownExtras } from '../../lib/contract/timeline.ts';
 import type { Timeline } from '../../lib/contract/schemas/timeline.ts';
@@ -60,7 +62,7 @@ export function NamespaceHistoryPage({ namespace, failure }: NamespaceHistoryPag
       {service === '' ? null : (
         <LinkTabs
           label="Environment"
-          className="shrink-0 px-4"
+          className={cx('shrink-0 px-4', (at ?? query.get('change')) !== null && 'max-lg:hidden')}
           tabs={[{ href: paths.timeline(service), label: 'All environments', current: isService }, ...tabs]}
         />
       )}
@@ -92,38 +94,49 @@ function Changes({ namespace, namespaces, isService, failure }: ChangesProps): R
   const time = timeOf(at, listed);
   return (
     <>
-      <div className="flex min-h-0 flex-1 flex-col max-lg:overflow-auto lg:flex-row">
-        <section
-          aria-label="Changes"
-          className="scroll-thin shrink-0 overflow-auto border-b max-lg:max-h-44 lg:w-96 lg:border-r lg:border-b-0"
-        >
-          {isService ? null : <TimeField namespace={namespace} time={time} />}
-          <ReadNotices state={state} queryKey={options.queryKey} className="p-3" />
-          <HiddenSources sources={pages.flatMap(({ data }) => data.hiddenSources)} />
-          {list.data === undefined ? (
-            state.failure === null && <SkeletonLines lines={8} className="p-4" />
-          ) : (
-            <HistoryList
-              noun="changes"
-              onOlder={more.load}
-              loading={more.isLoading}
-              end={oldestKept ? `Changes before ${momentText(oldestKept).short} are no longer kept.` : 'The history begins here.'}
-            >
-              {changes.map((change) => (
-                <ChangeItem
-                  key={`${nameOf(change)} ${change.parts[0]?.namespace}`}
-                  change={change}
-                  path={namespace}
-                  isChosen={change === listed}
-                  href={(isService ? paths.timeline : paths.change)(namespace, nameOf(change))}
-                />
-              ))}
-            </HistoryList>
-          )}
-          {searchedTo ? <p className="px-4 pb-3 text-xs text-ink-faint">Searched back to {momentText(searchedTo).short}.</p> : null}
-          <EarlierHistory namespace={namespace} messages={changes.map(({ message }) => message)} />
-        </section>
-        <div className="flex min-h-96 min-w-0 flex-1 flex-col lg:min-h-0">
+      <ListAndDetail
+        label="Changes"
+        listHref={(isService ? paths.timeline : paths.changes)(namespace)}
+        isOpen={version !== null}
+        head={
+          <>
+            {isService ? null : (
+              <div className={cx(at === null && version !== null && 'max-lg:hidden')}>
+                <TimeField namespace={namespace} time={time} />
+              </div>
+            )}
+            <ReadNotices state={state} queryKey={options.queryKey} className="p-3" />
+          </>
+        }
+        list={
+          <>
+            <HiddenSources sources={pages.flatMap(({ data }) => data.hiddenSources)} />
+            {list.data === undefined ? (
+              state.failure === null && <SkeletonLines lines={8} className="p-4" />
+            ) : (
+              <HistoryList
+                noun="changes"
+                onOlder={more.load}
+                loading={more.isLoading}
+                end={oldestKept ? `Changes before ${momentText(oldestKept).short} are no longer kept.` : 'The history begins here.'}
+              >
+                {changes.map((change) => (
+                  <ChangeItem
+                    key={`${nameOf(change)} ${change.parts[0]?.namespace}`}
+                    change={change}
+                    path={namespace}
+                    isChosen={change === listed}
+                    href={(isService ? paths.timeline : paths.change)(namespace, nameOf(change))}
+                  />
+                ))}
+              </HistoryList>
+            )}
+            {searchedTo ? <p className="px-4 pb-3 text-xs text-ink-faint">Searched back to {momentText(searchedTo).short}.</p> : null}
+            <EarlierHistory namespace={namespace} messages={changes.map(({ message }) => message)} />
+          </>
+        }
+      >
+        <div className={cx('flex flex-1 flex-col', at === null ? 'min-h-0' : 'min-h-96 lg:min-h-0')}>
           {at !== null ? (
             <PastState key={at} {...{ namespace, at, time, changes }} />
           ) : listed !== undefined ? (
@@ -132,7 +145,7 @@ function Changes({ namespace, namespaces, isService, failure }: ChangesProps): R
             version !== null && list.data !== undefined && <OlderChange key={version} {...{ namespace, isService, version }} />
           )}
         </div>
-      </div>
+      </ListAndDetail>
       <VersionLine read={pages[0]?.meta} namespaces={namespaces} hasFolder={isService} />
     </>
   );

@@ -32,8 +32,8 @@ export function TimeField({ namespace, time }: Pick<PastStateProps, 'namespace' 
   const isUtc = useZoneChoice().choice === 'utc';
   const { write } = useAddress();
   return (
-    <label className="flex flex-wrap items-center gap-2 border-b px-4 py-2 text-sm">
-      <span className="text-ink-soft">As it was on</span>
+    <label className="flex items-center gap-2 border-b px-4 py-2 text-sm">
+      <span className="shrink-0 text-ink-soft">As it was on</span>
       <TextInput
         type="datetime-local"
         step={1}

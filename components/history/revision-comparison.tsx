@@ -51,11 +51,11 @@ export function Comparison({ pair, before, after, choices, onPair, onRestore, on
         <Choice label="Compare" value={pair.from} offered={[...offered, 0]} onChange={(from) => onPair({ from })} />
         <ArrowRight className="size-4 text-ink-faint" aria-hidden />
         <Choice label="with" value={pair.to} offered={offered} onChange={(to) => onPair({ to })} />
-        <span className="ml-auto" />
+        <span className="ml-auto max-sm:hidden" />
         {onPurge === null ? null : (
-          <Button className="max-sm:w-full" aria-label={`Purge revision ${formatNumber(pair.to)}`} onClick={onPurge}>
+          <Button className="max-sm:px-2" aria-label={`Purge revision ${formatNumber(pair.to)}`} onClick={onPurge}>
             <Eraser aria-hidden />
-            Purge
+            <span className="max-sm:sr-only">Purge</span>
           </Button>
         )}
         {onRestore === null ? null : (
@@ -85,7 +85,12 @@ interface ChoiceProps {
 
 function Choice({ label, value, offered, onChange }: ChoiceProps): ReactElement {
   return (
-    <NativeSelect aria-label={label} value={value} onChange={(event) => onChange(Number(event.target.value))} className="w-36!">
+    <NativeSelect
+      aria-label={label}
+      value={value}
+      onChange={(event) => onChange(Number(event.target.value))}
+      className="max-sm:flex-1 sm:w-36"
+    >
       {offered.map((revision) => (
         <option key={revision} value={revision}>
           {revision === 0 ? 'nothing' : `Revision ${formatNumber(revision)}`}

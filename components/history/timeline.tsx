@@ -18,13 +18,12 @@ export interface TimelineProps extends Paging {
   readonly newest: number;
   readonly pair: RevisionPair;
   readonly hrefOf: (revision: number) => string;
-  readonly onChoose: (revision: number) => void;
   /** The oldest revision that still exists. */
   readonly oldestKept: number | null;
 }
 
 /** Revisions of a key as a timeline. Each revision is a link to its changes, and arrows move between the links. */
-export function Timeline({ revisions, newest, pair, hrefOf, onChoose, oldestKept, ...paging }: TimelineProps): ReactElement {
+export function Timeline({ revisions, newest, pair, hrefOf, oldestKept, ...paging }: TimelineProps): ReactElement {
   const floor = oldestKept ?? 1;
   const end = floor > 1 ? `Older revisions are no longer kept. The oldest one is ${formatNumber(floor)}.` : 'This is the complete history.';
   return (
@@ -38,7 +37,6 @@ export function Timeline({ revisions, newest, pair, hrefOf, onChoose, oldestKept
           tag={`Revision ${formatNumber(one.revision)}${one.revision === newest && !one.deleted ? ', current' : ''}`}
           side={one.revision === pair.to ? 'to' : one.revision === pair.from ? 'from' : null}
           href={hrefOf(one.revision)}
-          onChoose={() => onChoose(one.revision)}
         >
           {one.deleted ? 'deleted' : <RevisionValue revision={one} />}
         </HistoryItem>

@@ -11,8 +11,11 @@ export interface PageProps {
   readonly actions?: ReactNode;
   /** Content below the title, such as tabs and filters. */
   readonly below?: ReactNode;
-  /** `full` is for tables that scroll by themselves. With `scroll`, the whole page scrolls, and its content has a readable width. */
-  readonly fit?: 'scroll' | 'full' | undefined;
+  /**
+   * With `scroll`, the content scrolls, and has a readable width. `full` is for content that scrolls by itself. So is `list`, except on a
+   * phone, where the head scrolls away with the content.
+   */
+  readonly fit?: 'scroll' | 'full' | 'list' | undefined;
   readonly children: ReactNode;
 }
 
@@ -25,7 +28,7 @@ const COLUMN = 'mx-auto max-w-[77rem]';
 /** A page outside the configuration, with a head that stays visible, and its content. */
 export function Page({ title, lead, beside, actions, below, fit = 'scroll', children }: PageProps): ReactElement {
   return (
-    <main className="flex min-h-0 min-w-0 flex-1 flex-col bg-ground">
+    <main className={cx('flex min-h-0 min-w-0 flex-1 flex-col bg-ground', fit === 'list' && 'max-sm:relative max-sm:overflow-auto')}>
       <header className="shrink-0 border-b bg-surface px-4 pt-3 pb-3 sm:px-6">
         <div className={cx('flex flex-wrap items-start gap-x-4 gap-y-2', fit === 'scroll' && COLUMN)}>
           <div className="min-w-0 flex-1">
@@ -41,12 +44,12 @@ export function Page({ title, lead, beside, actions, below, fit = 'scroll', chil
       </header>
       <div
         className={
-          fit === 'full'
-            ? 'flex min-h-0 flex-1 flex-col bg-surface'
-            : 'scroll-thin relative min-h-0 flex-1 overflow-auto px-4 py-4 sm:px-6 sm:py-5'
+          fit === 'scroll'
+            ? 'scroll-thin relative min-h-0 flex-1 overflow-auto px-4 py-4 sm:px-6 sm:py-5'
+            : cx('flex flex-1 flex-col bg-surface', fit === 'list' ? 'sm:min-h-0' : 'min-h-0')
         }
       >
-        {fit === 'full' ? children : <div className={COLUMN}>{children}</div>}
+        {fit === 'scroll' ? <div className={COLUMN}>{children}</div> : children}
       </div>
     </main>
   );

@@ -21,10 +21,11 @@ test('has accessible activity pages, on a desktop and on a phone', async ({ as, 
   };
 
   const history = new HistoryPage(page);
-  await open(paths.history(namespace, 'limits'));
+  await open(paths.history(namespace, 'limits', { to: 2 }));
   await expect(history.comparison.locator('.cm-content').first()).toBeVisible();
   await expectNothingMoved(page);
   await expectUsableEverywhere(page, undefined, history.comparison);
+  await page.getByRole('button', { name: 'All revisions' }).click();
   await history.revision(1).click();
   await history.restoreButton.click();
   await expect(history.dialog.locator('.cm-content').first()).toBeVisible();

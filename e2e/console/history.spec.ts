@@ -42,7 +42,9 @@ test('aligns line numbers in the single-column diff, also with reduced motion', 
   await page.setViewportSize({ width: 390, height: 844 });
   const history = new HistoryPage(page);
   await history.open(namespace, 'limits');
+  await history.revision(2).click();
   await expect(history.side('Revision 2')).toContainText('"max": 2');
+  await expect(history.timeline).toBeHidden();
   const apart = (): Promise<readonly number[]> =>
     page.evaluate(() => {
       const tops = (selector: string): number[] => [...document.querySelectorAll(selector)].map((part) => part.getBoundingClientRect().top);

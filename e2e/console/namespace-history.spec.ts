@@ -36,6 +36,7 @@ test('a timeline with links, inherited changes and a rollout is accessible, on a
     await expect(page.getByRole('region', { name: 'Changes' })).toContainText(/rolling out.*inherited.*Links changed/);
     await expect(page.getByRole('region', { name: 'Change', exact: true })).toContainText('40 → 0');
     await expectUsableEverywhere(page);
+    await page.getByRole('link', { name: /^No pool/ }).click();
     await page.getByRole('button', { name: 'Roll back', exact: true }).click();
     await expect(page.getByRole('main')).toContainText('rolled back #1');
   } finally {

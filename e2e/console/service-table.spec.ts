@@ -4,9 +4,12 @@ import { EntryPage } from '../pages/entry-page.ts';
 import { ServicePage } from '../pages/service-page.ts';
 import { SettingsPage } from '../pages/settings-page.ts';
 import { expect, test } from '../support/fixtures.ts';
+import { expectNoZoom } from '../support/zoom.ts';
 
 const ENVIRONMENTS = ['dev', 'test', 'qa', 'staging', 'preprod', 'prod-eu', 'prod-us'];
 const POOL = 'SPRING_DATASOURCE_HIKARI_MAXIMUM_POOL_SIZE';
+/** Pixels above a phone's first value, of 664. */
+const VALUE_TOP_MAX = 260;
 
 /** The characters of an element that are not cut off. */
 async function visibleText(locator: Locator): Promise<string> {
@@ -87,13 +90,32 @@ test('seven environments with long keys can be told apart, and the menus fit', a
   await expect(page.getByLabel('Filter namespaces')).toBeHidden();
 });
 
-test('a phone shows one environment at a time', async ({ as, api, namespace }) => {
+test('a phone shows the values first, one environment at a time', async ({ as, api, namespace }) => {
+  const prod = `${namespace}/prod`;
   for (const name of ['dev', 'prod']) await api.fill(`${namespace}/${name}`, { dsn: `in-${name}` });
-  const page = await as('viewer');
-  await page.setViewportSize({ width: 390, height: 800 });
-  await page.goto(paths.service(namespace));
-  await expect(page.getByText('in-prod')).toBeInViewport();
+  await api.client.namespaces.put(prod, { description: 'Takes orders' });
+  await api.client.policies.put(prod, { label: 'production', colour: 'red' });
+  const page = await as('editor');
+  await page.setViewportSize({ width: 390, height: 664 });
+  const value = page.getByText('in-prod', { exact: true }).filter({ visible: true }).first();
+  const topOfValue = async (): Promise<number> => (await value.boundingBox())?.y ?? Infinity;
+  for (const path of [paths.entry(prod, 'dsn'), paths.namespace(prod), paths.service(namespace)]) {
+    await page.goto(path);
+    await expect.poll(async () => visibleText(page.getByRole('main').getByText('production', { exact: true })), path).toBe('production');
+    await expect.poll(topOfValue, path).toBeLessThan(VALUE_TOP_MAX);
+    await expectNoZoom(page);
+  }
+  await new ServicePage(page).cell('dsn in prod').click();
+  await expect(page.getByLabel('New value of dsn in prod')).toBeFocused();
+  await expectNoZoom(page);
+  await page.keyboard.press('Escape');
+
   await page.getByLabel('Shown column').selectOption('dev');
   await expect(page.getByText('in-dev')).toBeInViewport();
   await expect(page.getByText('in-prod')).toBeHidden();
+
+  await page.getByRole('button', { name: 'More actions' }).click();
+  await expect(page.getByRole('menu')).toContainText('Takes orders');
+  await page.getByRole('menuitem', { name: 'Compare' }).click();
+  await expect(page).toHaveURL(/\/compare\?/);
 });

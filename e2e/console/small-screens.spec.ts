@@ -1,4 +1,6 @@
+import type { Locator } from '@playwright/test';
 import { paths } from '../../components/shell/paths.ts';
+import { AuditPage } from '../pages/audit-page.ts';
 import { ConfigPages } from '../pages/config-pages.ts';
 import { EntryPage } from '../pages/entry-page.ts';
 import { ServicePage } from '../pages/service-page.ts';
@@ -51,6 +53,37 @@ test('a phone shows the values of a comparison and of deleted keys', async ({ as
   await expectAccessible(page);
   await page.getByRole('button', { name: 'region: Different' }).click();
   await expectDialogFits(page);
+});
+
+test('a phone opens a change as its own page, and gives a history the whole screen', async ({ as, api, namespace }) => {
+  for (let size = 1; size <= 12; size++)
+    await api.client.config.put(namespace, 'pool', { value: `size-${size}`, message: `Step ${size}.` });
+  const page = await as('editor');
+  await page.setViewportSize(PHONE);
+  await page.goto(paths.changes(namespace));
+  const list = page.getByRole('region', { name: 'Changes' });
+  const change = page.getByRole('region', { name: 'Change', exact: true });
+  const step = (number: number): Locator => list.getByRole('link', { name: `Step ${number}.` });
+  await expect(step(8)).toBeInViewport({ ratio: 0.98 });
+  await expect(change).toBeHidden();
+
+  const back = page.getByRole('button', { name: 'All changes' });
+  for (const leave of [async () => back.click(), async () => page.goBack()]) {
+    await step(2).click();
+    await expect(back).toBeFocused();
+    await expect(change).toContainText('size-1 → size-2');
+    await expect(change.getByRole('listitem')).toBeInViewport({ ratio: 0.98 });
+    await expect(list).toBeHidden();
+    await leave();
+    await expect(step(2)).toBeInViewport();
+    await expect(step(2)).toBeFocused();
+  }
+
+  // The open filters of the audit log scroll away with its events.
+  await page.goto(`${paths.audit}?namespace=${encodeURIComponent(namespace)}`);
+  const { events } = new AuditPage(page);
+  await events.nth(11).evaluate((event) => event.scrollIntoView({ block: 'end' }));
+  await expect(events.nth(4)).toBeInViewport();
 });
 
 test('a phone shows both versions of a conflict', async ({ as, api, namespace }) => {

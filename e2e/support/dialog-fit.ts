@@ -1,4 +1,5 @@
 import { expect, type Locator, type Page } from '@playwright/test';
+import { expectNoZoom } from './zoom.ts';
 
 /** What a small laptop and a phone leave for the page. */
 export const SMALL_VIEWPORTS = [
@@ -35,6 +36,7 @@ export async function expectDialogFits(page: Page, { needsDiff = false } = {}): 
     // The page adapts to a new size in its next frame.
     await page.evaluate(async () => new Promise((resolve) => void requestAnimationFrame(() => requestAnimationFrame(resolve))));
     await expectButtons(dialog, at);
+    await expectNoZoom(page);
     if (!hasDiff) continue;
     const hasSteps = size.width < size.height && (await step('Review').isVisible());
     if (hasSteps) await step('Review').click();

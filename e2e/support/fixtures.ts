@@ -13,6 +13,7 @@ import { expectDialogFits, MODAL } from './dialog-fit.ts';
 import { awaitingHydration } from './hydration.ts';
 import { PagePool } from './page-pool.ts';
 import { uniqueName } from './names.ts';
+import { expectNoZoom } from './zoom.ts';
 
 export interface SignedInOptions {
   /** Node whose pages are opened; the first by default. */
@@ -205,7 +206,7 @@ const RULES = {
 
 /**
  * Checks accessibility once animations have ended, because an element that fades in lacks its final colours. An open dialog also has to fit
- * small screens.
+ * small screens, and no field may make a phone zoom.
  *
  * @param within checks only that part, if the page around it was checked before: a whole page takes seconds
  * @param rules other rules than all are for a screen that was checked before, in another theme or size
@@ -227,6 +228,7 @@ export async function expectAccessible(page: Page, within?: 'dialog' | 'menu', r
       `${id}: ${help}\n${nodes.map(({ html, failureSummary }) => `  ${html}\n  ${failureSummary ?? ''}`).join('\n')}`,
   );
   expect(messages).toEqual([]);
+  await expectNoZoom(page);
   if (rules === 'all' && (await page.locator(MODAL).count()) > 0) await expectDialogFits(page);
 }
 

@@ -42,7 +42,7 @@ interface Props {
 /** What helps to judge a value: its description, the other environments, its recent history and its clients. */
 export function EntryDetails({ entry }: Props): ReactElement {
   return (
-    <div className="grid shrink-0 grid-cols-1 items-start gap-3 lg:grid-cols-2">
+    <div className="grid shrink-0 grid-cols-1 items-start gap-3 max-sm:order-last lg:grid-cols-2">
       <div className="flex flex-col gap-3">
         <DescriptionPanel entry={entry} />
         <OtherEnvironments entry={entry} />

@@ -106,7 +106,7 @@ export function EntryEditor(props: EntryEditorProps): ReactElement {
   const rollouts = useRolloutPreviews(readOnly ? [] : [namespace]);
   return (
     <div className="scroll-thin relative flex min-h-0 flex-1 flex-col gap-3 overflow-auto bg-ground px-4 py-3 sm:py-4">
-      <div className="flex flex-wrap items-center gap-x-4 gap-y-2">
+      <div className="flex flex-wrap items-center gap-x-4 gap-y-2 max-sm:contents">
         <TypeChoice type={draft.type} readOnly={readOnly} onChange={(entryType) => dispatch({ type: 'type-chosen', entryType })} />
         {about}
       </div>

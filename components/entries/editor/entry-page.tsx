@@ -158,10 +158,11 @@ function WithoutEntry({ namespace, entryKey, writes }: Omit<EntryPageProps, 'fai
   );
 }
 
+/** Who has last changed the entry. A phone shows this below the value. */
 function RevisionSummary({ entry }: { readonly entry: Entry }): ReactElement {
   const sourceEntry = useInherited().entries.get(editId(entry));
   return (
-    <span className="tnum text-sm text-ink-soft">
+    <span className="tnum text-sm text-ink-soft max-sm:order-1">
       revision {formatNumber(entry.revision)} · changed by {entry.updatedBy} <Ago time={entry.updatedAt} />
       {entry.message === '' ? null : <span className="text-ink-faint"> “{entry.message}”</span>}{' '}
       {sourceEntry === undefined ? null : <Origin consumer={entry.namespace} entry={sourceEntry} isOverridden />}

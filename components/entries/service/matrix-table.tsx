@@ -175,7 +175,7 @@ function ColumnHead({
         </Link>
         <EnvironmentBadge
           namespace={namespace}
-          className="@max-[12rem]:size-2.5 @max-[12rem]:overflow-hidden @max-[12rem]:bg-(--env) @max-[12rem]:px-0 @max-[12rem]:text-[0px]"
+          className="sm:@max-[12rem]:size-2.5 sm:@max-[12rem]:overflow-hidden sm:@max-[12rem]:bg-(--env) sm:@max-[12rem]:px-0 sm:@max-[12rem]:text-[0px]"
         />
         {needsApproval ? <StatusIcon Icon={GitPullRequest} label="Changes need approval" /> : null}
         {canWrite(namespace) ? null : <ReadOnlyLock namespace={namespace} isCompact />}

@@ -15,6 +15,7 @@ import { paths } from '../../shell/paths.ts';
 import { formatNumber, pluralize } from '../../ui/format.ts';
 import { MatrixTable } from './matrix-table.tsx';
 import { Button } from '../../ui/button.tsx';
+import { cx } from '../../ui/cx.ts';
 import { NativeSelect } from '../../ui/field.tsx';
 import { CheckField, Options } from '../../ui/form-fields.tsx';
 import { Menu, type MenuPart } from '../../ui/menu.tsx';
@@ -104,20 +105,22 @@ export function ServiceMatrix({ service, environments, RequestsBar, onAction }: 
   const { editing, hasEdits, controls } = useCellEditing(environments);
   return (
     <InheritedProvider value={inherited}>
-      <div className="flex min-h-13 shrink-0 flex-wrap items-center gap-x-3 gap-y-2 border-b px-4 py-2">
+      <div className="flex min-h-13 shrink-0 flex-wrap items-center gap-x-2 gap-y-1 border-b px-4 pt-1.5 pb-1 sm:gap-x-3 sm:gap-y-2 sm:py-2">
         <KeyFilter
           isApplied={filter.trim() === search && matrix !== undefined && !query.isPlaceholderData}
           value={filter}
           maxLength={256}
           onChange={(event) => setFilter(event.target.value)}
-          className="w-56 max-sm:flex-[1_1_10rem]"
+          className="w-56 max-sm:flex-[1_1_5rem]"
         />
         <PhoneColumn columns={environments} shown={phoneColumn} onChange={showOnPhone} />
-        <CheckField checked={differences} onChange={(on) => setParam('show', on ? 'differences' : '')}>
-          Only differences
-        </CheckField>
-        {matrix === undefined ? null : <Counts comparison={matrix.data} />}
-        <span className="ml-auto flex gap-2">
+        <div className="flex flex-wrap items-center gap-x-3 max-sm:order-last max-sm:basis-full">
+          <CheckField checked={differences} onChange={(on) => setParam('show', on ? 'differences' : '')}>
+            Only differences
+          </CheckField>
+          {matrix === undefined ? null : <Counts comparison={matrix.data} />}
+        </div>
+        <span className="ml-auto flex gap-1 sm:gap-2">
           <ColumnsMenu environments={environments} columns={columns} onChange={(next) => setParam('columns', next.map(leafOf).join(','))} />
           {writable.length === 0 ? null : (
             <NewKeyButton hasEdits={hasEdits} onClick={() => onAction({ kind: 'new-key', environments: writable })} />
@@ -175,7 +178,7 @@ function PhoneColumn({
       aria-label="Shown column"
       value={leafOf(shown)}
       onChange={({ target }) => onChange(target.value)}
-      className="w-36 sm:hidden"
+      className="w-28 sm:hidden"
     >
       <Options values={columns.map(leafOf)} />
     </NativeSelect>
@@ -191,9 +194,11 @@ function Counts({ comparison: { namespaces, counts, lacking = [] } }: { readonly
     0,
   );
   return (
-    <output className="tnum text-xs text-ink-faint max-sm:order-last max-sm:basis-full">
+    <output className="tnum text-xs text-ink-faint">
       {pluralize(missing + type + different + same + own + unknown, 'key', 'keys')}
-      {type + different === 0 ? null : ` · ${formatNumber(type + different)} different`}
+      {type + different === 0 ? null : (
+        <span className={cx(missing > 0 && 'max-sm:hidden')}> · {formatNumber(type + different)} different</span>
+      )}
       {missing === 0 || needed > 0 ? null : ` · ${formatNumber(missing)} not set everywhere`}
       {needed === 0 ? null : (
         <>
@@ -225,7 +230,7 @@ function ColumnsMenu({
     <Menu
       parts={parts}
       trigger={
-        <Button variant="quiet">
+        <Button variant="quiet" className="max-sm:px-2">
           <Columns3 aria-hidden />
           <span className="max-sm:sr-only">Environments</span>
           {columns.length < environments.length ? ` ${columns.length}/${environments.length}` : null}

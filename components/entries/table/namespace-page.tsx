@@ -105,7 +105,7 @@ export function NamespacePage({ namespace, entriesFailure, requestsBar }: Namesp
     <InheritedProvider value={inherited}>
       <PathHeader path={namespace} current="Keys" />
       <Suspense>{(inherits ?? sharedWith) === undefined ? null : <LinksBar namespace={namespace} />}</Suspense>
-      <div className="flex min-h-13 flex-wrap items-center gap-x-3 gap-y-2 border-b px-4 py-2">
+      <div className="flex flex-wrap items-center gap-x-3 gap-y-2 border-b px-4 py-1.5 sm:min-h-13 sm:py-2">
         <KeyFilter
           isApplied={deferredFilter === view.filter.trim().toLowerCase()}
           value={view.filter}

@@ -50,9 +50,9 @@ export function KeyFilter({ isApplied, ...input }: KeyFilterProps): ReactElement
 export function NewKeyButton({ hasEdits, onClick }: { readonly hasEdits: boolean; readonly onClick: () => void }): ReactElement {
   useShortcut('n', onClick);
   return (
-    <Button variant={hasEdits ? 'plain' : 'primary'} onClick={onClick} aria-keyshortcuts="n">
+    <Button variant={hasEdits ? 'plain' : 'primary'} className="max-sm:w-8 max-sm:px-0" onClick={onClick} aria-keyshortcuts="n">
       <Plus aria-hidden />
-      New key
+      <span className="max-sm:sr-only">New key</span>
     </Button>
   );
 }

@@ -36,12 +36,18 @@ export function TreeLayout({ children }: { readonly children: ReactNode }): Reac
   return (
     <SecretsProvider>
       <div className="flex min-h-0 flex-1 flex-col">
-        <div className="flex items-center border-b bg-surface px-3 py-1.5 md:hidden">
-          <Button variant="quiet" size="sm" onClick={() => setTreeOpenAt(treeOpen ? null : path)} aria-expanded={treeOpen}>
-            <FolderTree aria-hidden />
-            Namespaces
-          </Button>
-        </div>
+        {/* The top bar leaves room for this button. */}
+        <Button
+          data-tree-toggle
+          variant="quiet"
+          size="icon"
+          className="absolute top-2 left-10 sm:left-13 md:hidden"
+          onClick={() => setTreeOpenAt(treeOpen ? null : path)}
+          aria-expanded={treeOpen}
+        >
+          <FolderTree aria-hidden />
+          <span className="sr-only">Namespaces</span>
+        </Button>
         <div className="relative flex min-h-0 flex-1">
           <aside
             className={cx(

@@ -89,7 +89,7 @@ export function CommandPalette({ groups, query, onQuery, isSearching, isPending,
                   onKeyDownCapture={deferEnter}
                   aria-label="Search, or type a command"
                   placeholder="Search, or type a command"
-                  className="h-12 w-full min-w-0 bg-transparent text-base outline-none placeholder:text-ink-faint max-sm:text-[1rem]"
+                  className="h-12 w-full min-w-0 bg-transparent text-base outline-none placeholder:text-ink-faint"
                 />
               </div>
               <Autocomplete.List className="scroll-thin min-h-0 flex-1 overflow-auto p-1.5 outline-none empty:hidden">

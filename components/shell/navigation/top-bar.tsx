@@ -30,9 +30,11 @@ export function TopBar({ inbox, children }: TopBarProps): ReactElement {
   const path = usePathname();
   const current = MAIN_PAGES.find((page) => covers(page, path));
   return (
-    <header className="flex h-12 shrink-0 items-center gap-3 border-b bg-surface px-3 sm:px-4">
+    <header className="flex h-12 shrink-0 items-center gap-1 border-b bg-surface px-3 sm:gap-3 sm:px-4">
       <NavDrawer inbox={inbox} />
-      <Link href={paths.home} className="flex min-w-0 items-center gap-2 rounded-sm" aria-label={`Confman, ${clusterName}`}>
+      {/* Room for the button of a page's tree. */}
+      <span className="hidden w-8 shrink-0 max-md:[body:has([data-tree-toggle])_&]:block" />
+      <Link href={paths.home} className="flex min-w-6 items-center gap-2 rounded-sm" aria-label={`Confman, ${clusterName}`}>
         <Logo className="size-6 shrink-0" />
         <span className="truncate font-semibold">{clusterName}</span>
       </Link>

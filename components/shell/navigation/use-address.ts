@@ -15,7 +15,11 @@ const listeners = new Set<() => void>();
 
 function subscribe(listener: () => void): () => void {
   listeners.add(listener);
-  return () => void listeners.delete(listener);
+  addEventListener('popstate', listener);
+  return () => {
+    listeners.delete(listener);
+    removeEventListener('popstate', listener);
+  };
 }
 
 const currentWrite = (): WrittenAddress | null => (lastWrite?.search === window.location.search ? lastWrite : null);
