@@ -13,6 +13,8 @@ const KEYS_PER_WRITER = 4;
 const RETRY_MS = 50;
 /** Pause between two writes. The long one leaves the processors to nodes that restart. */
 const PAUSE_MS = { usual: 100, burst: 10 };
+/** A `pauseMs` for tests that spend most of their time waiting for nodes, and have a `burst` before each fault. */
+export const TRICKLE_MS = 1000;
 /** Number of characters that distinguish a value from all others. */
 const VALUE_START = 60;
 
@@ -38,8 +40,21 @@ class Writer {
       const key = `k${at % KEYS_PER_WRITER}`;
       await this.#write(key, `${at}-${randomBytes(30).toString('hex')}${this.#load.padding}`);
       await this.#readBack(key);
-      await pause(this.#load.pauseMs);
+      await this.#rest();
     }
+  }
+
+  /** Pauses in steps, so that a burst or the end cuts a long pause short. */
+  async #rest(atLeastMs = 0): Promise<void> {
+    const load = this.#load;
+    const { pauseMs } = load;
+    let restedMs = 0;
+    const leftMs = (): number => Math.max(atLeastMs, Math.min(pauseMs, load.pauseMs)) - restedMs;
+    do {
+      const stepMs = Math.min(PAUSE_MS.usual, leftMs());
+      await pause(stepMs);
+      restedMs += stepMs;
+    } while (load.isRunning && leftMs() > 0);
   }
 
   async #write(key: string, value: string): Promise<void> {
@@ -54,7 +69,7 @@ class Writer {
         return;
       }
       if (response !== null && response.status !== 503 && response.status !== 421) this.#load.addViolation('a write was refused', response);
-      await pause(Math.max(RETRY_MS, this.#load.pauseMs));
+      await this.#rest(RETRY_MS);
     }
   }
 

@@ -5,8 +5,8 @@ import { entryPath } from '../../lib/contract/api-paths.ts';
 import { EventReader } from '../../server/http/testing/sse.ts';
 import type { EncryptionFixture } from './fixture.ts';
 
-/** Pause between two rounds. Without it, the clients take most of the processor while the nodes wait for their timers. */
-const PAUSE_MS = 50;
+/** Pause after a round. It grows, because the values are rewritten at the beginning, and the nodes then mostly wait for their timers. */
+const pauseMsAfter = (round: number): number => (round < 40 ? 50 : 250);
 const ENTRY = entryPath('live', 'live');
 /** Reads of the main thread, with and without its cache, and of the reader thread. */
 const READS = [ENTRY, `${ENTRY}/history?limit=1`, '/namespaces/live/config', '/configs?prefix=live&search=count'];
@@ -28,7 +28,7 @@ export async function expectNoDisruption(fixture: EncryptionFixture, work: () =>
         expect(text).toContain(`"${value}"`);
       for (const watch of watches)
         expect(await watch.next(({ event }) => event !== 'bookmark')).toMatchObject({ event: 'change', data: { changes: [{ value }] } });
-      await pause(PAUSE_MS);
+      await pause(pauseMsAfter(count));
     }
   };
   await Promise.all([writeAndRead(), work().finally(() => done.abort())]);

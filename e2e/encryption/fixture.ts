@@ -12,7 +12,7 @@ import { type CliResult, confman } from '../cluster/cli.ts';
 import { type ApiRequest, RealCluster, type RealClusterOptions } from '../cluster/cluster.ts';
 import { type RawResponse, rawRequest } from '../cluster/http.ts';
 import { writeKeyFile } from '../cluster/key-file.ts';
-import { Load } from '../cluster/load.ts';
+import { Load, TRICKLE_MS } from '../cluster/load.ts';
 import { type NodeProcess, PROGRAM } from '../cluster/node-process.ts';
 import { changeRegistry, movesEnd } from '../cluster/registry.ts';
 import { until } from '../../testing/harness/until.ts';
@@ -215,7 +215,7 @@ export class EncryptionFixture {
   /** Starts writers whose values end with `padding`. */
   load(padding: string): Load {
     const load = Load.begin(this.cluster, 2, padding);
-    load.pauseMs = 150;
+    load.pauseMs = TRICKLE_MS;
     onTestFinished(() => void load.end());
     return load;
   }

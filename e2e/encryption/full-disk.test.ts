@@ -35,6 +35,7 @@ test('a node whose disk is too full for a scrub says so, keeps serving, and resu
   const status = await fixture.until('only n1 is left', ({ nodes }) => nodes.map(({ scrub }) => scrub).join() === 'blocked,done');
   expect(status).toMatchObject({ phase: 'scrubbing', keys: [{ state: 'active' }, { state: 'in-use' }] });
   expect(status.waitingFor.join('\n')).toMatch(/The scrub of n1 has not finished: it needs \d+ MiB .* and \d+ MiB are free/);
+  await load.burst(10);
   await markers.put('meanwhile');
   expect((await fixture.cluster.get(full, 'shop', 'meanwhile', LATEST)).json['value']).toBe(markers.value('meanwhile'));
 

@@ -32,6 +32,14 @@ async function secured(authority: TestAuthority, flaws?: Parameters<TestAuthorit
   return { cluster, node, install, caFile, files, env };
 }
 
+/** Waits until the status has, or no longer has, a text. Polling with the CLI would start a process each time. */
+async function untilStatus(cluster: RealCluster, text: string, isShown = true): Promise<void> {
+  await until(`the status ${isShown ? 'says' : 'no longer says'}: ${text}`, async () => {
+    const { reasons } = (await cluster.status(cluster.node('n1'))).cluster;
+    return reasons.some((reason) => `${reason.code} ${reason.text}`.includes(text)) === isShown;
+  });
+}
+
 test('a node warns before its certificate expires, and keeps it until the replacement is valid', async () => {
   const authority = new TestAuthority();
   const { cluster, node, install, files, env } = await secured(authority, { untilMs: Date.now() + 3 * DAY_MS });
@@ -60,6 +68,7 @@ test('a node warns before its certificate expires, and keeps it until the replac
   await until('the one from an unknown CA is refused', () => refusals().includes('clients would refuse'));
 
   install(authority.issue('n1'));
+  await untilStatus(cluster, 'expires', false);
   await until('the warning ends', async () => !(await confman(['status'], env)).out.includes('expires'));
   expect(node.logged('tls-reloaded')).not.toEqual([]);
   expect(await expiry()).toBeGreaterThan(first);
@@ -118,12 +127,13 @@ test('an expired certificate or authority is in the status until its files are r
   }
   const env = { CONFMAN_ENDPOINT: n1.url, CONFMAN_KEY: cluster.adminKey, XDG_STATE_HOME: cluster.folder };
   const follow = async (text: string, fix: () => unknown): Promise<void> => {
-    await until(`the status says: ${text}`, async () => {
+    await untilStatus(cluster, `${text} has expired`);
+    await until(`the CLI says: ${text}`, async () => {
       const { code, out } = await confman(['status', '--check'], env);
       return code !== 0 && out.includes(`${text} has expired`) && out.includes('(certificate-expired)');
     });
     fix();
-    await until('the cluster is healthy', async () => (await confman(['status', '--check'], env)).code === 0);
+    await until('the cluster is healthy', async () => (await cluster.status(n1)).cluster.verdict === 'healthy');
     await until('it accepts writes', async () => (await cluster.put(n1, 'shop', 'k', text)).status < 300);
   };
   const restartWith = async (texts: Readonly<Record<string, string>>): Promise<void> => {

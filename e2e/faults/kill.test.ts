@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { expectAllWritten, expectEqualContents } from '../cluster/convergence.ts';
 import { tearTail } from '../cluster/damage.ts';
 import { RealCluster } from '../cluster/cluster.ts';
-import { Load } from '../cluster/load.ts';
+import { Load, TRICKLE_MS } from '../cluster/load.ts';
 import { NodeProcess } from '../cluster/node-process.ts';
 import { SeededRandom } from '../cluster/seeded-random.ts';
 import { IN_PROCESS, until } from '../../testing/harness/until.ts';
@@ -57,15 +57,16 @@ test('one cluster has formed, although a founder was killed in the middle', asyn
 test('loses and repeats nothing when single nodes are killed under load', async () => {
   const seeded = new SeededRandom();
   const load = Load.begin(cluster, WRITERS);
+  load.pauseMs = TRICKLE_MS;
   try {
     for (let round = 0; round < 2; round += 1) {
       // The one that leads, then one that follows; `npm run faults` goes on with many more.
       const leader = await cluster.leader();
       const victim = round === 0 ? leader : seeded.pick(cluster.others(leader));
       // The seed decides the count, so that the fault strikes at an arbitrary moment.
-      await load.burst(20 + seeded.below(120));
+      await load.burst(40 + seeded.below(40));
       await victim.kill();
-      await load.burst(1 + seeded.below(60));
+      await load.burst(1 + seeded.below(30));
       if (round === 0) await expectDegraded(victim);
       victim.start();
       await cluster.ready();
@@ -81,10 +82,11 @@ test('loses and repeats nothing when single nodes are killed under load', async 
 test('loses and repeats nothing when all nodes are killed at once under load', async () => {
   const seeded = new SeededRandom();
   const load = Load.begin(cluster, WRITERS, LARGE);
+  load.pauseMs = TRICKLE_MS;
   try {
     // The second round crashes nodes that have recovered from a crash.
     for (let round = 0; round < 2; round += 1) {
-      await load.burst(10 + seeded.below(150));
+      await load.burst(40 + seeded.below(40));
       await Promise.all(cluster.nodes.map(async (node) => node.kill()));
       // In any order, and while some are down still.
       const first = seeded.pick(cluster.nodes);

@@ -1,4 +1,5 @@
 /** Namespaces that change their group on real processes, while clients write to them and the node that drives the move dies. */
+import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { RealCluster } from '../cluster/cluster.ts';
 import { takeCluster } from '../cluster/cluster-pool.ts';
@@ -6,6 +7,9 @@ import { accepted } from '../cluster/http.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { movesEnd } from '../cluster/registry.ts';
 import { until } from '../../testing/harness/until.ts';
+
+/** Pause between two writes, which leaves the processors to the move. */
+const PAUSE_MS = 50;
 
 let cluster: RealCluster;
 
@@ -34,6 +38,7 @@ test('takes a namespace to another group and back under load, and loses nothing 
   const written: string[] = [];
   const client = async (): Promise<void> => {
     for (let i = 0; !load.signal.aborted; i += 1) {
+      await pause(PAUSE_MS);
       const node = cluster.nodes[i % 3] as NodeProcess;
       if (!node.isRunning) continue;
       const response = await cluster

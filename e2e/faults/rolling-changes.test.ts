@@ -7,7 +7,7 @@ import { hashSecret } from '../../server/auth/secret.ts';
 import { TestAuthority } from '../../server/peers/testing/certificates.ts';
 import { expectAllWritten } from '../cluster/convergence.ts';
 import { RealCluster } from '../cluster/cluster.ts';
-import { Load } from '../cluster/load.ts';
+import { Load, TRICKLE_MS } from '../cluster/load.ts';
 import type { NodeProcess, NodeSpec } from '../cluster/node-process.ts';
 import { freePorts } from '../../testing/harness/ports.ts';
 import { until } from '../../testing/harness/until.ts';
@@ -74,6 +74,8 @@ async function roll(load: Load, nodes: readonly NodeProcess[], ...changes: reado
     for (const change of changes) node.spec = change(node.spec);
     node.start();
     await settled();
+    // The writer takes the nodes in turn, so this reaches each of them.
+    await load.burst(3);
   }
 }
 
@@ -104,6 +106,7 @@ test('addresses, TLS and the cluster secret change by rolling restart under load
   const [n1, n2] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
   const oldCookie = await signIn(n1);
   const load = Load.begin(cluster, 1);
+  load.pauseMs = TRICKLE_MS;
   try {
     await roll(load, cluster.nodes, secrets(OLD, NEW), await newAddresses());
     await roll(load, cluster.nodes, secrets(NEW, OLD), tls());

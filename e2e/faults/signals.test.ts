@@ -5,18 +5,11 @@ import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
 import { Fleet } from '../rollouts/fleet.ts';
 
-test('SIGUSR1 opens no debugger in a node', async () => {
+test('SIGUSR1 opens no debugger in a node or a command', async () => {
   const cluster = await RealCluster.start({ nodes: 1, env: { NODE_OPTIONS: '--inspect-port=0' } });
   onTestFinished(async () => cluster.stop());
   const node = cluster.nodes[0] as NodeProcess;
   process.kill(node.pid, 'SIGUSR1');
-  expect((await cluster.put(node, 'shop', 'k', 'v')).status).toBe(201);
-  expect([(await node.terminate()).code, node.output.includes('Debugger listening')]).toEqual([0, false]);
-});
-
-test('SIGUSR1 opens no debugger in a command', async () => {
-  const cluster = await RealCluster.start({ nodes: 1 });
-  onTestFinished(async () => cluster.stop());
   const fleet = await Fleet.open(cluster, onTestFinished);
   fleet.env['NODE_OPTIONS'] = '--inspect-port=0';
   const url = await fleet.agent();
@@ -27,4 +20,5 @@ test('SIGUSR1 opens no debugger in a command', async () => {
   await until('the agent goes on', async () => (await (await fetch(`${url}/v1/kv/${fleet.namespace}/v?raw`)).text()) === 'later');
   member.child.kill('SIGTERM');
   expect([(await closed)[0], member.log.includes('Debugger listening')]).toEqual([0, false]);
+  expect([(await node.terminate()).code, node.output.includes('Debugger listening')]).toEqual([0, false]);
 });

@@ -7,7 +7,7 @@ import { casesOf } from '../../scripts/suites.mjs';
 import { expectAllWritten } from '../cluster/convergence.ts';
 import { type Build, RELEASES, type Release, hasCommit, nextLevelBuild, releaseOf } from '../cluster/builds.ts';
 import { RealCluster } from '../cluster/cluster.ts';
-import { Load } from '../cluster/load.ts';
+import { Load, TRICKLE_MS } from '../cluster/load.ts';
 import { type NodeProcess, PROGRAM } from '../cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
 
@@ -120,6 +120,7 @@ describe.runIf(FROM.every(hasCommit)).each(FROM)('with the git history, a cluste
     const paths = await storeSamples(await cluster.leader());
     const samples = await readSamples(last, paths);
     const load = Load.begin(cluster, WRITERS);
+    load.pauseMs = TRICKLE_MS;
     try {
       for (const node of cluster.nodes) {
         await load.burst(25);
@@ -135,6 +136,7 @@ describe.runIf(FROM.every(hasCommit)).each(FROM)('with the git history, a cluste
         await cluster.makeLeader(node);
         expect((await setPolicy(node, 'shared', { sharedWith: ['heir'] })).code).toBe(level < INHERITANCE_LEVEL ? 'level-too-low' : null);
         await relayToRelease(node, commit);
+        await load.burst(25);
         const agreements = (): number => node.logged('states-equal').filter((line) => String(line['nodes']) === 'n1,n2,n3').length;
         const before = agreements();
         await until('both versions compute the same state hash', () => agreements() > before);

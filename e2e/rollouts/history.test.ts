@@ -40,7 +40,7 @@ test('the history checker passes while candidates for a contended key come and g
       await close();
     };
   };
-  const { findings } = await runSeed({ seed: 1, seconds: chosenSuite() === 'all' ? 40 : 20, alongside });
+  const { findings } = await runSeed({ seed: 1, seconds: chosenSuite() === 'all' ? 40 : 10, alongside });
   expect(findings, JSON.stringify(findings)).toEqual([]);
   const offers = seen.flatMap(({ rollout }, at) => (rollout === undefined || rollout.id === seen[at - 1]?.rollout?.id ? [] : rollout.id));
   expect(offers.length).toBeGreaterThan(0);

@@ -4,7 +4,7 @@ import { get, type Pod } from './pod.ts';
 
 /** Time until a change of readiness has reached the Service. */
 export const PROPAGATION_MS = 1500;
-const PAUSE_MS = 20;
+const PAUSE_MS = 50;
 
 /** A time in which a pod was certainly not in the Service. */
 interface Outage {
