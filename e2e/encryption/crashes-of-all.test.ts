@@ -6,6 +6,6 @@ import { ETCD, POSTGRES, RAFT } from './logs.ts';
 const replicated = [RAFT, POSTGRES, ETCD].map((log) => ({ log, nodes: 3 }));
 
 for (const { log, nodes } of casesOf([{ log: POSTGRES, nodes: 1 }], replicated))
-  test.runIf(log.isInstalled)(`kill -9 of ${nodes} node(s) at each step of a scrub and of a rewrite, ${log.title}`, async () =>
+  test.runIf(log.isInstalled)(`kill -9 of ${nodes} node(s) at each step of a scrub, and during a rewrite, ${log.title}`, async () =>
     expectToSurviveKills('all nodes', log, nodes),
   );

@@ -3,7 +3,9 @@ import { randomBytes } from 'node:crypto';
 import { watch } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
+import { casesOf } from '../../scripts/suites.mjs';
 import { expectAllWritten } from '../cluster/convergence.ts';
+import { type Load, TRICKLE_MS } from '../cluster/load.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { EncryptionFixture, LATEST } from './fixture.ts';
 import { type LogKind, RAFT } from './logs.ts';
@@ -44,21 +46,39 @@ function rowsLeftBelow(rows: number): Step {
   };
 }
 
-const SCRUB_STEPS: Readonly<Record<string, Step>> = {
-  'copying the state': fileAppears(/^side-scrub-/),
-  'catching up the copy': fileAppears(/^state-default-\d+\.db$/),
-  'switching to the copy': fileAppears(/^state-default\.json$/),
-  'cleaning the log': logs('scrub-cleaning-log'),
-};
-const REWRITE_STEPS: Readonly<Record<string, Step>> = { rewriting: rowsLeftBelow(11_000), activating: rowsLeftBelow(Infinity) };
+type NamedStep = readonly [name: string, step: Step];
+
+const COPYING: readonly NamedStep[] = [
+  ['copying the state', fileAppears(/^side-scrub-/)],
+  ['catching up the copy', fileAppears(/^state-default-\d+\.db$/)],
+];
+const SWITCHING: readonly NamedStep[] = [
+  ['switching to the copy', fileAppears(/^state-default\.json$/)],
+  ['cleaning the log', logs('scrub-cleaning-log')],
+];
+const STORING: NamedStep = ['making a snapshot for the store', fileAppears(/^side-out-/)];
+const REWRITING: NamedStep = ['rewriting', rowsLeftBelow(11_000)];
+const ACTIVATING: NamedStep = ['activating', rowsLeftBelow(Infinity)];
+
+/** Copying a state and activating a key are the same on every log, so CI has each on one. */
+function stepsOn(log: LogKind): Readonly<Record<'scrub' | 'rewrite', readonly NamedStep[]>> {
+  return log === RAFT
+    ? { scrub: casesOf(SWITCHING, COPYING), rewrite: [REWRITING, ACTIVATING] }
+    : { scrub: [...COPYING, ...SWITCHING, STORING], rewrite: casesOf([REWRITING], [ACTIVATING]) };
+}
+
+/** Pause of the writers from the beginning of the work until the crash. */
+const BUSY_MS = 100;
 
 /** Restarts the victims when the leader reaches a step of the work, and waits until the work is done. */
-async function crash(fixture: EncryptionFixture, victims: Victims, step: Step, work: () => Promise<unknown>): Promise<void> {
+async function crash(fixture: EncryptionFixture, load: Load, victims: Victims, step: Step, work: () => Promise<unknown>): Promise<void> {
   const leader = await fixture.cluster.leader();
-  await Promise.all([
-    step(leader, fixture).then(async () => fixture.restart(victims === 'the leader' ? [leader] : fixture.cluster.nodes)),
-    work(),
-  ]);
+  const restart = async (): Promise<void> => {
+    load.pauseMs = TRICKLE_MS;
+    await fixture.restart(victims === 'the leader' ? [leader] : fixture.cluster.nodes);
+  };
+  load.pauseMs = BUSY_MS;
+  await Promise.all([step(leader, fixture).then(restart), work()]);
   await fixture.until('all nodes are idle', ({ phase, nodes }) => phase === 'idle' && nodes.length === fixture.cluster.nodes.length);
 }
 
@@ -68,21 +88,21 @@ export async function expectToSurviveKills(victims: Victims, log: LogKind, nodes
   const before = await markers.readAll();
   await fixture.fill(100);
   const load = fixture.load(markers.value('load'));
-  const keys = Object.keys(REWRITE_STEPS).map(() => randomBytes(32));
+  const steps = stepsOn(log);
+  const keys = steps.rewrite.map(() => randomBytes(32));
   for (const node of fixture.running) fixture.writeKeys(node, keys);
 
-  const storeSteps = log === RAFT ? {} : { 'making a snapshot for the store': fileAppears(/^side-out-/) };
-  for (const [at, [name, step]] of Object.entries<Step>({ ...SCRUB_STEPS, ...storeSteps }).entries()) {
+  for (const [at, [name, step]] of steps.scrub.entries()) {
     const leak = new Markers(fixture, `leak-${at}`);
     await leak.put('password', name);
     await leak.put('password', 'replacement');
-    await crash(fixture, victims, step, async () => fixture.purge(`leak-${at}`, 'password', [1]));
+    await crash(fixture, load, victims, step, async () => fixture.purge(`leak-${at}`, 'password', [1]));
     expect(await findStored(fixture, leak.tracesOf(name))).toEqual([]);
   }
 
   await fixture.restart(fixture.running.filter((node) => node.logged('encryption-keys-loaded').length === 0));
-  for (const [at, [name, step]] of Object.entries(REWRITE_STEPS).entries()) {
-    await crash(fixture, victims, step, async () => fixture.activate(keys[at] as Buffer));
+  for (const [at, [name, step]] of steps.rewrite.entries()) {
+    await crash(fixture, load, victims, step, async () => fixture.activate(keys[at] as Buffer));
     expect(await findStored(fixture, [...markers.traces, ...keys.slice(0, at).flatMap(envelopeTraces)]), name).toEqual([]);
   }
   await load.end();

@@ -55,6 +55,7 @@ async function deleteAsDocumented(
   await start(cluster, node, { '--history-keep': '1/90d' });
   await until('only the deletion is left', async () => (await cluster.history(node, 'big', lastKey)).items.length === 1);
   expect((await history()).split('\n')).toHaveLength(lines - 1);
+  await until('it is healthy', async () => (await cluster.status(node)).cluster.verdict === 'healthy');
   await until('it has recovered', async () => (await cli(cluster, 'status', '--check')).code === 0);
   await node.terminate();
   await start(cluster, node);
@@ -87,7 +88,7 @@ test.concurrent('a store at state-bytes-max accepts writes again once the limit 
 test.concurrent('a node at disk-reserve shortens its logs, loses nothing to a kill, and reuses and returns the space of deleted entries', async (context) => {
   const { expect } = context;
   const [cluster, node] = await singleNode(context, '--disk-reserve', '64MiB');
-  const volume = await mountVolume(node, 420);
+  const volume = await mountVolume(node, 370);
   context.onTestFinished(() => volume.close());
   const [log, state, ballast] = [join(volume.path, 'log'), join(volume.path, 'state'), join(volume.path, 'ballast')];
   const freeBytes = (): number => statfsSync(volume.path).bavail * statfsSync(volume.path).bsize;
@@ -146,9 +147,9 @@ test.concurrent('a node at disk-reserve shortens its logs, loses nothing to a ki
     .toEqual(['next', 200]);
 });
 
-test.concurrent('opening the console starts the search index, a restart removes it, and the log has a bound in bytes', async (context) => {
+test.concurrent('opening the console starts the search index, and a restart removes it', async (context) => {
   const { expect } = context;
-  const [cluster, node] = await singleNode(context, '--history-keep', '1/1s');
+  const [cluster, node] = await singleNode(context);
   const indexBytes = (): number => bytesIn(join(node.spec.data, 'state'), /-find/);
   node.start();
   await cluster.ready();
@@ -159,9 +160,4 @@ test.concurrent('opening the console starts the search index, a restart removes 
   node.start();
   await cluster.ready();
   expect(indexBytes()).toBe(0);
-
-  const logBytes = (): number => bytesIn(join(node.spec.data, 'log'));
-  for (let number = 0; number < 500; number++)
-    await until('it is written', async () => (await cluster.put(node, 'big', 'k', String(number).padEnd(400_000, '.'))).status < 300);
-  await until('the log is compacted', async () => (await cluster.put(node, 'big', 'k', 'v')).status < 300 && logBytes() < 150 * MIB);
 });

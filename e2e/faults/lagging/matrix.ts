@@ -53,8 +53,12 @@ async function start(role: Role, stops: (() => Promise<void>)[]): Promise<readon
   return [stage, node];
 }
 
-/** Declares the tests. They share a cluster, and those that read come first, while every list still fits on one page. */
-export function laggingMatrix(role: Role): void {
+/**
+ * Declares the tests. They share a cluster, and those that read come first, while every list still fits on one page.
+ *
+ * @param only the rows to run; all by default
+ */
+export function laggingMatrix(role: Role, only?: readonly string[]): void {
   const stops: (() => Promise<void>)[] = [];
   let started: readonly [Stage, NodeProcess];
   let trial: Trial;
@@ -63,7 +67,7 @@ export function laggingMatrix(role: Role): void {
     started = await start(role, stops);
   });
   beforeEach(async () => {
-    trial = new Trial(...started, role !== 'follower on PostgreSQL');
+    trial = new Trial(...started, role !== 'follower on PostgreSQL', only);
     await trial.signUp();
   });
   afterEach(async () => trial.stage.cluster.lab(trial.node, { holdApply: false, dropPeers: [] }));

@@ -50,13 +50,15 @@ export class Trial {
   readonly node: NodeProcess;
   readonly admin: Credential;
   readonly #isRaft: boolean;
+  readonly #only: readonly string[] | undefined;
   #user: Credential = {};
 
-  constructor(stage: Stage, node: NodeProcess, isRaft: boolean) {
+  constructor(stage: Stage, node: NodeProcess, isRaft: boolean, only?: readonly string[]) {
     this.stage = stage;
     this.node = node;
     this.admin = bearer(stage.cluster.adminKey);
     this.#isRaft = isRaft;
+    this.#only = ONLY ?? only;
   }
 
   async signUp(): Promise<void> {
@@ -74,7 +76,7 @@ export class Trial {
   /** Runs each row for a namespace of `default`, and those that use it also for one of another group. */
   async each(rows: Readonly<Record<string, Row>>, run: (id: string, scene: Scene, row: Row) => Promise<RouteCall>): Promise<void> {
     for (const [id, row] of Object.entries(rows)) {
-      if (ONLY?.includes(id) === false || (row.needs === 'raft' && !this.#isRaft)) continue;
+      if (this.#only?.includes(id) === false || (row.needs === 'raft' && !this.#isRaft)) continue;
       for (const prefix of this.#isRaft ? ['near', 'far'] : ['near']) {
         const scene = new Scene(this.stage, prefix, this.#user);
         const call = await run(id, scene, row);

@@ -53,14 +53,14 @@ function suiteOver(kind: string, start: () => Promise<Store>, batchBytesMax?: nu
   });
 
   test('the status names the log store', async () => {
-    await expect.poll(async () => (await cluster.status(leader)).cluster.store?.name, { timeout: 20_000 }).toMatch(kind);
+    await expect.poll(async () => (await cluster.status(leader)).cluster.store?.name).toMatch(kind);
   });
 
   test('a node that is lost can be forgotten, and the log goes on', async () => {
     const [lost] = cluster.others(leader) as [NodeProcess];
     expect((await cluster.removeMember(leader, lost.id)).status).toBe(409);
     await lost.kill();
-    await expect.poll(async () => (await cluster.removeMember(leader, lost.id)).status, { timeout: 20_000 }).toBe(200);
+    await expect.poll(async () => (await cluster.removeMember(leader, lost.id)).status).toBe(200);
     expect((await cluster.put(leader, 'shop', 'after', 'the loss')).status).toBe(201);
   });
 }

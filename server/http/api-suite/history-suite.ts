@@ -23,7 +23,7 @@ async function pages(api: SuiteApi, path: string): Promise<readonly (readonly Ro
   return found;
 }
 
-export function historySuite(api: SuiteApi, { batchBytesMax = BATCH_BYTES_MAX }: Pick<SuiteTarget, 'batchBytesMax'>): void {
+export function historySuite(api: SuiteApi): void {
   describe('history', () => {
     test('keeps every revision, deletions too, newest first and in pages', async () => {
       const path = entryPath(uniqueName('history'), 'k');
@@ -187,16 +187,6 @@ export function historySuite(api: SuiteApi, { batchBytesMax = BATCH_BYTES_MAX }:
       expectProblem(await api.post(path, many(1001)), 'invalid-body');
       expectProblem(await api.post(path, { operations: [] }), 'invalid-body');
     });
-
-    test('takes at most 4 MiB', async () => {
-      const namespace = uniqueName('batch');
-      const operations = (bytes: number): unknown => ({
-        operations: Array.from({ length: 8 }, (_, at) => ({ op: 'put', key: `k${at}`, value: 'x'.repeat(bytes / 8 - 2) })),
-      });
-      expectProblem(await api.post(`${namespacePath(namespace)}/batch`, operations(BATCH_BYTES_MAX + 8)), 'body-too-large');
-      expect((await api.post(`${namespacePath(namespace)}/batch`, operations(batchBytesMax))).status).toBe(200);
-      await api.delete(namespacePath(namespace));
-    });
   });
 
   describe('namespaces', () => {
@@ -319,6 +309,20 @@ export function historySuite(api: SuiteApi, { batchBytesMax = BATCH_BYTES_MAX }:
           .split('\n')
           .map((line) => (JSON.parse(line) as Row)['id']),
       ).toEqual(all.map((event) => event['id']));
+    });
+  });
+}
+
+export function batchSizeSuite(api: SuiteApi, { batchBytesMax = BATCH_BYTES_MAX }: Pick<SuiteTarget, 'batchBytesMax'>): void {
+  describe('batch', () => {
+    test('takes at most 4 MiB', async () => {
+      const namespace = uniqueName('batch');
+      const operations = (bytes: number): unknown => ({
+        operations: Array.from({ length: 8 }, (_, at) => ({ op: 'put', key: `k${at}`, value: 'x'.repeat(bytes / 8 - 2) })),
+      });
+      expectProblem(await api.post(`${namespacePath(namespace)}/batch`, operations(BATCH_BYTES_MAX + 8)), 'body-too-large');
+      expect((await api.post(`${namespacePath(namespace)}/batch`, operations(batchBytesMax))).status).toBe(200);
+      await api.delete(namespacePath(namespace));
     });
   });
 }

@@ -1,4 +1,4 @@
-/** Runs the parts of the API suite that depend on the entry point or the log, on two processes, through the leader's HTTP server. */
+/** Runs the parts of the API suite that depend on the entry point, the log or the threads, on two processes, through the leader's HTTP server. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { rawRequest } from '../../../e2e/cluster/http.ts';
 import { RealCluster } from '../../../e2e/cluster/cluster.ts';
@@ -26,7 +26,7 @@ const target = {
   },
 };
 
-runApiSuite(target, 'listener', 'log');
+runApiSuite(target, 'listener', 'log', 'threads');
 
 test('a page at the advertised address signs in through a proxy that uses another host name', async () => {
   const signIn = async (origin: string): Promise<string | number> => {

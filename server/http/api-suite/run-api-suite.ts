@@ -10,7 +10,7 @@ import { backupSuite } from './backup-suite.ts';
 import { compareSuite } from './compare-suite.ts';
 import { consistencySuite } from './consistency-suite.ts';
 import { entriesSuite } from './entries-suite.ts';
-import { historySuite } from './history-suite.ts';
+import { batchSizeSuite, historySuite } from './history-suite.ts';
 import { idempotencySuite } from './idempotency-suite.ts';
 import { nodeSuite } from './node-suite.ts';
 import { policiesSuite } from './policies-suite.ts';
@@ -21,13 +21,16 @@ import { sessionsSuite } from './sessions-suite.ts';
 import { streamsSuite } from './streams-suite.ts';
 import { SuiteApi, type SuiteTarget } from '../testing/suite-api.ts';
 
-/** The parts that differ between clusters: the entry point to the routes, the log, or what serves the reads. */
-type Part = 'listener' | 'log' | 'agent';
+/** The parts that differ between clusters: the entry point to the routes, the log, a real node's threads, or what serves the reads. */
+type Part = 'listener' | 'log' | 'threads' | 'agent';
 
 /** Each suite, with the parts that can break what it expects. Whatever a route decides alone is tested on one cluster. */
 const SUITES: readonly (readonly [suite: (api: SuiteApi, target: SuiteTarget) => void, ...brokenBy: readonly Part[]])[] = [
-  [entriesSuite, 'listener', 'log', 'agent'],
-  [historySuite, 'log', 'agent'],
+  // Backups come first, while the state is small.
+  [backupSuite, 'listener', 'log'],
+  [entriesSuite, 'listener', 'threads', 'agent'],
+  [historySuite, 'threads', 'agent'],
+  [batchSizeSuite, 'log', 'agent'],
   [resolvedSuite, 'listener', 'agent'],
   [consistencySuite, 'listener', 'log', 'agent'],
   [clockSuite, 'log'],
@@ -42,7 +45,6 @@ const SUITES: readonly (readonly [suite: (api: SuiteApi, target: SuiteTarget) =>
   [openRoutesSuite, 'listener'],
   [rolesSuite],
   [streamsSuite, 'listener', 'log'],
-  [backupSuite, 'listener', 'log'],
 ];
 
 /** Whether every cluster runs the whole suite. That repeats much, and is no part of `npm test`. */

@@ -184,6 +184,14 @@ describe('the log behind a checkpoint', () => {
     }
   });
 
+  test('has a tail of at most 64 MiB, however few entries that is', async () => {
+    const log = await logTo(10);
+    const data = new Uint8Array(2 ** 20);
+    for (const entry of entriesOf(2, 11, 90)) await appendDurably(log, { group: 'default', entries: [{ ...entry, data }] });
+    new LogCompactor(log, { ...limits, tailEntries: 1000 }, CONTACT_MS).compact(replicaAt(2, 90), 90, 0);
+    expect(log.group('default').base().index).toBe(26);
+  });
+
   test('is bounded in bytes, but kept for a follower that has to catch up with what was written during its snapshot', async () => {
     const log = await logTo(10);
     const data = new Uint8Array(2 ** 20);
