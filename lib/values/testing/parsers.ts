@@ -1,10 +1,11 @@
 /** Runs the formats' own parsers on many texts. Each result is null where the parser refuses the text. */
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PARSERS } from '../../../scripts/parsers.mjs';
 import { programsOf } from '../../../scripts/tools.mjs';
+import { must } from '../../kernel/assert.ts';
 import { jsonData } from '../json-data.ts';
 
 /** The data of a text, with `/` between a section and a name. */
@@ -33,6 +34,16 @@ function parser(name: keyof typeof PARSERS, read: (program: string, files: reado
 function jsonLines(program: string, args: readonly string[], cwd: string): readonly Reading[] {
   const lines = execFileSync(program, args, { cwd, encoding: 'utf8', maxBuffer: 1 << 26 }).trimEnd();
   return lines.split('\n').map((line) => jsonData(line) as Reading);
+}
+
+/**
+ * Runs a program once for each file, whose path is `$file` in the arguments. A shell starts it, because each fork of a test's large process
+ * costs more than the program. @returns the outputs, or null where the program has failed
+ */
+function outputsOf(program: string, args: string, files: readonly string[], cwd: string): readonly (string | null)[] {
+  const script = String.raw`for name; do file=$PWD/$name; "$0" ${args} 2>/dev/null || printf '\2'; printf '\1'; done`;
+  const outputs = execFileSync('/bin/sh', ['-c', script, program, ...files], { cwd, encoding: 'utf8' }).split('\u0001');
+  return outputs.slice(0, -1).map((output) => (output.endsWith('\u0002') ? null : output));
 }
 
 function python(imports: string, expression: string): Parser {
@@ -111,21 +122,21 @@ function withLists(pairs: readonly (readonly [string, unknown])[]): Reading {
 }
 
 export const gitConfig = parser('git', (program, files, cwd) =>
-  files.map((file) => {
-    const { status, stdout } = spawnSync(program, ['config', '--file', file, '--null', '--list'], { cwd, encoding: 'utf8' });
+  outputsOf(program, 'config --file "$file" --null --list', files, cwd).map((stdout) => {
+    if (stdout === null) return null;
     const pairs = Array.from(
       stdout.matchAll(/([^\0\n]+)(?:\n([^\0]*))?\0/g),
       ([, key = '', value]) => [key.replaceAll('.', '/'), value ?? true] as const,
     );
-    return status === 0 ? withLists(pairs) : null;
+    return withLists(pairs);
   }),
 );
 
 /** Returns the value that wins for each name. A text may include the file `included`, which sets `user.name` and `core.name`. */
 export const gitValues = parser('git', (program, files, cwd) => {
   writeFileSync(join(cwd, 'included'), '[user]\nname = 0\n[core]\nname = 0\n');
-  return files.map((file) => {
-    const listed = execFileSync(program, ['config', '--file', file, '--includes', '--list'], { cwd, encoding: 'utf8' });
+  return outputsOf(program, 'config --file "$file" --includes --list', files, cwd).map((output) => {
+    const listed = must(output, 'git reads the text');
     return Object.fromEntries(Array.from(listed.matchAll(/^(.+)=(.*)$/gm), ([, name = '', value]) => [name, value]));
   });
 });
@@ -133,23 +144,22 @@ export const gitValues = parser('git', (program, files, cwd) => {
 /** Returns the last argument that a server gets for the options `a-b` and `c`. A text may include the file `included`, which sets both. */
 export const mysqlArguments = parser('mysql', (program, files, cwd) => {
   writeFileSync(join(cwd, 'included'), '[mysqld]\na-b = 0\nc = 0\n');
-  return files.map((file) => {
-    const args = [`--defaults-file=${join(cwd, file)}`, 'mysqld', 'server', 'mariadb'];
-    const listed = execFileSync(program, args, { cwd, encoding: 'utf8' }).replaceAll('_', '-');
+  return outputsOf(program, '--defaults-file="$file" mysqld server mariadb', files, cwd).map((output) => {
+    const listed = must(output, 'MySQL reads the text').replaceAll('_', '-');
     return Object.fromEntries(Array.from(listed.matchAll(/^--(?:loose-|skip-)?(a-b|c)\b.*/gm), ([whole, name = '']) => [name, whole]));
   });
 });
 
 /** Reads the section `s`. No value may contain a line that begins with `--`. */
 export const mysqlOptions = parser('mysql', (program, files, cwd) =>
-  files.map((file) => {
-    const { status, stdout } = spawnSync(program, [`--defaults-file=${join(cwd, file)}`, 's'], { cwd, encoding: 'utf8' });
+  outputsOf(program, '--defaults-file="$file" s', files, cwd).map((stdout) => {
+    if (stdout === null) return null;
     const options = `\n${stdout}`.slice(0, -1).split('\n--').slice(1);
     const pairs = options
       .map((option) => /^([^=]*)(?:=(.*))?$/s.exec(option) ?? [])
       .map(([, name, value]) => [`s/${name}`, value ?? true] as const);
     // This program prints any text as a name, but a server refuses what no option can be called.
-    return status === 0 && pairs.every(([key]) => /^s\/[\w.-]+$/.test(key)) ? withLists(pairs) : null;
+    return pairs.every(([key]) => /^s\/[\w.-]+$/.test(key)) ? withLists(pairs) : null;
   }),
 );
 
