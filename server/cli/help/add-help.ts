@@ -15,13 +15,15 @@ export function commandsByName(parent: Command, prefix = ''): ReadonlyMap<string
   );
 }
 
-/** Returns the rows of a command, or those of its subcommands. */
-function rowsOf(commands: readonly CommandInfo[], name: string): readonly CommandInfo[] {
-  return commands.filter((row) => row.name === name || row.name.startsWith(`${name} `));
+/** Returns a test for the rows of a command, or those of its subcommands. */
+function isRowOf(name: string): (row: CommandInfo) => boolean {
+  const prefix = `${name} `;
+  return (row) => row.name === name || row.name.startsWith(prefix);
 }
 
 export function examplesText(commands: readonly CommandInfo[], name: string): string {
-  return `\nExamples:\n${rowsOf(commands, name)
+  return `\nExamples:\n${commands
+    .filter(isRowOf(name))
     .flatMap(({ examples }) => examples.map((line) => `  ${COMMAND} ${line}`))
     .join('\n')}`;
 }
@@ -45,7 +47,7 @@ const ownOptionsFirst: Help['groupItems'] = (all, visible, groupOf) =>
 export function addHelp(program: Command, commands: readonly CommandInfo[], io: Io, flags: () => Flags): void {
   program.helpCommand('help [command]').configureHelp({ formatHelp: (_, help) => overviewText(program, help, commands) });
   for (const [name, command] of commandsByName(program)) {
-    const [row] = rowsOf(commands, name);
+    const row = commands.find(isRowOf(name));
     if (row === undefined) continue;
     command.configureHelp({ formatItemList: name === 'rollout start' ? listItems : referToRolloutOptions, groupItems: ownOptionsFirst });
     command.addHelpText('after', () => `${examplesText(commands, name)}\n${globalsText(row.name === name ? unusedOptions(row.kind) : [])}`);
