@@ -33,6 +33,8 @@ export class ProcessExit extends Error {
 
 /** Events between two yields to the real event loop, which the test runner needs for its own I/O. */
 const YIELD_EVERY_EVENTS = 5000;
+/** Its `then` queues a microtask, at less cost than `queueMicrotask`. */
+const RESOLVED = Promise.resolve();
 
 function isBefore(a: Event, b: Event): boolean {
   if (a.atMs !== b.atMs) return a.atMs < b.atMs;
@@ -112,8 +114,10 @@ export class Scheduler {
           return;
         }
         const shouldYield = this.#events % YIELD_EVERY_EVENTS === 0;
-        queueMicrotask(() => (shouldYield ? setImmediate(step) : nextTick(step)));
+        void RESOLVED.then(shouldYield ? afterTurn : afterMicrotasks);
       };
+      const afterTurn = (): void => void setImmediate(step);
+      const afterMicrotasks = (): void => nextTick(step);
       nextTick(step);
     });
   }

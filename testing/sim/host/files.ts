@@ -11,6 +11,8 @@ import { replace } from './replace.ts';
 
 const SYNC_MS = 1;
 const SPACE = { bsize: 4096, blocks: 2 ** 26, bfree: 2 ** 25, bavail: 2 ** 25 };
+/** One write with which the log fills a segment. */
+const ZEROS = Buffer.alloc(512 * 1024);
 
 type Call = (...args: never[]) => unknown;
 
@@ -94,6 +96,14 @@ export function failWrites(pid: number): void {
   failingPids.add(pid);
 }
 
+/** Leaves a hole in place of zeros that are appended to a file, as the log does with megabytes. @returns whether that was the write */
+function appendHole(fd: number, bytes: unknown, offset: unknown, length: unknown, position: unknown): boolean {
+  const isFill = Buffer.isBuffer(bytes) && offset === 0 && length === ZEROS.length && ZEROS.equals(bytes);
+  if (!isFill || typeof position !== 'number' || fs.fstatSync(fd).size > position) return false;
+  fs.ftruncateSync(fd, position + ZEROS.length);
+  return true;
+}
+
 export function simulateFiles(): void {
   trackDescriptors();
   trackDatabases();
@@ -108,7 +118,7 @@ export function simulateFiles(): void {
     },
     writeSync: (...args: Parameters<typeof writeSync>) => {
       if (failingPids.has(currentThread().process?.pid)) throw Object.assign(new Error('EIO: i/o error, write'), { code: 'EIO' });
-      return writeSync(...args);
+      return appendHole(...(args as unknown[] as Parameters<typeof appendHole>)) ? ZEROS.length : writeSync(...args);
     },
     statfsSync: () => SPACE,
     fsyncSync: ignore,
