@@ -100,6 +100,7 @@ export class MoveAttempt {
       const page = await this.#copyPage(0);
       if (page === 'lost') return this.#abort();
       if (this.#isDecided()) return this.#flipOrUndo();
+      if (await this.#isAbortRequested()) return this.#abort();
       if (page.done && (page.rows <= FENCE_ROWS_MAX || pass >= PASSES_MAX)) break;
       if (!this.#groupClient.leads()) throw new Unreached();
     }
@@ -126,6 +127,12 @@ export class MoveAttempt {
       if (this.#isDecided()) return this.#flipOrUndo();
       if (this.#hasTimedOut()) return this.#abort();
     }
+  }
+
+  /** Reads the registry again, because one attempt can last as long as the whole copy. */
+  async #isAbortRequested(): Promise<boolean> {
+    const registry = (await this.#groupClient.read(DEFAULT_GROUP, { type: 'registry' }, 0))?.data;
+    return registry?.moves.some(({ id, abort }) => id === this.#move.id && abort) ?? false;
   }
 
   /** Whether the receiving group has decided the move. */

@@ -144,3 +144,38 @@ describe('moves', () => {
     expect(sum.refused).toBeGreaterThan(5);
   }, 120_000);
 });
+
+test('an abort stops a move whose copy is running', async () => {
+  const world = new GroupWorld(GROUPS, () => 0);
+  const [, target = ''] = GROUPS;
+  resultOf(world.propose('default', { type: 'create-group', expectedEpoch: 0, id: target, members: null }));
+  const registry = (): Registry => world.readLatest('default', { type: 'registry' }).data;
+  const after = { routes: [{ prefix: 'x', group: target }], partitions: registry().partitions };
+  resultOf(world.propose('default', { type: 'change-routes', expectedEpoch: 1, ...after, moves: planChange(registry(), after) }));
+  const steps: MoveProgress['step'][] = [];
+  const driver = new ShardJob({
+    groupClient: {
+      ...faultyGroupClient(
+        world,
+        () => 0,
+        { on: false },
+        () => undefined,
+      ),
+      read: async (group, query) => world.readLatest(group, query),
+    },
+    onProgress: ({ move, step }) => {
+      if (step === 'copying') resultOf(world.propose('default', { type: 'abort-move', move }));
+      steps.push(step);
+    },
+    onRetired: () => undefined,
+    onFailure: (_move, error) => {
+      throw error;
+    },
+  });
+
+  await driver.step();
+
+  expect([...new Set(steps)]).toEqual(['copying', 'undoing', 'undone']);
+  expect(registry().ledger).toEqual([]);
+  world.close();
+});
