@@ -1,4 +1,4 @@
-import { expect } from 'vitest';
+import { expect, vi } from 'vitest';
 import { paths } from '../shell/paths.ts';
 import { consoleTest } from '../testing/console-test.ts';
 import { editCell, editor, eventually, expectNo, expectText, fill, find, main, press, the } from '../testing/page.ts';
@@ -14,6 +14,8 @@ test('the keys of a deleted namespace give way to a link to its history, and uns
   await expectText(main, `${namespace} was deleted`);
   await eventually(() => expect(main()).not.toHaveTextContent('hello'));
   await expectNo('button', /^New key/);
+  await vi.dynamicImportSettled();
+  await eventually(() => expect(main()).not.toHaveTextContent('Namespace not found'));
   expect(await find(the('link', 'Open its history'))).toHaveAttribute('href', paths.changes(namespace));
   await expectText(the('region', 'Unsaved changes'), '1 unsaved change');
 

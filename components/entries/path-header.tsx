@@ -42,6 +42,17 @@ interface PathHeaderProps {
   readonly isLoading?: boolean;
 }
 
+/** Returns the path whose list of namespaces has the page's one, unless that was deleted; null for a service. */
+function listingPathOf({ path, current, environments }: PathHeaderProps): string | null {
+  // Settings take a deleted namespace for a service without environments.
+  if (current === 'Settings') return path;
+  return environments === undefined ? serviceOf(path) : null;
+}
+
+function summaryOf(about: { readonly description: string; readonly owner?: string | undefined } | undefined): string {
+  return [about?.description, about?.owner && `Owner: ${about.owner}`].filter(Boolean).join(' · ');
+}
+
 /** Title, actions and tabs of every page about a service or namespace. Its height does not depend on the tab or on what has loaded. */
 export function PathHeader(props: PathHeaderProps): ReactElement {
   const { path, environments } = props;
@@ -51,13 +62,12 @@ export function PathHeader(props: PathHeaderProps): ReactElement {
   // A service has no record of its own, so its last environment describes it.
   const main = namespaces.at(-1);
   const about = useQuery({ ...namespaceQuery(api, main ?? path), enabled: main !== undefined }).data?.data;
-  // Settings take a deleted namespace for a service without environments.
-  const deletion = useDeletion(path, props.current === 'Settings' ? path : environments === undefined ? serviceOf(path) : null);
+  const deletion = useDeletion(path, listingPathOf(props));
   const [open, dialog] = useActionDialog(path);
   const partners = defaultPromotion(main ?? path, useNamesAt(main === undefined ? null : serviceOf(main)) ?? []);
   const isFolder = main === undefined && props.isLoading !== true;
   const parent = serviceOf(path);
-  const summary = [about?.description, about?.owner && `Owner: ${about.owner}`].filter(Boolean).join(' · ');
+  const summary = summaryOf(about);
   const hasActions = environments === undefined || may('admin', path) || environments.some((one) => may('editor', one));
   const connect = (): void => open({ kind: 'connect', environments: namespaces });
   const compareHref = paths.compare(partners?.from ?? main, partners?.to);

@@ -7,6 +7,7 @@ import { useFirstNamesBelow } from '../../shell/queries/use-namespace-names.ts';
 import { Button, buttonStyle } from '../../ui/button.tsx';
 import { EmptyState } from '../../ui/empty-state.tsx';
 import { Link } from '../../ui/link.tsx';
+import { useDeletion } from '../deleted-namespace.tsx';
 
 export interface NoEntriesProps {
   readonly filter: string;
@@ -36,14 +37,9 @@ export function NoEntries({ filter, canWrite, onImport, onClear }: NoEntriesProp
   );
 }
 
-export function MissingNamespace({
-  namespace,
-  isDeleted,
-}: {
-  readonly namespace: string;
-  readonly isDeleted: boolean;
-}): ReactElement | null {
+export function MissingNamespace({ namespace }: { readonly namespace: string }): ReactElement | null {
   const router = useRouter();
+  const isDeleted = useDeletion(namespace) !== null;
   // The server redirects a service's path too, unless its node was behind.
   const isService = (useFirstNamesBelow(namespace) ?? []).length > 0;
   useEffect(() => {
