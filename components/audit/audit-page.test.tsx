@@ -85,6 +85,27 @@ test('counts new events, and shows them only when asked', async ({ as, api, name
   expect(the('switch', 'Live')()).not.toBeChecked();
 });
 
+test('does not lose new events with a change of the filter, or when it stops following', async ({ as, api, namespace }) => {
+  const { config } = api.client;
+  await config.put(namespace, 'k', { value: 'one' });
+  await as('viewer', auditOf(namespace));
+  await expectEvents(2);
+  await expectText(the('region', 'Cluster status'), /live$/);
+  await config.put(namespace, 'k', { value: 'two' });
+  await find(the('button', /1 new event/));
+  await fill(search, 'nothing has this');
+  await expectEvents(0);
+  await fill(search, '');
+  await expectEvents(3);
+
+  await config.put(namespace, 'k', { value: 'three' });
+  await find(the('button', /1 new event/));
+  await click(the('switch', 'Live'));
+  await eventually(() => expect(the('switch', 'Live')()).not.toBeChecked());
+  await press(/1 new event/);
+  await expectEvents(4);
+});
+
 test('pages to older events, and is used by keyboard', async ({ as, api, namespace }) => {
   await api.fill(namespace, Object.fromEntries(Array.from({ length: 120 }, (_, at) => [`k${at}`, 'v'])));
   await as('viewer', auditOf(namespace));

@@ -88,7 +88,7 @@ export function AuditPage({ failure }: { readonly failure: FirstFailure | null }
     >
       {exporting.notice}
       <ReadNotices state={state} queryKey={options.queryKey} className="border-b p-3" />
-      {following ? <NewEventsBar {...tail} /> : null}
+      <NewEventsBar {...tail} />
       <div className="scroll-thin relative flex-1 sm:min-h-0 sm:overflow-auto">
         {list.data === undefined ? (
           state.failure === null ? (

@@ -1,9 +1,11 @@
 'use client';
 
-import { useState } from 'react';
+import { useQueryClient } from '@tanstack/react-query';
+import { useEffect, useState } from 'react';
 import type { AuditEvent } from '../../lib/contract/model.ts';
 import { type AuditFilter, matchesAudit } from './filter.ts';
 import { useLiveEvents } from '../shell/live/live-provider.tsx';
+import { keys } from '../shell/queries/keys.ts';
 
 /** Maximum number of new events that are kept. Nobody reads more one by one. */
 const WAITING_MAX = 500;
@@ -34,6 +36,12 @@ function emptyTail(filter: AuditFilter): Tail {
 export function useAuditTail(filter: AuditFilter, following: boolean): AuditTail {
   const [tail, setTail] = useState(() => emptyTail(filter));
   if (tail.filter !== filter) setTail(emptyTail(filter));
+  const queries = useQueryClient();
+  // The cached list is incomplete without its tail.
+  useEffect(
+    () => () => void queries.invalidateQueries({ queryKey: keys.audit(filter), exact: true, refetchType: 'none' }),
+    [queries, filter],
+  );
 
   useLiveEvents((kind, data) => {
     if (kind !== 'audit' || !following) return;
