@@ -67,8 +67,12 @@ export class Approvals {
     return this.#accessRules.has(name);
   }
 
-  hasSameRules(other: Approvals): boolean {
-    return isDeepStrictEqual([this.#accessRules, this.#voidRules], [other.#accessRules, other.#voidRules]);
+  /** Returns the access rules that were added, removed, changed or voided, in both versions. */
+  differingRules(other: Approvals): readonly AccessRule[] {
+    return [...new Set([...this.#accessRules.keys(), ...other.#accessRules.keys()])].flatMap((name) => {
+      const versions = [this, other].map((one) => (one.#voidRules.has(name) ? undefined : one.#accessRules.get(name)));
+      return isDeepStrictEqual(versions[0], versions[1]) ? [] : versions.filter((rule) => rule !== undefined);
+    });
   }
 
   #match(issuer: string, claims: Claims): Membership {

@@ -3,18 +3,19 @@ import { keyPrefixBelow } from '../../../lib/contract/coverage.ts';
 import type { AuditEvent } from '../../../lib/contract/model.ts';
 import { requestOf } from '../../../lib/contract/text-v06.ts';
 import type { ApprovalsEvent, RequestSummary, SummariesEvent } from '../../../lib/contract/schemas/change-requests.ts';
+import { covers } from '../../../lib/contract/scope.ts';
 import { DEFAULT_GROUP, formatVersion, parseToken } from '../../../lib/contract/token.ts';
 import type { Principal } from '../../auth/principal.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { allGroupsBut } from '../../services/lists/needed-groups.ts';
 import type { StreamEvent } from '../../services/streams/stream-event.ts';
-import type { Query } from '../../state/types.ts';
+import type { Query, RequestRow } from '../../state/types.ts';
 import { Approvals } from './approvals.ts';
 import { pendingDependencies } from './dependencies.ts';
 import { dependsOnOf } from './facts.ts';
-import { scanRequests } from './read.ts';
-import { type ChangedMember, type Roster, concernsRequest } from './roster.ts';
+import { scanRequests, sortKeyOf } from './read.ts';
+import { type ChangedMembers, type Roster, concernsRequest } from './roster.ts';
 import { summaryOf } from './summary.ts';
 
 /** Maximum number of unfinished requests that are searched for one event, and of those that it describes. */
@@ -59,7 +60,7 @@ function callAfter(call: Call, events: readonly AuditEvent[]): Call {
   return { ...call, consistency: { ...call.consistency, mode: 'read-your-writes', token, maxWaitMs: WAIT_MS } };
 }
 
-function activeRequests({ scope }: Principal, namespace: string | null): Query<'changeRequests'> {
+function activeRequests({ scope }: Pick<Principal, 'scope'>, namespace: string | null): Query<'changeRequests'> {
   return { type: 'changeRequests', namespace, scope, among: 'active', before: null, rowsMax: SCAN_ROWS };
 }
 
@@ -95,12 +96,12 @@ export async function approvalsEvents(
   services: Services,
   call: Call,
   roster: Roster,
-  members: readonly ChangedMember[],
+  members: ChangedMembers,
   missingGroups: ReadonlySet<string>,
 ): Promise<readonly StreamEvent[]> {
   const version = formatVersion(DEFAULT_GROUP, services.engine.read(DEFAULT_GROUP, { type: 'guard' }).applied);
   // The caller's own access decides which requests they see at all.
-  const isOwn = members.some(({ id }) => id === call.principal.keyId);
+  const isOwn = members.has(call.principal.keyId);
   const paths = isOwn ? [''] : await concernedNamespaces(services, call, roster, members, missingGroups).catch(() => ['']);
   if (paths.length === 0) return [];
   const items = missingGroups.size === 0 ? await summariesWithin(services, call, paths).catch(() => null) : null;
@@ -110,18 +111,41 @@ export async function approvalsEvents(
   ];
 }
 
+/** The search for the requests that a change of access concerns, by the groups that it goes without. All streams of a node share it. */
+const searches = new WeakMap<ChangedMembers, Map<string, Promise<readonly RequestRow[]>>>();
+
 async function concernedNamespaces(
   services: Services,
   call: Call,
   roster: Roster,
-  members: readonly ChangedMember[],
+  members: ChangedMembers,
   missingGroups: ReadonlySet<string>,
 ): Promise<string[]> {
-  const { rows, more } = await scanRequests(services, call, activeRequests(call.principal, null), allGroupsBut(missingGroups));
-  if (more) return [''];
+  const byGroups = searches.get(members) ?? new Map<string, Promise<readonly RequestRow[]>>();
+  const key = [...missingGroups].join();
+  const search = byGroups.get(key) ?? findActive(services, call, missingGroups, (row) => concernsRequest(services, roster, members, row));
+  searches.set(members, byGroups.set(key, search));
+  const rows = (await search).filter(({ namespace }) => covers(call.principal.scope, namespace));
+  if (rows.length === 0) return [];
   const approvals = new Approvals(services);
-  const concerned = rows.filter((row) => concernsRequest(services, roster, members, row) && approvals.maySee(call.principal, row));
-  return [...new Set(concerned.map(({ namespace }) => namespace))];
+  return [...new Set(rows.filter((row) => approvals.maySee(call.principal, row)).map(({ namespace }) => namespace))];
+}
+
+/** Searches the unfinished requests of all namespaces, whether or not the caller may see them. */
+async function findActive(
+  services: Services,
+  call: Call,
+  missingGroups: ReadonlySet<string>,
+  isWanted: (row: RequestRow) => boolean,
+): Promise<readonly RequestRow[]> {
+  const found: RequestRow[] = [];
+  for (let query = activeRequests({ scope: null }, null); ;) {
+    const { rows, more } = await scanRequests(services, call, query, allGroupsBut(missingGroups));
+    found.push(...rows.filter(isWanted));
+    const last = rows.at(-1);
+    if (!more || last === undefined) return found;
+    query = { ...query, before: sortKeyOf(last) };
+  }
 }
 
 /** @returns null if there are too many */

@@ -1,5 +1,7 @@
 /** The access of all users at one time, so that streams can tell which requests a change of users, groups or rules concerns. */
+import type { AccessRule } from '../../../lib/contract/schemas/people.ts';
 import { NO_CLAIMS } from '../../../lib/contract/users.ts';
+import { type Claims, matchesRule } from '../../auth/access-rules.ts';
 import type { Services } from '../../services/context.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { PersonRow, RequestRow } from '../../state/types.ts';
@@ -14,11 +16,10 @@ export interface Roster {
   readonly users: ReadonlyMap<string, PersonRow>;
 }
 
-export interface ChangedMember {
-  readonly id: string;
-  readonly before: Membership;
-  readonly after: Membership;
-}
+/** Users whose access has changed, by id. */
+export type ChangedMembers = ReadonlyMap<string, { readonly before: Membership; readonly after: Membership }>;
+
+const NOBODY: ChangedMembers = new Map();
 
 const latest = new WeakMap<Services['engine'], { readonly roster: Roster; readonly epoch: number; readonly commonIndex: number }>();
 
@@ -33,44 +34,52 @@ export function rosterOf(services: Services): Roster {
   const isSame =
     last?.roster.users.size === rows.length &&
     rows.every(({ id, claims }) => last.roster.users.get(id)?.claims === claims) &&
-    approvals.hasSameRules(last.roster.approvals);
+    approvals.differingRules(last.roster.approvals).length === 0;
   const roster = isSame ? last.roster : { approvals, users: new Map(rows.map((row) => [row.id, row])) };
   latest.set(engine, { roster, epoch, commonIndex });
   return roster;
 }
 
 /** The last comparison with a roster, which all streams share. */
-const comparisons = new WeakMap<Roster, { readonly after: WeakRef<Roster>; readonly members: readonly ChangedMember[] }>();
+const comparisons = new WeakMap<Roster, { readonly after: WeakRef<Roster>; readonly members: ChangedMembers }>();
+
+function matchesAny(rules: readonly AccessRule[], user: PersonRow | null): boolean {
+  if (user === null || rules.length === 0) return false;
+  const claims = JSON.parse(user.claims) as Claims;
+  return rules.some((rule) => matchesRule(rule, user.issuer, claims));
+}
 
 /** Returns the users whose claims, access rules or grants differ. */
-export function changedMembers(before: Roster, after: Roster): readonly ChangedMember[] {
-  if (before === after) return [];
+export function changedMembers(before: Roster, after: Roster): ChangedMembers {
+  if (before === after) return NOBODY;
   const last = comparisons.get(before);
   if (last?.after.deref() === after) return last.members;
-  const hasSameRules = after.approvals.hasSameRules(before.approvals);
-  const members = [...new Set([...before.users.keys(), ...after.users.keys()])].flatMap((id) => {
+  const rules = after.approvals.differingRules(before.approvals);
+  const changed = [...new Set([...before.users.keys(), ...after.users.keys()])].flatMap((id) => {
     const [old = null, current = null] = [before.users.get(id), after.users.get(id)];
     const hasSameClaims = old?.claims === current?.claims;
-    if (hasSameClaims && hasSameRules) return [];
-    const member = { id, before: before.approvals.membershipOf(old), after: after.approvals.membershipOf(current) };
-    return hasSameClaims && JSON.stringify(member.before) === JSON.stringify(member.after) ? [] : member;
+    // Each local user has a rule, so matching all users with all rules would take quadratic time.
+    if (hasSameClaims && !matchesAny(rules, current)) return [];
+    const member = { before: before.approvals.membershipOf(old), after: after.approvals.membershipOf(current) };
+    return hasSameClaims && JSON.stringify(member.before) === JSON.stringify(member.after) ? [] : [[id, member] as const];
   });
+  const members = new Map(changed);
   comparisons.set(before, { after: new WeakRef(after), members });
   return members;
 }
 
 /** Whether a change of other users shows in a request: in its approvals, or in the number of users who could approve it. */
-export function concernsRequest({ rules }: Services, roster: Roster, members: readonly ChangedMember[], row: RequestRow): boolean {
+export function concernsRequest({ rules }: Services, roster: Roster, members: ChangedMembers, row: RequestRow): boolean {
   const { namespace, keys, reviews, state } = row;
-  const { review } = rules.review(namespace, keys);
+  const approvedBy = reviews.filter(({ id, verdict }) => verdict === 'approve' && members.has(id)).map(({ id }) => id);
+  // The approval of a removed user disappears, even if it did not count.
+  if (approvedBy.some((id) => roster.users.get(id)?.claims === NO_CLAIMS)) return true;
   const countsEligible = state === 'open' && roster.users.size <= USERS_MAX;
-  return members.some(({ id, before, after }) => {
-    const hasApproved = reviews.some((one) => one.id === id && one.verdict === 'approve');
-    // The approval of a removed user disappears, even if it did not count.
-    if (hasApproved && roster.users.get(id)?.claims === NO_CLAIMS) return true;
-    return (
-      (hasApproved || countsEligible) &&
-      review.some(({ value: { approvers } }) => isApprover(before, approvers, namespace) !== isApprover(after, approvers, namespace))
+  const candidates = countsEligible ? [...members.values()] : approvedBy.flatMap((id) => members.get(id) ?? []);
+  if (candidates.length === 0) return false;
+  return rules
+    .review(namespace, keys)
+    .review.some(({ value: { approvers } }) =>
+      candidates.some(({ before, after }) => isApprover(before, approvers, namespace) !== isApprover(after, approvers, namespace)),
     );
-  });
 }

@@ -1,7 +1,8 @@
 /** What the console's stream tells about changes of access, and to whom. */
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { LOCAL_ISSUER } from '../../../lib/contract/users.ts';
 import { EventReader, type Received } from '../../http/testing/sse.ts';
+import { Approvals } from '../change-requests/approvals.ts';
 import { type Credential, IdentityFixture, PASSWORD, bearer } from '../identity/testing/identity-fixture.ts';
 
 const REQUESTS = '/namespaces/shop/change-requests';
@@ -72,4 +73,18 @@ test('a change of a user who cannot approve sends nothing to others, and the new
     { event: 'access', data: { session: { actor: { name: 'bob' }, grants: [{ role: 'admin', scope: null }] } } },
     { event: 'approvals', data: { paths: [''] } },
   ]);
+});
+
+test('a node searches the requests once for all streams, and compares only the users whom a changed rule matches', async () => {
+  const { fixture } = await approved();
+  await fixture.localUser('bob');
+  const stranger = bearer((await fixture.ok('POST /keys', { name: 'stranger', role: 'editor', scope: ['other'] }))['secret']);
+  const streams = await Promise.all([1, 2, 3].map(async () => follow(fixture, stranger, 'other')));
+  const read = vi.spyOn(fixture.apis.cluster.engine('n1'), 'read');
+  const membershipOf = vi.spyOn(Approvals.prototype, 'membershipOf');
+  onTestFinished(() => membershipOf.mockRestore());
+  await fixture.ok('PUT /access-rules/user-bob', { issuer: LOCAL_ISSUER, when: [{ claim: 'sub', is: 'bob' }], role: 'admin' });
+  for (const eventsSince of streams) expect(await eventsSince()).toEqual([]);
+  expect(read.mock.calls.filter(([, query]) => query.type === 'changeRequests' && query.namespace === null)).toHaveLength(1);
+  expect(membershipOf.mock.calls.map(([user]) => user)).toMatchObject([{ subject: 'bob' }, { subject: 'bob' }]);
 });

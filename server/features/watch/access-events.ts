@@ -27,7 +27,7 @@ export class AccessFollower {
     const members = changedMembers(roster, this.#roster);
     return [
       ...(session === this.#session ? [] : [{ event: 'access', data }]),
-      ...(members.length === 0 ? [] : await approvalsEvents(this.#services, call, this.#roster, members, missingGroups)),
+      ...(members.size === 0 ? [] : await approvalsEvents(this.#services, call, this.#roster, members, missingGroups)),
     ];
   }
 }
