@@ -6,6 +6,7 @@ import { clientAs } from '../testing/actors.ts';
 import type { Backend } from '../testing/backend.ts';
 import { consoleTest } from '../testing/console-test.ts';
 import { respond } from '../testing/faults.ts';
+import { currentRouter } from '../testing/next/router.tsx';
 import { body, editCell, eventually, expectNo, expectText, find, main, the } from '../testing/page.ts';
 import { paths } from './paths.ts';
 
@@ -68,6 +69,27 @@ test('a page for administrators appears with the role, and goes with it', async 
   await eventually(() => expect(main().textContent).not.toContain('Only cluster administrators'));
   await setRole(api, 'eve', 'editor');
   await expectText(main, 'Only cluster administrators');
+});
+
+test('neither the open page nor one that was visited keeps values that the user may no longer read', async ({ as, api, namespace }) => {
+  const [visited, open] = [`${namespace}-visited`, `${namespace}-open`];
+  await api.fill(visited, { broker: 'amqp' });
+  await api.fill(open, { broker: 'kafka' });
+  const tab = await as({ username: 'max', role: 'viewer' }, paths.namespace(visited));
+  await expectText(the('table'), 'amqp');
+  currentRouter().push(paths.namespace(open));
+  await expectText(the('table'), 'kafka');
+  await expectLive();
+  await setRole(api, 'max', 'viewer', [namespace]);
+  await expectText(main, 'You do not have access to this');
+  expect(main()).not.toHaveTextContent('kafka');
+  // The router shows this again when the user goes back.
+  await eventually(() => expect(tab.serverData).not.toContain('kafka'));
+  const release = tab.hold(/-visited/);
+  currentRouter().push(paths.namespace(visited));
+  await expectText(the('heading', /-visited$/), 'visited');
+  expect(main()).not.toHaveTextContent('amqp');
+  release();
 });
 
 test('an inherited value is polled once its source is unreadable', async ({ as, api, namespace }) => {

@@ -7,7 +7,7 @@ const POLL_MS = 1000;
 
 /** Queries that fail after a purge. A failed refetch would keep their data. */
 const FAILING_QUERIES = ['revision', 'past'];
-/** Queries that can show old values. Search results do not follow changes. */
+/** Queries that can show old values. */
 const HISTORIC_QUERIES = ['history', 'past-change', 'requests', 'search'];
 /** Queries of current values, which may be outdated while they are not on the screen. */
 const CURRENT_QUERIES = ['entry', 'entries', 'whole', 'matrix', 'inherited'];

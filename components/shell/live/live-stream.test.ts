@@ -117,6 +117,17 @@ test.each(['with', 'without'])(
   },
 );
 
+test('a tab that has missed messages is told again from which version it receives all changes', async () => {
+  await tab([connected, event('bookmark', at(7))]);
+  const second = await tab([]);
+  second.channel.isCut = true;
+  await tab([]);
+  second.channel.isCut = false;
+  await vi.advanceTimersByTimeAsync(2000);
+  expect(second.hooks.onGap).toHaveBeenCalledOnce();
+  expect(second.hooks.onStart.mock.calls).toEqual([[at(7)], [at(7)]]);
+});
+
 test('with locks, the next tab takes over at once when the holder closes, also after a takeover', async () => {
   vi.stubGlobal('navigator', { locks: new Locks() });
   const [first, second] = [await tab([connected]), await tab([connected])];
@@ -162,5 +173,5 @@ test('what was read before the stream began is read again, and nothing else', ()
   void catchUp(queries, at(6));
   expect(stale()).toEqual([]);
   void catchUp(queries, at(7));
-  expect(stale()).toEqual([old, keys.latest()]);
+  expect(stale()).toEqual([old, audit, keys.latest()]);
 });

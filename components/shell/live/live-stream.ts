@@ -207,6 +207,8 @@ export class LiveStream {
         this.#mayHaveMissed = !hasResumed && (this.#mayHaveMissed || message.connection === 'lost');
         this.#set({ ...this.#state, connection: message.connection, partial: message.partial });
         if (!hasResumed) return;
+        // Responses from before the gap may still come back, as from the router's cache.
+        this.#hasStarted = false;
         this.#hooks.onGap();
         for (const listener of this.#eventListeners) listener('resumed', null);
         return;

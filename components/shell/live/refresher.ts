@@ -24,7 +24,7 @@ interface Progress {
   needsRead: boolean;
   /** Whether its values were read before a change of a policy, which may have restricted them. */
   mayBeRestricted: boolean;
-  /** Whether a write since the read may have changed it, without being worth another read. */
+  /** Whether a write since the read may have changed it, and it is not read again unasked. */
   isInDoubt: boolean;
   repeats: number;
   isThrottled: boolean;
@@ -79,6 +79,14 @@ class Refresher {
     this.#forgotten.clear();
   }
 
+  /** The user's permissions have changed. No response stays that they may have lost the right to. */
+  reportAccessChange(): void {
+    this.#queries.removeQueries({ predicate: (query) => query.getObserversCount() === 0 && query.state.fetchStatus === 'idle' });
+    this.reportGap();
+    for (const query of this.#queries.getQueryCache().getAll())
+      this.#progressOf(query).mayBeRestricted ||= query.meta?.['hasValues'] === true;
+  }
+
   #progressOf(query: Query): Progress {
     let progress = this.#progress.get(query);
     if (progress === undefined) {
@@ -109,12 +117,12 @@ class Refresher {
     if (action?.type === 'setState' && action.state.fetchStatus === undefined)
       Object.assign(progress, { seen: 0, isUndated: true, isInDoubt: false });
     if (progress.readFrom !== null && (action?.type === 'error' || (action?.type === 'success' && action.manual !== true))) {
-      const mayRepeat = action.type === 'success' && progress.repeats < REPEATS_MAX;
-      const missing = mayRepeat ? progress.missing.filter(({ version }) => precedesVersion(query.state.data, version)) : [];
+      const lacking = action.type === 'success' ? progress.missing.filter(({ version }) => precedesVersion(query.state.data, version)) : [];
+      const missing = progress.repeats < REPEATS_MAX ? lacking : [];
       const repeats = missing.length === 0 ? 0 : progress.repeats + 1;
       Object.assign(progress, { seen: progress.readFrom, readFrom: null, isUndated: false, missing, needsRead: repeats > 0, repeats });
       if (action.type === 'success')
-        Object.assign(progress, { mayBeRestricted: progress.mayBeRestricted && repeats > 0, isInDoubt: false });
+        Object.assign(progress, { mayBeRestricted: progress.mayBeRestricted && repeats > 0, isInDoubt: lacking.length > missing.length });
     }
     // The cache also notifies while React renders.
     queueMicrotask(() => this.#check(query));

@@ -5,7 +5,6 @@ import { useRouter } from 'next/navigation';
 import { useEffect, useEffectEvent, useRef } from 'react';
 import { exchangeOf } from '../../../lib/client/core-client.ts';
 import type { AccessEvent, Session } from '../../../lib/contract/schemas/access.ts';
-import { isClusterAdmin } from '../administers.ts';
 import { useConsole } from '../console-provider.tsx';
 import type { LiveStream } from './live-stream.ts';
 import { refresherOf } from './refresher.ts';
@@ -25,9 +24,10 @@ export function useLiveSession(stream: LiveStream): void {
     if (JSON.stringify(next) === JSON.stringify(before)) return;
     latest.current = next;
     setSession(next);
-    if (accessOf(next) !== accessOf(before)) refresherOf(queries).reportGap();
-    // The server decides whether to render the pages of administrators.
-    if (isClusterAdmin(next) !== isClusterAdmin(before)) router.refresh();
+    if (accessOf(next) === accessOf(before)) return;
+    refresherOf(queries).reportAccessChange();
+    // The router keeps the data of visited pages, and the server decides whether to render those of administrators.
+    router.refresh();
   });
 
   useEffect(() => {

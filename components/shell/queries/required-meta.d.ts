@@ -8,6 +8,9 @@ declare module '@tanstack/react-query' {
   interface UseInfiniteQueryOptions {
     meta: Upkeep;
   }
+  interface FetchQueryOptions {
+    meta: Upkeep;
+  }
   interface QueryExecuteOptions {
     meta: Upkeep;
   }

@@ -8,6 +8,12 @@ type Options = [
   Tanstack.QueriesOptions<[{ queryKey: ['a']; queryFn: () => number }]>[0],
   Parameters<Tanstack.QueryClient['query']>[0],
   Parameters<Tanstack.QueryClient['infiniteQuery']>[0],
+  Parameters<Tanstack.QueryClient['fetchQuery']>[0],
+  Parameters<Tanstack.QueryClient['prefetchInfiniteQuery']>[0],
+  Parameters<Tanstack.QueryClient['ensureQueryData']>[0],
+  Parameters<typeof Tanstack.useSuspenseInfiniteQuery>[0],
+  Parameters<typeof Tanstack.usePrefetchQuery>[0],
+  Tanstack.QueriesOptions<{ queryKey: ['a']; queryFn: () => number }[]>[number],
 ][number];
 
 // The lint stage fails here if a new version of TanStack Query renames an interface that required-meta.d.ts extends.

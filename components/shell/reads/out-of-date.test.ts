@@ -1,7 +1,7 @@
 import { QueryObserver } from '@tanstack/react-query';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { refresherOf } from '../live/refresher.ts';
-import { FOR_INPUT, type Upkeep, dependsOn, outdatedBy } from '../queries/depends-on.ts';
+import { FOR_INPUT, type Upkeep, dependsOn, dependsOnValues, outdatedBy } from '../queries/depends-on.ts';
 import { createQueryClient } from '../queries/query-client.ts';
 import { outOfDateSince } from './out-of-date.ts';
 
@@ -13,7 +13,7 @@ afterEach(() => void vi.useRealTimers());
 async function openPage(meta: Upkeep) {
   const queries = createQueryClient();
   const refresher = refresherOf(queries);
-  const queryFn = vi.fn<() => Promise<string>>(async () => 'value');
+  const queryFn = vi.fn<() => Promise<unknown>>(async () => 'value');
   const observer = new QueryObserver(queries, { queryKey: ['value'], queryFn, meta });
   const leave = observer.subscribe(() => undefined);
   await vi.advanceTimersByTimeAsync(5000);
@@ -22,7 +22,7 @@ async function openPage(meta: Upkeep) {
     await vi.advanceTimersByTimeAsync(5000);
   };
   const since = (silentSinceMs: number | null = null): number | null => outOfDateSince(queries.getQueryCache().getAll(), silentSinceMs);
-  return { queries, queryFn, observer, leave, write, since };
+  return { queries, refresher, queryFn, observer, leave, write, since };
 }
 
 test('a page that follows a write is current, until a read fails', async () => {
@@ -50,6 +50,22 @@ test('a write that is not worth a read outdates the page until it is refreshed',
   await page.observer.refetch();
   await vi.advanceTimersByTimeAsync(0);
   expect(page.since()).toBeNull();
+});
+
+test('a page is out of date once it gives up on a node that lacks a write', async () => {
+  const page = await openPage(dependsOn(() => true));
+  page.queryFn.mockResolvedValue({ meta: { token: '1:5' } });
+  page.refresher.report([{ action: 'config.updated', namespace: 'shop', key: 'k', version: '1:6' }]);
+  await vi.advanceTimersByTimeAsync(60_000);
+  expect(page.since()).not.toBeNull();
+});
+
+test('values are dropped if they cannot be read again after a change of access', async () => {
+  const page = await openPage(dependsOnValues(() => ['shop']));
+  page.queryFn.mockRejectedValue(new Error('down'));
+  page.refresher.reportAccessChange();
+  await vi.advanceTimersByTimeAsync(5000);
+  expect(page.observer.getCurrentResult().data).toBeUndefined();
 });
 
 test('without a status, a page is as old as the last one, or as a later read', async () => {
