@@ -2,7 +2,6 @@
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { casesOf } from '../../scripts/suites.mjs';
 import { TestIssuer } from '../../server/auth/testing/test-issuer.ts';
 import { TestAuthority } from '../../server/peers/testing/certificates.ts';
 import { RealCluster } from '../cluster/cluster.ts';
@@ -79,8 +78,7 @@ async function securedCluster(nodes: number): Promise<{ readonly cluster: RealCl
   return { cluster, caFile: fileOf('ca.pem', authority.ca) };
 }
 
-// In CI, `e2e/faults/key-rotation.test.ts` has a key file that is replaced before the old key is revoked.
-test.each(casesOf(['lagging'], ['current']))('an API key file rotates with TLS, at a %s node', async (kind) => {
+test.each(['current', 'lagging'])('an API key file rotates with TLS, at a %s node', async (kind) => {
   const { cluster, caFile } = await securedCluster(kind === 'current' ? 1 : 2);
   const leader = await cluster.leader();
   const node = cluster.others(leader)[0] ?? leader;
