@@ -59,6 +59,8 @@ async function start(role: Role, stops: (() => Promise<void>)[]): Promise<readon
  * @param only the rows to run; all by default
  */
 export function laggingMatrix(role: Role, only?: readonly string[]): void {
+  const unknown = only?.find((id) => !(id in { ...READ_ROWS, ...WRITE_ROWS, ...NODE_ROWS }));
+  if (unknown !== undefined) throw new Error(`there is no row ${unknown}`);
   const stops: (() => Promise<void>)[] = [];
   let started: readonly [Stage, NodeProcess];
   let trial: Trial;
