@@ -14,7 +14,11 @@ const HANGS_MS = 300_000;
  * No test may therefore replace a module, or leave anything behind in one. Clusters that one file hands on to the next are the exception
  * (`e2e/cluster/cluster-pool.ts`).
  */
-const shared = { isolate: false };
+const shared = {
+  isolate: false,
+  // Where this is set, Node.js 20 parses all certificate authorities at the start of each program that a test runs.
+  env: { NODE_EXTRA_CA_CERTS: '' },
+};
 
 /** The longest files, which come first, so that no stage ends with one of them alone. Vitest orders the others by their size. */
 const FIRST = [
@@ -38,7 +42,7 @@ class InOrder extends BaseSequencer {
   }
 }
 
-/** V8's defaults suit a long-lived process with idle cores. These save CPU time in test processes. Nodes get none. */
+/** V8's defaults suit a long-lived process with idle cores. These save CPU time in test processes. */
 const V8_FLAGS = [
   // Nearly all objects of a test are dead when it ends. A small heap copies and marks them before that.
   '--min-semi-space-size=64',

@@ -1,6 +1,6 @@
 /** Compares the first page of a timeline on two real nodes, after 100 and after 100,000 changes of one key in `shared`. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { RealCluster } from '../e2e/cluster/cluster.ts';
+import { RealCluster, TEST_SETTINGS } from '../e2e/cluster/cluster.ts';
 import { type ConfmanClient, createClient } from '../lib/client/create-client.ts';
 import { Connection } from './load/connection.ts';
 
@@ -54,7 +54,7 @@ try {
   const clients: ConfmanClient[] = [];
   for (const changes of [100, 100_000]) {
     // Unlike the product's defaults, those of the tests keep all revisions.
-    const cluster = await RealCluster.start({ nodes: 1 });
+    const cluster = await RealCluster.start({ nodes: 1, productDefaults: true, env: TEST_SETTINGS });
     clusters.push(cluster);
     clients.push(await fill(cluster, changes));
   }

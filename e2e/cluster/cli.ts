@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { withoutProgress } from '../../server/cli/testing/progress-lines.ts';
+import { environmentWith } from './environment.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 const CLI = join(ROOT, 'dist', 'cli.mjs');
@@ -15,12 +16,10 @@ export interface CliResult {
 
 /** Runs one command until it ends, without a terminal. */
 export async function confman(args: readonly string[], env: Readonly<Record<string, string>> = {}, cli = CLI): Promise<CliResult> {
-  const clean = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(CONFMAN_|VITEST|NODE_OPTIONS|NODE_ENV)/.test(name)));
-  // On a busy machine, the login of `log create` can take longer than the default.
-  clean['PGCONNECT_TIMEOUT'] = '120';
   const child = spawn(process.execPath, [cli, ...args], {
     cwd: ROOT,
-    env: { ...clean, ...env } as NodeJS.ProcessEnv,
+    // On a busy machine, the login of `log create` can take longer than the default.
+    env: environmentWith({ PGCONNECT_TIMEOUT: '120', ...env }),
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   let [out, err] = ['', ''];

@@ -10,7 +10,7 @@ import { type RawResponse, type RawRequest, rawRequest } from './http.ts';
 import { NodeProcess } from './node-process.ts';
 import { type Network, startPeerNetwork } from './peer-network-thread.ts';
 import { freePorts } from '../../testing/harness/ports.ts';
-import { FatalError, until } from '../../testing/harness/until.ts';
+import { FatalError, until, untilSettled } from '../../testing/harness/until.ts';
 
 export interface RealClusterOptions {
   /** Number of nodes, whose names are n1, n2 and so on; 3 by default. */
@@ -32,7 +32,7 @@ export interface RealClusterOptions {
    * external log they always do, because that log is truncated only up to states that were compared.
    */
   readonly compares?: boolean | undefined;
-  /** Whether the nodes run without `TEST_SETTINGS`, as benchmarks and soaks need. */
+  /** Whether the nodes run without `TEST_SETTINGS` and `V8_FLAGS`, as benchmarks, soaks and fault injection need. */
   readonly productDefaults?: boolean | undefined;
   /** Whether there is a proxy in front of every peer port. See `network`. */
   readonly proxied?: boolean | undefined;
@@ -47,6 +47,9 @@ export interface ApiRequest extends RawRequest {
 
 /** Settings with which a stall of a busy machine causes no election, and a fast one prunes no history. Flags override them. */
 export const TEST_SETTINGS = { CONFMAN_ELECTION_TIMEOUT: '4s', CONFMAN_HISTORY_KEEP: '100000/90d' } as const;
+
+/** Most nodes of tests end before the optimization of their code has paid off, and no processor is idle to help with their garbage. */
+const V8_FLAGS = ['--single-threaded-gc', ...(process.versions.node.startsWith('20.') ? ['--interrupt-budget=1000000'] : [])];
 
 /** The product's own election timeout, for tests that wait for many elections or for what is measured in that timeout. */
 export const QUICK_ELECTIONS = ['--election-timeout', '1s'] as const;
@@ -123,6 +126,7 @@ export class RealCluster {
         env: { CONFMAN_CLUSTER_SECRET: secret, ...givenKey, ...password, CONFMAN_LAB: '1', CONFMAN_WEB: 'false', ...settings, ...env },
         logFile: join(folder, `${id}.log`),
         program,
+        v8Flags: productDefaults ? [] : V8_FLAGS,
       });
     });
     if (network !== null) for (const [at, id] of ids.entries()) network.serve(id, portOf(at, 2), portOf(at, 1));
@@ -163,7 +167,7 @@ export class RealCluster {
   async ready(nodes: readonly NodeProcess[] = this.nodes): Promise<void> {
     await Promise.all(
       nodes.map(async (node) =>
-        until(`${node.id} is ready`, async () => {
+        untilSettled(`${node.id} is ready`, async () => {
           if (!node.isRunning) throw new FatalError(`${node.id} ended: ${node.output.slice(-2000)}`);
           const { status, text } = await rawRequest(`${node.url}/health/ready`, { timeoutMs: 5_000, ca: node.spec.ca });
           if (status !== 200) throw new Error(text);
@@ -253,7 +257,7 @@ export class RealCluster {
 
   /** Returns the leader when all of these nodes agree on it. */
   async leader(seenBy: readonly NodeProcess[] = this.nodes): Promise<NodeProcess> {
-    return until(`one leader is known to ${seenBy.map(({ id }) => id).join(', ')}`, async () => {
+    return untilSettled(`one leader is known to ${seenBy.map(({ id }) => id).join(', ')}`, async () => {
       const leaders = await Promise.all(seenBy.map(async (node) => (await this.status(node)).groups[0]?.leader ?? null));
       const [first] = leaders;
       return first !== undefined && first !== null && leaders.every((leader) => leader === first) ? this.node(first) : null;

@@ -5,6 +5,7 @@ import { createWriteStream } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { FatalError, until } from '../../testing/harness/until.ts';
+import { environmentWith } from './environment.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 /** Path of the build under test. */
@@ -31,6 +32,7 @@ export interface NodeSpec {
   readonly logFile: string;
   /** Path of the program; that of this checkout by default. */
   readonly program?: string | undefined;
+  readonly v8Flags?: readonly string[] | undefined;
   /** A command that replaces itself with the node's, which is appended to it. */
   readonly launcher?: readonly string[] | undefined;
 }
@@ -105,11 +107,10 @@ export class NodeProcess {
    */
   start(changed: Readonly<Record<string, string>> = {}): void {
     if (this.#child !== null) throw new Error(`${this.id} runs already`);
-    const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(CONFMAN_|VITEST|NODE_OPTIONS|NODE_ENV)/.test(name)));
     const [command, ...args] = [...(this.spec.launcher ?? []), process.execPath];
-    const child = spawn(command, [...args, this.program, ...this.#flags(changed), '--stop-with-stdin'], {
+    const child = spawn(command, [...args, ...(this.spec.v8Flags ?? []), this.program, ...this.#flags(changed), '--stop-with-stdin'], {
       cwd: ROOT,
-      env: { ...env, ...this.spec.env } as NodeJS.ProcessEnv,
+      env: environmentWith(this.spec.env),
       // If the test process dies, the node's standard input is closed, and the node stops.
       stdio: ['pipe', 'pipe', 'pipe'],
     });

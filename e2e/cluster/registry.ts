@@ -2,7 +2,7 @@
 import type { RealCluster } from './cluster.ts';
 import { accepted } from './http.ts';
 import type { NodeProcess } from './node-process.ts';
-import { until } from '../../testing/harness/until.ts';
+import { untilSettled } from '../../testing/harness/until.ts';
 
 /** Changes the registry. The request is repeated until it succeeds, because a new cluster may still have to raise its level. */
 export async function changeRegistry(cluster: RealCluster, path: string, method: 'POST' | 'PUT' | 'DELETE', body?: unknown): Promise<void> {
@@ -12,7 +12,7 @@ export async function changeRegistry(cluster: RealCluster, path: string, method:
 
 /** Resolves when all moves have ended. */
 export async function movesEnd(cluster: RealCluster, by: NodeProcess): Promise<void> {
-  await until('the moves are done', async () => {
+  await untilSettled('the moves are done', async () => {
     const { status, json, text } = await cluster.api(by, '/cluster/registry', { headers: { 'x-confman-consistency': 'linearizable' } });
     if (status !== 200) throw new Error(text);
     const moves = json['moves'] as readonly unknown[];

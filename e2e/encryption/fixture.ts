@@ -15,7 +15,7 @@ import { writeKeyFile } from '../cluster/key-file.ts';
 import { Load, TRICKLE_MS } from '../cluster/load.ts';
 import { type NodeProcess, PROGRAM } from '../cluster/node-process.ts';
 import { changeRegistry, movesEnd } from '../cluster/registry.ts';
-import { until } from '../../testing/harness/until.ts';
+import { until, untilSettled } from '../../testing/harness/until.ts';
 import type { LogKind, Store } from './logs.ts';
 
 export const OLD_KEY = randomBytes(32);
@@ -131,7 +131,7 @@ export class EncryptionFixture {
       node.start();
     }
     for (const node of nodes)
-      await until(`${node.id} lacks only a key`, async () => {
+      await untilSettled(`${node.id} lacks only a key`, async () => {
         const response = await this.cluster.api(node, '/health/ready').catch(() => null);
         return String(response?.json['failing']) === 'encryption';
       });
@@ -180,7 +180,7 @@ export class EncryptionFixture {
   }
 
   async until(what: string, matches: (status: EncryptionStatus) => boolean): Promise<EncryptionStatus> {
-    return until(what, async () => {
+    return untilSettled(what, async () => {
       const status = await this.status();
       if (!matches(status)) throw new Error(JSON.stringify(status));
       return status;

@@ -4,7 +4,7 @@ import { join, relative } from 'node:path';
 import { idOfKey } from '../../server/libraries/encryption/keyring.ts';
 import { connectReader } from '../../server/state/database.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
-import { until } from '../../testing/harness/until.ts';
+import { until, untilSettled } from '../../testing/harness/until.ts';
 import { type EncryptionFixture, LATEST } from './fixture.ts';
 
 export interface Trace {
@@ -34,7 +34,7 @@ export async function buildIndexes({ cluster, running }: EncryptionFixture): Pro
   const build = async (node: NodeProcess): Promise<boolean> => {
     const dir = join(node.spec.data, 'state');
     const goals = new Map<string, number>();
-    return until(`${node.id} has built its search indexes`, async () => {
+    return untilSettled(`${node.id} has built its search indexes`, async () => {
       const { status, text } = await cluster.api(node, '/configs?search=absent&in=key', { headers: LATEST });
       if (status !== 200) throw new Error(text);
       const states = readdirSync(dir).flatMap((name) => (/^state-.*\.db$/.test(name) ? join(dir, name) : []));

@@ -8,7 +8,7 @@ import { TestAuthority } from '../../server/peers/testing/certificates.ts';
 import { confman } from '../cluster/cli.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
-import { until } from '../../testing/harness/until.ts';
+import { until, untilSettled } from '../../testing/harness/until.ts';
 import { CLI } from '../rollouts/fleet.ts';
 
 const DAY_MS = 86_400_000;
@@ -34,7 +34,7 @@ async function secured(authority: TestAuthority, flaws?: Parameters<TestAuthorit
 
 /** Waits until the status has, or no longer has, a text. Polling with the CLI would start a process each time. */
 async function untilStatus(cluster: RealCluster, text: string, isShown = true): Promise<void> {
-  await until(`the status ${isShown ? 'says' : 'no longer says'}: ${text}`, async () => {
+  await untilSettled(`the status ${isShown ? 'says' : 'no longer says'}: ${text}`, async () => {
     const { reasons } = (await cluster.status(cluster.node('n1'))).cluster;
     return reasons.some((reason) => `${reason.code} ${reason.text}`.includes(text)) === isShown;
   });
@@ -69,7 +69,7 @@ test('a node warns before its certificate expires, and keeps it until the replac
 
   install(authority.issue('n1'));
   await untilStatus(cluster, 'expires', false);
-  await until('the warning ends', async () => !(await confman(['status'], env)).out.includes('expires'));
+  await untilSettled('the warning ends', async () => !(await confman(['status'], env)).out.includes('expires'));
   expect(node.logged('tls-reloaded')).not.toEqual([]);
   expect(await expiry()).toBeGreaterThan(first);
   expect(await refused()).toBe(0);
@@ -133,7 +133,7 @@ test('an expired certificate or authority is in the status until its files are r
       return code !== 0 && out.includes(`${text} has expired`) && out.includes('(certificate-expired)');
     });
     fix();
-    await until('the cluster is healthy', async () => (await cluster.status(n1)).cluster.verdict === 'healthy');
+    await untilSettled('the cluster is healthy', async () => (await cluster.status(n1)).cluster.verdict === 'healthy');
     await until('it accepts writes', async () => (await cluster.put(n1, 'shop', 'k', text)).status < 300);
   };
   const restartWith = async (texts: Readonly<Record<string, string>>): Promise<void> => {

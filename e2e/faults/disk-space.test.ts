@@ -6,7 +6,7 @@ import { type TestContext, test } from 'vitest';
 import { confman } from '../cluster/cli.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
-import { until } from '../../testing/harness/until.ts';
+import { until, untilSettled } from '../../testing/harness/until.ts';
 import { mountVolume } from '../cluster/volume.ts';
 
 const MIB = 2 ** 20;
@@ -26,7 +26,7 @@ async function singleNode({ onTestFinished }: TestContext, ...flags: readonly st
 
 async function start(cluster: RealCluster, node: NodeProcess, changed: Readonly<Record<string, string>> = {}): Promise<void> {
   node.start(changed);
-  await until(
+  await untilSettled(
     'it serves reads',
     async () => (await cluster.get(node, 'small', 'k', { 'x-confman-consistency': 'linearizable' })).status < 500,
   );
@@ -53,10 +53,10 @@ async function deleteAsDocumented(
   const lines = (await history()).split('\n').length;
   await node.terminate();
   await start(cluster, node, { '--history-keep': '1/90d' });
-  await until('only the deletion is left', async () => (await cluster.history(node, 'big', lastKey)).items.length === 1);
+  await untilSettled('only the deletion is left', async () => (await cluster.history(node, 'big', lastKey)).items.length === 1);
   expect((await history()).split('\n')).toHaveLength(lines - 1);
-  await until('it is healthy', async () => (await cluster.status(node)).cluster.verdict === 'healthy');
-  await until('it has recovered', async () => (await cli(cluster, 'status', '--check')).code === 0);
+  await untilSettled('it is healthy', async () => (await cluster.status(node)).cluster.verdict === 'healthy');
+  await untilSettled('it has recovered', async () => (await cli(cluster, 'status', '--check')).code === 0);
   await node.terminate();
   await start(cluster, node);
   expect(await cli(cluster, 'put', 'small', 'k', 'v')).toMatchObject({ code: 0 });
@@ -139,7 +139,7 @@ test.concurrent('a node at disk-reserve shortens its logs, loses nothing to a ki
   expect(await put()).toBe(200);
   await leaveFree(128);
   await until('the state has shrunk', () => bytesIn(state, /\.db$/) < 90 * MIB);
-  await until('a backup fits', async () => (await cli(cluster, 'backup', join(cluster.folder, 'after.confman-backup'))).code === 0);
+  await untilSettled('a backup fits', async () => (await cli(cluster, 'backup', join(cluster.folder, 'after.confman-backup'))).code === 0);
   await node.kill();
   await start(cluster, node);
   context

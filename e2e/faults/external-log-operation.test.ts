@@ -10,7 +10,7 @@ import { RealCluster } from '../cluster/cluster.ts';
 import { Load } from '../cluster/load.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { freePorts } from '../../testing/harness/ports.ts';
-import { until } from '../../testing/harness/until.ts';
+import { until, untilSettled } from '../../testing/harness/until.ts';
 
 const END_SESSIONS = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'confman'";
 const ROLE = 'ALTER ROLE confman';
@@ -70,7 +70,7 @@ describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', ()
       await healthy();
       for (const statement of statements) server.sql(statement);
       for (const node of cluster.nodes) {
-        await until(`the status of ${node.id} names the cause`, async () => {
+        await untilSettled(`the status of ${node.id} names the cause`, async () => {
           const { verdict, reasons } = (await cluster.status(node)).cluster;
           return (
             verdict === 'unavailable' && reasons.some((each) => each.node === node.id && each.code === code && each.text.includes(cause))
@@ -113,7 +113,7 @@ describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', ()
     const [other] = cluster.others(writer) as [NodeProcess];
     await cluster.lab(other, { holdApply: true });
     await cluster.put(writer, 'shop', 'k', 'held');
-    const status = await until('it is degraded', async () => {
+    const status = await untilSettled('it is degraded', async () => {
       const seen = (await cluster.status(writer)).cluster;
       return seen.verdict === 'degraded' && seen.reasons.some(({ code }) => code === 'apply-stalled') && seen;
     });

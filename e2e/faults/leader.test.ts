@@ -7,7 +7,7 @@ import type { RealCluster } from '../cluster/cluster.ts';
 import { releaseCluster, takeCluster } from '../cluster/cluster-pool.ts';
 import { accepted } from '../cluster/http.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
-import { until } from '../../testing/harness/until.ts';
+import { until, untilSettled } from '../../testing/harness/until.ts';
 
 const LINEARIZABLE = { 'x-confman-consistency': 'linearizable', 'x-confman-max-wait': '3s' };
 /** For requests that must get a response. */
@@ -35,7 +35,7 @@ afterAll(async () => {
 
 /** Waits until the other nodes agree on a leader that is not `old`, and returns it. */
 async function successor(): Promise<NodeProcess> {
-  return until('the others follow another leader', async () => {
+  return untilSettled('the others follow another leader', async () => {
     const leader = await cluster.leader(cluster.others(old));
     return leader === old ? null : leader;
   });
@@ -77,7 +77,7 @@ test('is awaited by a follower that was paused, which then serves the requests t
     cluster.api(paused, `/namespaces/${namespace}/config/k?${query}`, { headers: { accept: 'text/plain' }, timeoutMs: 300_000 }),
   );
   // A node stops waiting after four election timeouts.
-  await until('the pause is longer than a search for a leader', async () =>
+  await untilSettled('the pause is longer than a search for a leader', async () =>
     (await cluster.status(old)).nodes.some(({ id, lastContactMs }) => id === paused.id && (lastContactMs ?? 0) > 18_000),
   );
   paused.resume();
@@ -96,7 +96,7 @@ test('goes on reading and stops writing when the majority is lost', async () => 
   expect([later.status, later.headers['retry-after']]).toEqual([503, expect.stringMatching(/^\d+$/) as unknown]);
 
   for (const readHeaders of [{}, { 'x-confman-min-version': token }]) {
-    const read = await until('it calls itself stale', async () => {
+    const read = await untilSettled('it calls itself stale', async () => {
       const response = await cluster.get(old, namespace, 'k', readHeaders);
       return response.headers['x-confman-replica']?.includes(';stale=?1') === true ? response : null;
     });

@@ -6,7 +6,7 @@ import { takeCluster } from '../cluster/cluster-pool.ts';
 import { accepted } from '../cluster/http.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { movesEnd } from '../cluster/registry.ts';
-import { until } from '../../testing/harness/until.ts';
+import { until, untilSettled } from '../../testing/harness/until.ts';
 
 /** Pause between two writes, which leaves the processors to the move. */
 const PAUSE_MS = 50;
@@ -93,12 +93,12 @@ test('ends a group that nothing is routed to, also when the driver dies, and fin
   await leader.kill();
   leader.start();
   await cluster.ready();
-  await until('the group has ended', async () => {
+  await untilSettled('the group has ended', async () => {
     const groups = (await registry(n1))['groups'] as { readonly id: string; readonly state: string }[];
     return groups.find(({ id }) => id === 'g')?.state === 'retired';
   });
   for (const node of cluster.nodes) {
-    await until('its replicas are gone', async () => {
+    await untilSettled('its replicas are gone', async () => {
       const { groups } = await cluster.status(node);
       return groups.length === 1 && groups[0]?.id === 'default';
     });

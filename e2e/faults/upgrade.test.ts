@@ -9,7 +9,7 @@ import { type Build, RELEASES, type Release, hasCommit, nextLevelBuild, releaseO
 import { RealCluster } from '../cluster/cluster.ts';
 import { Load, TRICKLE_MS } from '../cluster/load.ts';
 import { type NodeProcess, PROGRAM } from '../cluster/node-process.ts';
-import { until } from '../../testing/harness/until.ts';
+import { until, untilSettled } from '../../testing/harness/until.ts';
 
 const COMMITS = Object.values(RELEASES);
 /** CI starts from the oldest and the newest release. `CONFMAN_UPGRADE_FROM` names other commits. */
@@ -41,7 +41,7 @@ async function startFrom(commit: string): Promise<void> {
   await cluster.ready();
   const levels = execFileSync('git', ['grep', '-h', 'COMMAND_LEVEL_MAX = ', commit, '--', 'lib', 'server'], { encoding: 'utf8' });
   level = Number(/= (\d+);/.exec(levels)?.[1]);
-  await until(`the cluster is at level ${level}`, async () => (await levelAt(await cluster.leader())) === level);
+  await untilSettled(`the cluster is at level ${level}`, async () => (await levelAt(await cluster.leader())) === level);
 }
 
 /** Stores something of each kind that the release has. @returns the paths that read it */
@@ -141,7 +141,7 @@ describe.runIf(FROM.every(hasCommit)).each(FROM)('with the git history, a cluste
         const before = agreements();
         await until('both versions compute the same state hash', () => agreements() > before);
       }
-      await until(`every node is at level ${NEXT}`, async () => {
+      await untilSettled(`every node is at level ${NEXT}`, async () => {
         const levels = await Promise.all(cluster.nodes.map(levelAt));
         return levels.every((one) => one === NEXT);
       });
@@ -152,7 +152,7 @@ describe.runIf(FROM.every(hasCommit)).each(FROM)('with the git history, a cluste
     }
     // This level is reached once. Lower levels may have been reached earlier, right after the cluster formed.
     expect((await levelRaises(last)).filter((message) => message === `to level ${NEXT}`)).toHaveLength(1);
-    await until('every node shows its new version', async () =>
+    await untilSettled('every node shows its new version', async () =>
       (await cluster.status(last)).nodes.every(({ version }) => version === next.version),
     );
     await expectAllWritten(cluster, load);

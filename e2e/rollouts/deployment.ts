@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { must } from '../../lib/kernel/assert.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
 import { freePorts } from '../../testing/harness/ports.ts';
-import { until } from '../../testing/harness/until.ts';
+import { until, untilSettled } from '../../testing/harness/until.ts';
 import { CLI, Fleet } from './fleet.ts';
 import { get, Pod } from './pod.ts';
 
@@ -67,7 +67,7 @@ export class Deployment {
   /** Waits until all servers respond with a value. */
   async serve(value: string): Promise<void> {
     const { pods } = this;
-    await until(`all serve ${value}`, async () => {
+    await untilSettled(`all serve ${value}`, async () => {
       const served = await Promise.all(pods.map(async ({ spec }) => get(spec.url)));
       if (served.some((one) => one !== value)) throw new Error(pods.map(({ stderr }, at) => `${served[at]}: ${stderr}`).join('\n'));
       return true;

@@ -8,7 +8,7 @@ import type { RolloutAction } from '../../lib/contract/rollouts.ts';
 import type { Rollout, RolloutPlan } from '../../lib/contract/schemas/rollouts.ts';
 import { type CliResult, confman } from '../cluster/cli.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
-import { until } from '../../testing/harness/until.ts';
+import { until, untilSettled } from '../../testing/harness/until.ts';
 
 export const CLI = join(import.meta.dirname, '..', '..', 'dist', 'cli.mjs');
 /** Prints its value and crashes with `bad`. Otherwise it runs until its input ends, so it cannot outlive the test. */
@@ -79,7 +79,7 @@ export class Fleet {
   }
 
   async connected(count = this.members.length): Promise<void> {
-    await until(
+    await untilSettled(
       `${count} instances are connected`,
       async () => (await this.client.changeRequests.previewRollout(this.namespace)).data.instances === count,
     );
@@ -88,7 +88,7 @@ export class Fleet {
   /** Waits until so many instances are connected, and have reported that the first value works. */
   async confirmed(count: number): Promise<void> {
     await this.connected(count);
-    await until(`${count} instances have confirmed their values`, async () => {
+    await untilSettled(`${count} instances have confirmed their values`, async () => {
       const { readers } = (await this.client.readers.list(this.namespace, { key: this.#key })).data;
       return readers.filter(({ revision }) => revision === 1).length === count;
     });
@@ -113,7 +113,7 @@ export class Fleet {
 
   /** Waits until the rollout of the latest `start` matches, or is no longer running. */
   async until(matches: (rollout: Rollout) => boolean = () => false): Promise<Rollout> {
-    return until('the rollout gets there', async () => {
+    return untilSettled('the rollout gets there', async () => {
       const { data } = await this.client.changeRequests.rollout(
         { namespace: this.namespace, number: this.#number },
         { consistency: 'linearizable' },

@@ -9,12 +9,16 @@ const WAIT_MS_MAX = 150_000;
 
 interface Timing {
   readonly timeoutMs: number;
+  readonly pollMs?: { readonly min: number; readonly max: number };
   /** Fixed time between two checks. By default it grows with the time waited. */
   readonly intervalMs?: number;
 }
 
 /** Timing for state in the test's own process, which is cheap to check. */
 export const IN_PROCESS: Timing = { timeoutMs: 60_000, intervalMs: 5 };
+
+/** Scripts on the simulated host rely on acting right after a change. */
+const SETTLED: Timing = { timeoutMs: WAIT_MS_MAX, pollMs: process.env['SIMULATED_HOST'] === '1' ? POLL_MS : { min: 100, max: 1000 } };
 
 /** Ends an `until` at once, because its condition can no longer come true. */
 export class FatalError extends Error {}
@@ -37,7 +41,7 @@ export async function until<T>(
   check: () => Promise<T | null | undefined | false> | T | null | undefined | false,
   timing: number | Timing = WAIT_MS_MAX,
 ): Promise<T> {
-  const { timeoutMs, intervalMs }: Timing = typeof timing === 'number' ? { timeoutMs: timing } : timing;
+  const { timeoutMs, intervalMs, pollMs = POLL_MS }: Timing = typeof timing === 'number' ? { timeoutMs: timing } : timing;
   const startMs = performance.now();
   let last: unknown = null;
   while (performance.now() - startMs < timeoutMs) {
@@ -49,10 +53,13 @@ export async function until<T>(
       if (isFatal(error)) throw error;
       last = error;
     }
-    const pauseMs = intervalMs ?? Math.min(POLL_MS.max, Math.max(POLL_MS.min, POLL_FRACTION * (performance.now() - startMs)));
+    const pauseMs = intervalMs ?? Math.min(pollMs.max, Math.max(pollMs.min, POLL_FRACTION * (performance.now() - startMs)));
     await new Promise((resolve) => {
       setTimeout(resolve, pauseMs);
     });
   }
   throw new Error(`never: ${what}; last: ${last instanceof Error ? last.message : JSON.stringify(last)}`, { cause: last });
 }
+
+/** Like `until`, with fewer checks. It is for a state that other processes reach by themselves and then keep: each request costs both sides. */
+export const untilSettled: typeof until = async (what, check, timing = SETTLED) => until(what, check, timing);

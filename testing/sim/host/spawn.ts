@@ -70,7 +70,9 @@ class Child extends EventEmitter {
   }
 }
 
-function spawn(command: string, args: readonly string[], options: SpawnOptions = {}): Child {
+function spawn(command: string, given: readonly string[], options: SpawnOptions = {}): Child {
+  // Flags of Node.js come before the program, and are not in its `argv`.
+  const args = command === process.execPath ? given.slice(given.findIndex((word) => !word.startsWith('--'))) : given;
   const name = command === process.execPath ? basename(args[0] ?? '', '.mjs') : command;
   return new Child(must(programs.get(name), `the simulated host has the program ${name}`), [command, ...args], options);
 }
