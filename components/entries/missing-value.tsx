@@ -4,17 +4,30 @@ import type { ReactElement } from 'react';
 import { isProductionIn, usePolicies } from '../policies/environment.tsx';
 import { Badge } from '../ui/badge.tsx';
 
-/** Stands for a value that an environment lacks. It has a colour only if somebody should add the value. */
-export function MissingValue({ namespace, isRequired }: { readonly namespace: string; readonly isRequired: boolean }): ReactElement {
+interface MissingValueProps {
+  readonly namespace: string;
+  readonly isRequired: boolean;
+}
+
+const TONES = { 'Missing, required': 'bad', Missing: 'warn' } as const;
+
+/** Returns the words for a value that an environment lacks. It is only *missing* if somebody should add it. */
+export function useMissingText({ namespace, isRequired }: MissingValueProps): keyof typeof TONES | 'Not set' {
   const isProduction = isProductionIn(usePolicies([namespace]), namespace);
-  return isRequired || isProduction ? (
-    <Badge tone={isRequired ? 'bad' : 'warn'} className="border-dashed">
-      {isRequired ? 'Missing, required' : 'Missing'}
-    </Badge>
-  ) : (
-    <span title="Not set" className="relative text-ink-faint">
+  return isRequired ? 'Missing, required' : isProduction ? 'Missing' : 'Not set';
+}
+
+/** Stands for a value that an environment lacks. */
+export function MissingValue(props: MissingValueProps): ReactElement {
+  const text = useMissingText(props);
+  return text === 'Not set' ? (
+    <span className="relative text-ink-faint">
       <span aria-hidden>–</span>
-      <span className="sr-only">Not set</span>
+      <span className="sr-only">{text}</span>
     </span>
+  ) : (
+    <Badge tone={TONES[text]} className="border-dashed">
+      {text}
+    </Badge>
   );
 }

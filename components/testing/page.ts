@@ -133,7 +133,7 @@ export async function fill(label: Name | Part, text: string): Promise<void> {
 
 /** Edits a cell of a service's table, such as `pool in prod`. */
 export async function editCell(name: string, value: string): Promise<void> {
-  await press(new RegExp(`^(?:Change ${name},|Missing: add ${name}$)`));
+  await press(new RegExp(`^(?:Change ${name},|(?:Missing|Not set): add ${name}$)`));
   await fill(`New value of ${name}`, value);
   await user.keyboard('{Enter}');
 }

@@ -38,7 +38,8 @@ export const message = the('textbox', /^Why are you making this change/);
 export const unsavedSettings = the('region', 'Unsaved settings');
 
 /** The value of an editable cell, such as `pool in prod`. */
-export const cell = (name: string): (() => HTMLElement) => the('button', new RegExp(`^(?:Change ${name},|Missing: add ${name}$)`));
+export const cell = (name: string): (() => HTMLElement) =>
+  the('button', new RegExp(`^(?:Change ${name},|(?:Missing|Not set): add ${name}$)`));
 export const way = (name: 'Gradually' | 'All at once'): (() => HTMLElement) => the('radio', new RegExp(`^${name}`));
 
 /** Waits for a matcher of elements, as in `await expectOf(way('Gradually')).toBeChecked()`. */

@@ -12,7 +12,7 @@ export class ServicePage {
 
   /** The value of an editable cell, such as `pool in prod`. */
   cell(name: string): Locator {
-    return this.page.getByRole('button', { name: new RegExp(`^(?:Change ${name},|Missing: add ${name}$)`) });
+    return this.page.getByRole('button', { name: new RegExp(`^(?:Change ${name},|(?:Missing|Not set): add ${name}$)`) });
   }
 
   get unsaved(): Locator {

@@ -30,7 +30,7 @@ const PAGE_SIZE = 100;
 const LINE_CHARS = 60;
 /** Maximum number of edits whose line-by-line diffs start expanded. */
 const EXPANDED_EDITS_MAX = 3;
-const TONES = { added: 'ok', changed: 'neutral', deleted: 'warn', same: 'neutral' } as const;
+const TONES = { added: 'ok', changed: 'neutral', deleted: 'bad', same: 'neutral' } as const;
 
 export interface EditListProps extends EditBatch {
   readonly edits: readonly ShownEdit[];

@@ -145,14 +145,13 @@ test('a missing value is a warning only if it is required or production lacks it
   await api.fill(dev, { debug: 1 });
   await api.fill(eu, { pool: 5, zone: 'a' });
   await as('editor', paths.service(namespace));
-  const add = (name: string) => the('button', `Missing: add ${name}`);
   await expectText(main, '3 keys · 3 not set everywhere');
-  await expectText(add('debug in eu'), 'Not set');
+  await expectText(the('button', 'Not set: add debug in eu'), 'Not set');
 
   await api.client.policies.put(eu, { label: 'Production' });
   await expectText(main, '3 keys · 1 missing value');
-  await expectText(add('debug in eu'), /^Missing$/);
-  await expectText(add('pool in dev'), 'Not set');
+  await expectText(the('button', 'Missing: add debug in eu'), /^Missing$/);
+  await find(the('button', 'Not set: add pool in dev'));
 
   await api.client.policies.put(dev, { required: ['pool'] }, { confirm: true });
   await expectText(main, '3 keys · 2 missing values');
@@ -164,7 +163,7 @@ test('a key is deleted in one environment, and renamed in the others', async ({ 
   await as('admin', paths.service(namespace));
   await choose('Menu of URL in qa', /^Delete in qa/);
   await submitDialog();
-  await find(the('button', 'Missing: add URL in qa'));
+  await find(the('button', 'Not set: add URL in qa'));
 
   await choose('Actions for URL', /^Rename/);
   await fill('New key', 'DB');

@@ -1,6 +1,6 @@
 'use client';
 
-import { type ReactElement, Suspense, useRef, useState } from 'react';
+import { type ComponentProps, type ReactElement, Suspense, useRef, useState } from 'react';
 import { flushSync } from 'react-dom';
 import type { EntryType } from '../../../lib/contract/model.ts';
 import type { InheritedEntry } from '../../../lib/contract/schemas/entries.ts';
@@ -11,7 +11,7 @@ import { AllowedSelect, useAllowedValues } from '../editor/allowed-values.tsx';
 import { Badge } from '../../ui/badge.tsx';
 import { cx } from '../../ui/cx.ts';
 import { Switch } from '../../ui/switch.tsx';
-import { MissingValue } from '../missing-value.tsx';
+import { MissingValue, useMissingText } from '../missing-value.tsx';
 import { PlainValue, type PlainValueProps } from '../plain-value.tsx';
 import { MASK, SecretLine, useMasks } from '../../policies/secret-masking.tsx';
 import { RestrictedTag } from '../../restricted/restricted-tag.tsx';
@@ -237,20 +237,26 @@ function ShownValue(props: ValueCellProps & { readonly value: string | undefined
     else if (type === 'boolean') editing.onChange(cell, 'false');
     else onEdit();
   };
+  const button = { tabIndex, onClick: edit, children: line };
+  return value === undefined ? (
+    <AddButton cell={cell} name={name} {...button} />
+  ) : (
+    <CellButton aria-label={`Change ${name}, now ${previewOf(value)}`} {...button} />
+  );
+}
+
+function AddButton({ cell, name, ...button }: Pick<ValueCellProps, 'cell' | 'name'> & ComponentProps<'button'>): ReactElement {
+  const text = useMissingText({ namespace: cell.namespace, isRequired: cell.required === true });
+  return <CellButton aria-label={`${text}: add ${name}`} {...button} />;
+}
+
+function CellButton(props: ComponentProps<'button'>): ReactElement {
   return (
     <button
       type="button"
-      tabIndex={tabIndex}
-      aria-label={
-        value === undefined
-          ? `${cell.required === true ? 'Missing, required' : 'Missing'}: add ${name}`
-          : `Change ${name}, now ${previewOf(value)}`
-      }
-      onClick={edit}
       className="relative z-1 -mx-1.5 flex h-7 min-w-0 flex-1 cursor-text items-center rounded-sm px-1.5 -outline-offset-2 hover:ring-1 hover:ring-line-strong hover:ring-inset"
-    >
-      {line}
-    </button>
+      {...props}
+    />
   );
 }
 
@@ -294,7 +300,7 @@ function CellInput({ name, onChange, onLeave, ...current }: CellInputProps): Rea
           if (event.key === 'Escape') onChange(cell, unsaved);
           if (event.key === 'Escape' || !invalid) onLeave(true);
         }}
-        className="field-box relative z-1 -mx-1.5 min-h-7 min-w-0 flex-1 resize-none overflow-hidden px-1.5 py-1 font-mono text-xs"
+        className="field-box relative z-1 -mx-1.5 min-h-7 min-w-0 flex-1 resize-none overflow-hidden px-1.5 py-1 font-mono text-xs -outline-offset-1"
       />
       {invalid ? (
         <span role="alert" className="ml-3 shrink-0 text-2xs text-bad">
