@@ -17,34 +17,40 @@ function changesReaders({ paths }: LiveChange, namespace: string): boolean {
   return paths?.some((path) => namespace === ROOT_NAMESPACE || isWithin(namespace, path) || isWithin(path, namespace)) ?? true;
 }
 
-export interface ReaderTotals {
-  /** A namespace without clients is left out. */
-  readonly totals: NonNullable<ReaderList['totals']>;
-  /** Whether a node has not responded, so that there may be more. */
+export interface ReaderTotal {
+  readonly count: number;
+  /** Whether there may be more, for example because a node has not responded. */
   readonly isPartial: boolean;
 }
 
-/** Splits names into lists that each fit into a URL. */
-function inBatches(names: readonly string[]): readonly (readonly string[])[] {
-  const batches: string[][] = [];
-  for (const name of names) {
+type Sets = readonly (readonly string[])[];
+
+/** Splits sets into batches that each fit into a URL. A set that is too large for one loses its first names. */
+function inBatches(sets: Sets): readonly Sets[] {
+  const batches: (readonly string[])[][] = [];
+  for (const whole of sets) {
+    const set = whole.slice(whole.findIndex((_, at) => fitsFilter(whole.slice(at))));
     const last = batches.at(-1);
-    if (last !== undefined && fitsFilter([...last, name])) last.push(name);
-    else batches.push([name]);
+    if (last !== undefined && fitsFilter([...last.flat(), ...set])) last.push(set);
+    else batches.push([set]);
   }
   return batches;
 }
 
-/** Query for the numbers of clients of many namespaces. */
-export function readerTotalsQuery(api: ConsoleApi, namespaces: readonly string[]) {
+/** Query for the number of clients of each set of namespaces, in their order. A client of several namespaces of a set counts once. */
+export function readerTotalsQuery(api: ConsoleApi, sets: Sets) {
   return queryOptions({
-    queryKey: keys.readerTotals(namespaces),
-    meta: dependsOn((change) => change.action === 'readers' && namespaces.some((namespace) => changesReaders(change, namespace))),
-    queryFn: async ({ signal }): Promise<ReaderTotals> => {
+    queryKey: keys.readerTotals(sets),
+    meta: dependsOn((change) => change.action === 'readers' && sets.flat().some((namespace) => changesReaders(change, namespace))),
+    queryFn: async ({ signal }): Promise<readonly ReaderTotal[]> => {
       const options = { ...api.options(), signal };
-      const parts = await Promise.all(inBatches(namespaces).map(async (batch) => (await api.client.readers.totals(batch, options)).data));
-      return { totals: parts.flatMap(({ totals = [] }) => totals), isPartial: parts.some(({ missing }) => missing.length > 0) };
+      const parts = await Promise.all(inBatches(sets).map(async (batch) => (await api.client.readers.totals(batch, options)).data));
+      return parts
+        .flatMap(({ totals = [], missing }) => totals.map(({ count }) => ({ count, missing })))
+        .map(({ count, missing }, at) => ({ count, isPartial: missing.length > 0 || !fitsFilter(sets[at] ?? []) }));
     },
+    // No event announces that a node is no longer slow.
+    refetchInterval: ({ state }) => (state.data?.some(({ isPartial }) => isPartial) === true ? IDLE_MS : false),
   });
 }
 

@@ -12,7 +12,7 @@ export interface Capabilities {
   readonly hasRolloutQueue?: boolean | undefined;
   /** Whether `inForce` of a policy has the rules for rollouts and shared values too. */
   readonly hasAllRulesInForce?: boolean | undefined;
-  /** Whether one request counts the readers of several namespaces. */
+  /** Whether one request counts the readers of several sets of namespaces. */
   readonly hasReaderTotals?: boolean | undefined;
   /** Whether namespaces can be listed by relevance. */
   readonly hasRankedNames?: boolean | undefined;

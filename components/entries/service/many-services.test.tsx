@@ -53,8 +53,10 @@ test('a row follows the last change, the instances and the open requests of its 
   const { changedAt } = (await api.client.namespaces.get('teams/svc0/dev')).data;
   await expectOf(first('time', row)).toHaveAttribute('datetime', changedAt);
   await program('web-1').readers.report('teams/svc0/dev', entry.version);
+  await program('web-1').readers.report('teams/svc0/prod', entry.version);
   await program('web-2').readers.report('teams/svc0/prod', entry.version);
-  await expectText(row, '2 instances');
+  await program('web-3').readers.report('teams/svc0/prod', entry.version);
+  await expectText(row, '3 instances');
   await api.client.changeRequests.create('teams/svc0/prod', { title: 'Pool', operations: [{ op: 'put', key: 'pool', value: '5' }] });
   await expectText(row, '1 open request');
   expect(tab.sent(/\/api\/v1\/readers\?namespace/)).toEqual([]);

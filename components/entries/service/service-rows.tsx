@@ -16,7 +16,7 @@ import { Link } from '../../ui/link.tsx';
 import { ShowMore } from '../../ui/list-filter.tsx';
 import { Panel } from '../../ui/page.tsx';
 import { Ago } from '../../ui/time.tsx';
-import { type ReaderTotals, readerTotalsQuery } from '../../watch/queries.ts';
+import { type ReaderTotal, readerTotalsQuery } from '../../watch/queries.ts';
 import { useCapabilities } from '../review/use-capabilities.ts';
 import { type ServiceRow, rowAt, serviceQuery, servicesIn, servicesQuery } from './service-list.ts';
 
@@ -96,34 +96,32 @@ function Rows({ label, rows, Activity }: ActivityProps & { readonly label: strin
   const { api } = useConsole();
   const isLoaded = rows.length > 0 && rows.every(({ namespaces }) => namespaces.length > 0);
   const enabled = useCapabilities().hasReaderTotals === true && isLoaded;
-  const names = rows.flatMap(({ namespaces }) => namespaces);
-  const { data, isError } = useQuery({ ...readerTotalsQuery(api, names), enabled });
+  const sets = rows.map(({ namespaces }) => namespaces);
+  const { data, isError } = useQuery({ ...readerTotalsQuery(api, sets), enabled });
   return (
     <ul aria-label={label} className="@container divide-y">
-      {rows.map((row) => (
-        <Row key={row.path} row={row} readers={isError ? undefined : data} Activity={Activity} />
+      {rows.map((row, at) => (
+        <Row key={row.path} row={row} readers={isError ? undefined : data?.[at]} Activity={Activity} />
       ))}
     </ul>
   );
 }
 
-/** Adds up the clients of a row's namespaces. Returns null if nothing is known about them. */
-function instancesText({ namespaces }: ServiceRow, readers: ReaderTotals | undefined): string | null {
-  if (readers === undefined) return null;
-  const count = readers.totals.reduce((sum, total) => sum + (namespaces.includes(total.namespace) ? total.count : 0), 0);
-  if (count === 0) return readers.isPartial ? null : 'No instances';
-  return `${readers.isPartial ? 'At least ' : ''}${pluralize(count, 'instance', 'instances')}`;
+/** Returns null if nothing is known about the clients. */
+function instancesText({ count, isPartial }: ReaderTotal): string | null {
+  if (count === 0) return isPartial ? null : 'No instances';
+  return `${isPartial ? 'At least ' : ''}${pluralize(count, 'instance', 'instances')}`;
 }
 
 function Row({
   row,
   readers,
   Activity,
-}: ActivityProps & { readonly row: ServiceRow; readonly readers: ReaderTotals | undefined }): ReactElement {
+}: ActivityProps & { readonly row: ServiceRow; readonly readers: ReaderTotal | undefined }): ReactElement {
   const { path, namespaces, environments, description, changedAt } = row;
   return (
-    <li className="relative grid grid-cols-[auto_1fr] items-center gap-x-3 gap-y-1 px-4 py-2 text-xs text-ink-soft hover:bg-ink/4 @2xl:grid-cols-[minmax(0,1fr)_7.5rem_5.5rem_11rem]">
-      <div className="flex min-w-0 flex-wrap items-center gap-x-2 gap-y-0.5 @max-2xl:col-span-2">
+    <li className="relative flex flex-wrap items-center gap-x-3 gap-y-1 px-4 py-2 text-xs text-ink-soft hover:bg-ink/4 @2xl:grid @2xl:grid-cols-[minmax(0,1fr)_7.5rem_5.5rem_11rem]">
+      <div className="flex min-w-0 basis-full flex-wrap items-center gap-x-2 gap-y-0.5">
         <Link
           href={namespaces.length > 0 && environments.length === 0 ? paths.namespace(path) : paths.service(path)}
           className="truncate text-sm font-medium text-ink after:absolute after:inset-0"
@@ -140,8 +138,8 @@ function Row({
           </>
         )}
       </span>
-      <span className="tnum">{instancesText(row, readers)}</span>
-      <div className="flex min-w-0 flex-wrap gap-1 empty:hidden @max-2xl:col-span-2">
+      <span className="tnum">{readers && instancesText(readers)}</span>
+      <div className="flex min-w-0 flex-wrap gap-1 empty:hidden @max-lg:basis-full @lg:@max-2xl:ml-auto">
         {environments.slice(0, ENVIRONMENTS_MAX).map((namespace) => (
           <Link
             key={namespace}

@@ -41,7 +41,7 @@ export const keys = {
   readers: (namespace: string) => ['readers', namespace] as const,
   readersOf: (namespace: string, key: string | undefined, minVersion: string | undefined) =>
     ['readers', namespace, key, minVersion] as const,
-  readerTotals: (namespaces: readonly string[]) => ['reader-totals', namespaces] as const,
+  readerTotals: (sets: readonly (readonly string[])[]) => ['reader-totals', sets] as const,
   restarts: (namespace: string | undefined) => ['readers', namespace, { restarts: true }] as const,
   pastChange: (namespace: string, version: string) => ['past-change', namespace, version] as const,
   matrices: () => ['matrix'] as const,

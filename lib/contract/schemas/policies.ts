@@ -151,7 +151,7 @@ export const PolicyAnswer = z
   .meta({ id: 'PolicyAnswer' });
 export type PolicyAnswer = z.infer<typeof PolicyAnswer>;
 
-export function pathList(description: string) {
+function pathList(description: string) {
   return z
     .string()
     .refine(

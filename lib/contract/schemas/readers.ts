@@ -1,8 +1,8 @@
 /** Schemas of subscribers, which the API calls readers: programs that follow a namespace, and the version that each has reached. */
 import * as z from 'zod';
 import { KeyName, NamespaceName, Version } from './common.ts';
-import { pathList } from './policies.ts';
 import { InstanceFailure, RolloutId } from './rollouts.ts';
+import { FILTER_PATHS_MAX } from '../policy-selection.ts';
 import { CONDITIONS } from '../restarts.ts';
 import { FINAL_STATUSES, LIVE_STATUSES, REJECTION_REASONS } from '../rollouts.ts';
 
@@ -67,15 +67,9 @@ export const ReaderList = z
     revision: z.string().meta({ description: 'Differs whenever anything here may have changed' }),
     changed: ChangedPaths,
     totals: z
-      .array(
-        z.object({
-          namespace: NamespaceName,
-          count: z.int(),
-          names: z.array(z.string()).optional().meta({ description: 'Only between nodes' }),
-        }),
-      )
+      .array(z.object({ count: z.int(), names: z.array(z.string()).optional().meta({ description: 'Only between nodes' }) }))
       .optional()
-      .meta({ description: 'Number of readers of each namespace in `totalsOf` that has any' }),
+      .meta({ description: 'Number of readers of each set in `totalsOf`, in that order' }),
   })
   .meta({ id: 'ReaderList' });
 export type ReaderList = z.infer<typeof ReaderList>;
@@ -123,7 +117,20 @@ export const ReadersQuery = z.strictObject({
     .max(500)
     .optional()
     .meta({ description: 'Only readers with all these words in their name. The counts cover all readers' }),
-  totalsOf: pathList('Also count the readers of these namespaces'),
+  totalsOf: z
+    .string()
+    .refine(
+      (text) => {
+        const names = text.split(/[ ,]/);
+        return names.length <= FILTER_PATHS_MAX && names.every((name) => NamespaceName.safeParse(name).success);
+      },
+      { error: `it must be up to ${FILTER_PATHS_MAX} namespaces, with spaces within a set and commas between sets` },
+    )
+    .meta({
+      description: `Also count the readers of sets of namespaces, such as \`a/dev a/prod,b/prod\`. A reader counts once per set. Up to ${FILTER_PATHS_MAX} namespaces`,
+    })
+    .optional()
+    .transform((text) => text?.split(',').map((set) => set.split(' '))),
 });
 export type ReadersQuery = z.infer<typeof ReadersQuery>;
 

@@ -36,8 +36,8 @@ export interface ReadersInput {
   readonly since?: string | undefined;
   /** Words that the names of the listed readers contain. */
   readonly search?: string | undefined;
-  /** Namespaces whose readers are only counted. */
-  readonly totalsOf?: readonly string[] | undefined;
+  /** Sets of namespaces whose readers are only counted. */
+  readonly totalsOf?: readonly (readonly string[])[] | undefined;
   /** Finds the instances that do not run the current values. */
   readonly restarts?: ((namespace: string) => Promise<Pick<Restarts, 'instances'>>) | undefined;
 }
@@ -92,17 +92,16 @@ export async function listReaders(services: Services, readers: Subscribers, call
 /** A reader that several nodes know counts once, so the nodes send each other names. */
 function totals(
   readers: Subscribers,
-  namespaces: readonly string[],
+  sets: readonly (readonly string[])[],
   responses: readonly { readonly list: ReaderList | null }[],
   isPeerRequest: boolean,
 ): ReaderList['totals'] {
-  const remote = responses.flatMap(({ list }) => list?.totals ?? []);
-  return [...new Set(namespaces)].flatMap((namespace) => {
+  return sets.map((namespaces, at) => {
     const names = new Set([
-      ...readers.followersOf(namespace).map(({ name }) => name),
-      ...remote.flatMap((total) => (total.namespace === namespace ? (total.names ?? []) : [])),
+      ...namespaces.flatMap((namespace) => readers.followersOf(namespace).map(({ name }) => name)),
+      ...responses.flatMap(({ list }) => list?.totals?.[at]?.names ?? []),
     ]);
-    return names.size === 0 ? [] : [{ namespace, count: names.size, names: isPeerRequest ? [...names] : undefined }];
+    return { count: names.size, names: isPeerRequest ? [...names] : undefined };
   });
 }
 
@@ -120,7 +119,7 @@ function changedPaths(
 }
 
 function checkInput(call: Call, { namespace, key, totalsOf = [] }: ReadersInput): void {
-  for (const counted of totalsOf) requireNamespace(call.principal, 'read', counted);
+  for (const counted of totalsOf.flat()) requireNamespace(call.principal, 'read', counted);
   if (namespace === null) requireRight(call.principal, 'read');
   else checkNames(call, namespace, key);
 }
@@ -144,7 +143,7 @@ async function fetchFromNode(
   // Nodes up to 0.6.0 refuse the parameter.
   if (since !== undefined && services.engine.view(CLUSTER_GROUP).level >= CHANGES_LEVEL) query.set('since', since);
   // Nodes up to 0.7.0 refuse this one, and are then named as missing.
-  if (totalsOf !== undefined) query.set('totalsOf', totalsOf.join());
+  if (totalsOf !== undefined) query.set('totalsOf', totalsOf.map((set) => set.join(' ')).join());
   const url = `/api/v1/readers?${query.toString()}`;
   const headers = { accept: 'application/json', 'x-request-id': call.requestId };
   const request = { method: 'GET', url, headers, body: null, principal: encodePrincipal(call.principal) };

@@ -208,21 +208,20 @@ test('every node lists a rejection, except for a key that the reader has, until 
   expect(await listed()).toEqual([['web', undefined]]);
 });
 
-test('one request counts the readers of several namespaces on all nodes, each once, for a caller who may read them', async () => {
+test('one request counts the readers of sets of namespaces on all nodes, each once, for a caller who may read them', async () => {
   const { version } = (await client(0).config.put('shop/prod', 'k', { value: '1' })).data;
   await client(0, 'a').readers.report('shop/prod', version);
   await client(1, 'a').readers.report('shop/prod', version);
   await client(2, 'b').readers.report('shop/prod', version);
   await client(1, 'c').readers.report('cart/prod', version);
-  const namespaces = ['shop/dev', 'shop/prod', 'cart/prod'];
+  await client(1, 'b').readers.report('shop/base', version);
+  const sets = [['shop/base', 'shop/prod'], ['shop/dev'], ['cart/prod']];
   // A node that needs more than a second is left out.
   await expect
-    .poll(async () => (await client(2).readers.totals(namespaces)).data.totals, PATIENCE)
-    .toEqual([
-      { namespace: 'shop/prod', count: 2 },
-      { namespace: 'cart/prod', count: 1 },
-    ]);
+    .poll(async () => (await client(2).readers.totals(sets)).data.totals, PATIENCE)
+    .toEqual([{ count: 2 }, { count: 0 }, { count: 1 }]);
+  await expect(client(0).readers.totals([['shop/prod'], []])).rejects.toThrow('commas between sets');
   const { secret } = (await client(0).keys.create({ name: 'shop', role: 'viewer', scope: ['shop'] })).data;
   const scoped = createClient({ endpoints: urls.slice(0, 1), key: secret ?? '' });
-  await expect(scoped.readers.totals(namespaces)).rejects.toMatchObject({ problem: { status: 403 } });
+  await expect(scoped.readers.totals(sets)).rejects.toMatchObject({ problem: { status: 403 } });
 });
