@@ -12,6 +12,8 @@ import { simulateTime } from './time.ts';
 
 const UNCAUGHT = ['uncaughtException', 'unhandledRejection'] as const;
 
+let keepCompiled: (() => void) | undefined;
+
 /** @param bundle path of the script from `bundle.ts` */
 export function startHost(bundle: string, seed: number): void {
   simulateTime();
@@ -19,7 +21,7 @@ export function startHost(bundle: string, seed: number): void {
   simulateFiles();
   simulateSockets();
   simulateSpawn();
-  installProduct(bundle);
+  keepCompiled = installProduct(bundle);
   for (const event of UNCAUGHT) process.on(event, onUncaught);
 }
 
@@ -28,4 +30,5 @@ export function stopHost(): void {
   resetKernel();
   for (const event of UNCAUGHT) process.off(event, onUncaught);
   restoreAll();
+  keepCompiled?.();
 }
