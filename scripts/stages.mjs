@@ -13,6 +13,7 @@
  * @property {number} [workers] files that run at once, if not one per processor
  * @property {'waits' | 'computes'} [beside] it runs concurrently with later stages: `waits` if it often leaves a processor idle, `computes`
  * if it is CPU-bound and independent of time, so it gets the lowest priority
+ * @property {Record<string, string>} [env] variables for the command of a check
  * @property {6} [ports] `TEST_PORTS` for its nodes, if it runs beside other stages that start some
  */
 
@@ -26,7 +27,8 @@ export const BUILD = check('build', 'build', 'node', 'scripts/build.mjs');
 
 /** Static analysis, which takes minutes. */
 export const ANALYSIS = [
-  check('lint', 'lint and types', 'oxlint'),
+  // The type checker keeps most of what it allocates, so Go's garbage collector finds little.
+  { ...check('lint', 'lint and types', 'oxlint'), env: { GOGC: '400' } },
   check('dead', 'dead code', 'knip'),
   check('unshipped', 'code that only tests call', 'knip', '--production'),
 ];

@@ -114,7 +114,7 @@ async function runStage(stage, output) {
   writeFileSync(file, '');
   switch (stage.kind) {
     case 'check': {
-      const exitStatus = await run(stage.command, {}, stage, output);
+      const exitStatus = await run(stage.command, stage.env ?? {}, stage, output);
       return exitStatus === 0 ? PASSED : failed(`it ended with ${exitStatus}`);
     }
     case 'audit': {
