@@ -61,5 +61,5 @@ export async function until<T>(
   throw new Error(`never: ${what}; last: ${last instanceof Error ? last.message : JSON.stringify(last)}`, { cause: last });
 }
 
-/** Like `until`, with fewer checks. It is for a state that other processes reach by themselves and then keep: each request costs both sides. */
+/** Like `until`, with fewer checks, for a state that other processes reach by themselves and then keep. */
 export const untilSettled: typeof until = async (what, check, timing = SETTLED) => until(what, check, timing);
