@@ -6,6 +6,6 @@ import { runModel } from './testing/model.ts';
 
 const fixture = shardsFixture();
 
-test.each(modelSeeds(2, 8))('all readers and previews agree with the reference model, seed %i', async (seed) => {
+test.each(modelSeeds(1, 8))('all readers and previews agree with the reference model, seed %i', async (seed) => {
   expect(await runModel(fixture(), seed, 24)).toEqual([]);
 });
