@@ -112,7 +112,7 @@ test('a review with many notices keeps its diff and its buttons in sight', async
   await expect(dialog.getByRole('button', { name: 'Propose' })).toBeInViewport({ ratio: 1 });
 });
 
-test('a request asks before closing ends its rollout, and forgets a failure that was corrected', async ({ as, api, namespace }) => {
+test('a request can be rolled back and closed, and forgets a failure that was corrected', async ({ as, api, namespace }) => {
   await api.fill(namespace, { pool: 20 });
   const apply = ({ entries }: Snapshot): void => {
     if (entries.get('pool')?.value === '0') throw new Error('empty pool');
@@ -134,7 +134,6 @@ test('a request asks before closing ends its rollout, and forgets a failure that
     'Roll back',
     'Roll back and close',
     'Publish now',
-    '',
   ]);
   await expect(request.main.getByRole('heading', { level: 2 })).toHaveText(['Rollout', 'Activity']);
   await expectAccessible(page);
