@@ -16,9 +16,10 @@ export interface Screenshot {
 
 const SERVICE = 'shop/checkout';
 export const PROD = `${SERVICE}/prod`;
+const SOURCE = 'shop/shared/prod';
 
 export const SCREENSHOTS: readonly Screenshot[] = [
-  { name: 'home-light', path: paths.home, loaded: '1 open request' },
+  { name: 'home-light', path: paths.home, loaded: '2 instances' },
   { name: 'new-service-light', path: paths.home, loaded: 'Add capacity', prepare: newService },
   { name: 'connect-light', path: `${paths.service(SERVICE)}?connect=1`, loaded: 'export CONFMAN_ENDPOINT' },
   { name: 'service-light', path: paths.service(SERVICE), loaded: 'up to date', prepare: editCells },
@@ -27,7 +28,7 @@ export const SCREENSHOTS: readonly Screenshot[] = [
   { name: 'new-key-light', path: paths.service(SERVICE), loaded: 'db/pool-size', prepare: newKey },
   { name: 'review-light', path: paths.service(SERVICE), loaded: 'db/pool-size', prepare: review },
   { name: 'entries-light', path: paths.namespace(PROD), loaded: 'up to date' },
-  { name: 'reach-light', path: paths.namespace('shop/shared/prod'), loaded: 'Inherited by 3', prepare: reach },
+  { name: 'reach-light', path: paths.namespace(SOURCE), loaded: 'Inherited by 3', prepare: reach },
   { name: 'text-light', path: paths.text(PROD), loaded: 'currency', prepare: editor },
   { name: 'entry-light', path: paths.entry(PROD, 'db/pool-size'), loaded: 'up to date' },
   { name: 'change-light', path: paths.changes(PROD), loaded: 'Revert', prepare: editor },
@@ -70,13 +71,16 @@ async function guardProduction({ client }: Api): Promise<void> {
   ];
   await client.policies.put(
     PROD,
-    { label: 'production', colour: 'red', protected: true, review: { approvals: 1 }, schemas, inherits: ['shop/shared/prod'] },
+    { label: 'production', colour: 'red', protected: true, review: { approvals: 1 }, schemas, inherits: [SOURCE] },
     { confirm: true },
   );
 }
 
 async function settings(page: Page, api: Api): Promise<void> {
   await guardProduction(api);
+  // The rules of a source have to be at least as strict.
+  const { own } = (await api.client.policies.get(SOURCE)).data;
+  await api.client.policies.put(SOURCE, { ...own?.policy, rollout: { required: true } }, { confirm: true });
   await page.goto(new URL(paths.settings(SERVICE), page.url()).href);
   await page.getByLabel('Rollout required in prod').check();
   await page.getByText('Not saved').waitFor();
