@@ -28,6 +28,16 @@ test('the keys of a deleted namespace give way to a link to its history, and uns
   await eventually(() => expect(main()).not.toHaveTextContent('was deleted'));
 });
 
+test('a service whose last environment is deleted links to its history', async ({ as, api, namespace }) => {
+  const prod = `${namespace}/prod`;
+  await api.fill(prod, { greeting: 'hello' });
+  await as('editor', paths.service(namespace));
+  await expectText(main, 'hello');
+  await api.client.namespaces.delete(prod, { confirm: prod });
+  await expectText(main, `No namespaces in ${namespace}`);
+  expect(await find(the('link', 'Open its history'))).toHaveAttribute('href', paths.timeline(namespace));
+});
+
 test('a draft of the text stays, but cannot be saved', async ({ as, api, namespace }) => {
   await api.fill(namespace, { mode: 'fast' });
   await as('editor', paths.text(namespace));

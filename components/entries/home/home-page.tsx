@@ -23,7 +23,6 @@ import { type LatestChange, latestChangesQuery } from '../queries/latest-changes
 import { useOpenRequests } from '../../shell/queries/use-open-requests.ts';
 import { useHasRole } from '../../shell/permissions.ts';
 import { useActionDialog } from '../actions/use-action-dialog.tsx';
-import { NOTHING_READABLE } from '../labels.ts';
 import { VersionFooter } from '../../shell/console-page.tsx';
 import { requestOf } from '../../../lib/contract/text-v06.ts';
 
@@ -90,7 +89,11 @@ export function ConfigHome({ attention, offer, Activity }: ConfigHomeProps): Rea
           </div>
         </div>
       ) : createButton === null ? (
-        <EmptyState heading="h1" title="No namespaces yet" lead={NOTHING_READABLE} />
+        <EmptyState
+          heading="h1"
+          title="No namespaces yet"
+          lead="There is nothing here that you can read. An administrator can create a service or give you access."
+        />
       ) : (
         <EmptyState
           heading="h1"

@@ -13,7 +13,8 @@ import { useNamesAt } from '../../shell/queries/use-namespace-names.ts';
 import { EmptyState } from '../../ui/empty-state.tsx';
 import { environmentsOf } from '../../../lib/contract/stages.ts';
 import { paths } from '../../shell/paths.ts';
-import { NOTHING_READABLE } from '../labels.ts';
+import { buttonStyle } from '../../ui/button.tsx';
+import { Link } from '../../ui/link.tsx';
 import { ServiceList } from './service-rows.tsx';
 import { lazyPart } from '../../ui/lazy-part.ts';
 import { SkeletonLines } from '../../ui/skeleton.tsx';
@@ -54,7 +55,11 @@ export function ServicePage({ service, RequestsBar }: Pick<ServiceMatrixProps, '
           <ServiceList folder={service} />
         </div>
       ) : (
-        <EmptyState title="No namespaces yet" lead={NOTHING_READABLE} />
+        <EmptyState title={`No namespaces in ${service}`} lead="They were deleted, never existed, or you may not read them.">
+          <Link href={paths.timeline(service)} className={buttonStyle({ size: 'sm' })}>
+            Open its history
+          </Link>
+        </EmptyState>
       )}
       {environments.length > 0 ? null : <VersionLine read={list.data?.meta} namespaces={[]} />}
       {dialog}
