@@ -26,10 +26,14 @@ export function RequestDetails(props: RequestProps): ReactElement {
       {reviews.length === 0 && requirements.length < 2 ? null : (
         <Panel title="Reviews">
           <ul className="flex flex-col gap-2">
-            {reviews.map(({ reviewer, verdict }) => (
+            {reviews.map(({ reviewer, verdict, uncounted }) => (
               <li key={reviewer.id} className="flex flex-wrap items-center gap-2">
                 <span className="mr-auto font-medium">{reviewer.name}</span>
-                <Badge tone={verdict === 'approve' ? 'ok' : 'warn'}>{STEP_LABELS[verdict]}</Badge>
+                {uncounted === true ? (
+                  <Badge>approved, but does not count</Badge>
+                ) : (
+                  <Badge tone={verdict === 'approve' ? 'ok' : 'warn'}>{STEP_LABELS[verdict]}</Badge>
+                )}
                 {verdict === 'request-changes' && request.allowed.includes('dismiss') ? (
                   <Button size="sm" aria-label={`Dismiss the review of ${reviewer.name}`} onClick={() => setReviewerToDismiss(reviewer)}>
                     Dismiss

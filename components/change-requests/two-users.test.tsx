@@ -88,6 +88,22 @@ test('a reviewer requests changes, and an approval counts only for the iteration
   await expect.poll(async () => api.values(namespace)).toEqual({ region: 'us' });
 });
 
+test('an approval is marked once its user may no longer approve', async ({ as, api, namespace }) => {
+  const [ana, ben] = [await clientAs(api, ANA), await clientAs(api, BEN)];
+  const allow = async (approver: string) =>
+    api.client.policies.put(namespace, { review: { approvals: 1, approvers: [approver] } }, { confirm: true });
+  await api.fill(namespace, { region: 'eu' });
+  await allow('user-ana');
+  const { data } = await ben.changeRequests.create(namespace, { title: 'Move', operations: put('region', 'us') });
+  await ana.changeRequests.review(data, { iteration: 1, verdict: 'approve' });
+  await as(BEN, paths.request(data));
+  await expectText(main, '1 of 1 approval');
+  expect(main()).not.toHaveTextContent('does not count');
+  await allow('user-ben');
+  await expectText(main, '0 of 1 approval');
+  expect(main()).toHaveTextContent('approved, but does not count');
+});
+
 test('a request that all approvers have edited can be proposed again', async ({ as, api, namespace }) => {
   const prod = `${namespace}/prod`;
   await api.fill(prod, { pool: 20 });

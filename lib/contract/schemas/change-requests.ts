@@ -211,7 +211,13 @@ export const RequestSummary = z
     keys: z.array(KeyName).optional().meta({ description: 'Keys that it changes, while it is open or a draft' }),
     commentCount: z.int(),
     reviews: z
-      .array(z.object({ reviewer: Actor, verdict: z.enum(['approve', 'request-changes']) }))
+      .array(
+        z.object({
+          reviewer: Actor,
+          verdict: z.enum(['approve', 'request-changes']),
+          uncounted: z.literal(true).optional().meta({ description: 'An approval that counts for none of the `requirements`' }),
+        }),
+      )
       .meta({ description: 'Of the current iteration' }),
     requirements: z
       .array(

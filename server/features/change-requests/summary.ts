@@ -20,6 +20,11 @@ export function toActor({ id, name }: Participant): RequestSummary['author'] {
   return { id, name, kind: actorKind(id) };
 }
 
+function toReview(review: RequestRow['reviews'][number], { requirements, counted }: ApprovalStatus): RequestSummary['reviews'][number] {
+  const isUncounted = review.verdict === 'approve' && requirements.length > 0 && !counted.includes(review.id);
+  return { reviewer: toActor(review), verdict: review.verdict, ...(isUncounted ? { uncounted: true } : {}) };
+}
+
 function isUnacknowledged({ published }: RequestRow): boolean {
   return published !== null && published.emergency !== null && published.acknowledgedBy === null;
 }
@@ -171,7 +176,7 @@ export function summaryOf(
     changeCount,
     ...(row.keys !== undefined && (state === 'open' || state === 'draft') ? { keys: [...row.keys] } : {}),
     commentCount,
-    reviews: approvals.reviewsOf(row).map((review) => ({ reviewer: toActor(review), verdict: review.verdict })),
+    reviews: approvals.reviewsOf(row).map((review) => toReview(review, approvalStatus)),
     requirements: approvalStatus.requirements,
     approved: state === 'open' && approvalStatus.missing.length === 0,
     outOfDate: [...row.outOfDate],
