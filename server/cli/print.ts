@@ -23,11 +23,3 @@ async function render(io: Io, format: OutputFormat, data: unknown, table: () => 
 export function hasColor(io: Io): boolean {
   return io.stdout.isTerminal && (io.env['NO_COLOR'] ?? '') === '' && io.env['TERM'] !== 'dumb';
 }
-
-/** Asks a question on the terminal. Without a terminal the answer is no, so that no command waits for ever. */
-export async function confirm(io: Io, question: string): Promise<boolean> {
-  if (!io.stdin.isTerminal || !io.stderr.isTerminal) return false;
-  await io.stderr.write(`${question} [y/N] `);
-  const answer = await io.stdin.readLine();
-  return answer !== null && /^y(?:es)?$/i.test(answer.trim());
-}

@@ -5,7 +5,7 @@ import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { flagOption } from '../../arguments.ts';
 import type { Run } from '../../declaration.ts';
 import { CommandError, EXIT } from '../../exit.ts';
-import { confirm } from '../../print.ts';
+import { confirm } from '../../confirm.ts';
 import { readStatus } from './status.ts';
 
 const WARNING = 'Finalizing cannot be undone: no node can then return to an earlier release.';
@@ -28,7 +28,7 @@ export async function finalizeUpgrade(run: Run): Promise<undefined> {
     if (cluster.level >= level) return report({ level: cluster.level, changed: false });
     const obstacles = upgradeObstacles(nodes, level);
     if (obstacles.length > 0) throw new CommandError(incompleteText(obstacles), EXIT.conflict);
-    if (!(await confirm(io, `${WARNING} Finalize the upgrade?`)))
+    if (!(await confirm(run, `${WARNING} Finalize the upgrade?`)))
       throw new CommandError(
         io.stdin.isTerminal ? 'nothing was finalized' : `${WARNING} Without a terminal, run "${COMMAND} finalize-upgrade --yes"`,
       );

@@ -5,7 +5,8 @@ import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { nodeIdError } from '../../../../lib/contract/names.ts';
 import { flagOption, textOption } from '../../arguments.ts';
 import { CommandError, UsageError } from '../../exit.ts';
-import { type Table, confirm } from '../../print.ts';
+import { confirm } from '../../confirm.ts';
+import { type Table } from '../../print.ts';
 import { ageText, readStatusWithOptions, readStatus } from './status.ts';
 import type { ClusterStatus, NodeRow } from '../../../../lib/contract/cluster.ts';
 import type { AddMemberRequest, MemberRole } from '../../../../lib/contract/schemas/cluster.ts';
@@ -76,8 +77,7 @@ export async function replaceMember(run: Run, [id = '']: readonly string[]): Pro
     replacement === name
       ? `Replace ${name}? The disk it had must never be started again.`
       : `Let ${replacement} take the place of ${name}, which is removed once ${replacement} has caught up?`;
-  if (!flagOption(run, 'yes') && run.io.stdin.isTerminal && !(await confirm(run.io, prompt)))
-    throw new CommandError('nothing was replaced');
+  if (!flagOption(run, 'yes') && run.io.stdin.isTerminal && !(await confirm(run, prompt))) throw new CommandError('nothing was replaced');
   await add(connection, { id: nodeArgument(replacement), peer, url: plainUrl(url), replaces: name });
 }
 
@@ -107,7 +107,7 @@ async function add(connection: Connection, body: AddMemberRequest): Promise<void
 
 export async function removeMember(run: Run, [id = '']: readonly string[]): Promise<undefined> {
   const name = nodeArgument(id);
-  if (!flagOption(run, 'yes') && run.io.stdin.isTerminal && !(await confirm(run.io, `Remove ${name} permanently?`)))
+  if (!flagOption(run, 'yes') && run.io.stdin.isTerminal && !(await confirm(run, `Remove ${name} permanently?`)))
     throw new CommandError('nothing was removed');
   const { client, write, print } = await run.connect();
   const { data } = await client.cluster.removeMember(name, write);

@@ -7,7 +7,7 @@ import { ActivateKeyRequest, type KeyActivated } from '../../../../lib/contract/
 import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { flagOption } from '../../arguments.ts';
 import { CommandError, UsageError } from '../../exit.ts';
-import { confirm } from '../../print.ts';
+import { confirm } from '../../confirm.ts';
 import type { Run } from '../../declaration.ts';
 import { waitUntilIdle } from './status.ts';
 
@@ -35,7 +35,7 @@ export async function activate(run: Run, [keyId = '']: readonly string[]): Promi
   const { client, write, print } = connection;
   const { activeKeyId, keys } = (await client.cluster.encryption(write)).data;
   const needsConfirmation = activeKeyId === null && !flagOption(run, 'yes');
-  if (needsConfirmation && !(await confirm(io, 'Encryption cannot be turned off, and the values are lost if the key is. Enable it?')))
+  if (needsConfirmation && !(await confirm(run, 'Encryption cannot be turned off, and the values are lost if the key is. Enable it?')))
     throw new CommandError(io.stdin.isTerminal ? 'nothing was changed' : 'without a terminal, enabling encryption needs --yes');
   const activated = await activateKey(client, keyId, keys.length === 0 ? 0 : RELOAD_MS, write);
   await print(activated, () => `the key ${keyId} is active, version ${activated.version}\n`);

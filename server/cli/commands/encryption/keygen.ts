@@ -8,7 +8,7 @@ import { parseKeyFile, readKeyFile, readKeyText } from '../../../libraries/encry
 import { idOfKey, KEY_BYTES } from '../../../libraries/encryption/keyring.ts';
 import { flagOption } from '../../arguments.ts';
 import { CommandError, EXIT } from '../../exit.ts';
-import { confirm } from '../../print.ts';
+import { confirm } from '../../confirm.ts';
 import type { Run } from '../../declaration.ts';
 
 export const KEEP_A_COPY = 'Keep a copy of the file apart from the backups: without it, the values cannot be recovered';
@@ -64,7 +64,7 @@ async function confirmForeign(run: Run, path: string): Promise<void> {
   const { io } = run;
   const warning = `keygen did not write ${path}. If it is the cluster secret, adding a key damages it`;
   if (io.stdin.isTerminal && io.stderr.isTerminal) {
-    if (!(await confirm(io, `${warning}. Add a key?`))) throw new CommandError('no key was added');
+    if (!(await confirm(run, `${warning}. Add a key?`))) throw new CommandError('no key was added');
   } else if (/^(?:cluster-)?secret$/.test(basename(path))) {
     throw new CommandError(`${warning}. No key was added: name another file, or add --yes`);
   }

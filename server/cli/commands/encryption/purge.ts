@@ -3,7 +3,7 @@ import type { PurgeDryRun } from '../../../../lib/contract/schemas/encryption.ts
 import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { flagOption, keyArgument, namespaceArgument, numberArgument, textOption } from '../../arguments.ts';
 import { CommandError, UsageError } from '../../exit.ts';
-import { confirm } from '../../print.ts';
+import { confirm } from '../../confirm.ts';
 import type { Run } from '../../declaration.ts';
 
 type Preview = Omit<PurgeDryRun, 'drafts'> & Partial<Pick<PurgeDryRun, 'drafts'>>;
@@ -41,7 +41,7 @@ export async function purge(run: Run, [namespaceText, keyText, ...revisionTexts]
   const { data: plan } = await client.config.dryRunPurge(namespace, key, body, write);
   const preview = textOf(`${namespace} ${key}: would purge`, plan);
   if (flagOption(run, 'dryRun')) return print(plan, () => preview);
-  if (!flagOption(run, 'yes') && !(await confirm(io, `${preview}This cannot be undone. Purge?`)))
+  if (!flagOption(run, 'yes') && !(await confirm(run, `${preview}This cannot be undone. Purge?`)))
     throw new CommandError(io.stdin.isTerminal ? 'nothing was purged' : 'without a terminal, a purge needs --yes');
   const { data } = await client.config.purge(namespace, key, body, { ...write, confirm: namespace });
   const pending = data.pending.map((group) => `Pending: group ${group} has not confirmed, and is retried\n`).join('');

@@ -3,7 +3,7 @@ import type { Redaction } from '../../../../lib/contract/schemas/redaction.ts';
 import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { flagOption, readValueFile, textOption } from '../../arguments.ts';
 import { CommandError, UsageError } from '../../exit.ts';
-import { confirm } from '../../print.ts';
+import { confirm } from '../../confirm.ts';
 import type { Run } from '../../declaration.ts';
 
 function textOf({ dryRun, total, places }: Redaction): string {
@@ -28,7 +28,7 @@ export async function redact(run: Run): Promise<void> {
     const { data: plan } = await client.cluster.dryRunRedact(body, slowWrite);
     if (flagOption(run, 'dryRun')) return print(plan, () => textOf(plan));
     const canPrompt = io.stdin.isTerminal && file !== '-';
-    if (!canPrompt || !(await confirm(io, `${textOf(plan)}This cannot be undone. Redact?`)))
+    if (!canPrompt || !(await confirm(run, `${textOf(plan)}This cannot be undone. Redact?`)))
       throw new CommandError(canPrompt ? 'nothing was redacted' : 'without a terminal to ask on, a redaction needs --yes');
   }
   const { data } = await client.cluster.redact(body, slowWrite);

@@ -22,7 +22,8 @@ import {
 import { confirmOption, flagOption, keyArgument, namespaceArgument, refuseOptions, textOption, warnOfOptions } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import { CommandError, EXIT, UsageError } from '../../exit.ts';
-import { type Table, confirm } from '../../print.ts';
+import { confirm } from '../../confirm.ts';
+import { type Table } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { preview, printable } from '../../text-table.ts';
 import { awaitDryRun, isProposing, propose } from '../change-requests/propose.ts';
@@ -141,7 +142,7 @@ async function promoteRows(run: Run, connection: Connection, from: string, to: s
           `  ${left === null ? '-' : right === null ? '+' : '~'} ${printable(key)}${left === null ? ' (deleted)' : ''}\n`,
       )
       .join('') + text;
-  if (!flagOption(run, 'yes') && !(await confirm(run.io, `Change these keys of ${to}?\n${list}`)))
+  if (!flagOption(run, 'yes') && !(await confirm(run, `Change these keys of ${to}?\n${list}`)))
     throw new CommandError(run.io.stdin.isTerminal ? 'nothing was changed' : 'without a terminal, promoting needs --yes');
   if (isProposing(run)) return propose(run, connection, to, operations, body.message);
   const summary = `${to}: ${countOf(operations.length, 'key')} promoted from ${from}`;

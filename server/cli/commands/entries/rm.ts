@@ -2,7 +2,7 @@ import type { Answer } from '../../../../lib/client/types.ts';
 import { confirmOption, flagOption, keyArgument, namespaceArgument, textOption, versionOption, warnOfOptions } from '../../arguments.ts';
 import { CommandError, UsageError } from '../../exit.ts';
 import { failWithSource, inheritedOrigins } from '../../inherited.ts';
-import { confirm } from '../../print.ts';
+import { confirm } from '../../confirm.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
 import { isProposing, propose, proposeAll } from '../change-requests/propose.ts';
@@ -24,7 +24,7 @@ export async function rm(run: Run, [namespaceText, ...keyTexts]: readonly string
 
 async function removeNamespace(run: Run, connection: Connection, namespace: string): Promise<void> {
   const { client, write, print } = connection;
-  if (!flagOption(run, 'yes') && !(await confirm(run.io, `Delete the namespace ${namespace} with all its entries?`))) {
+  if (!flagOption(run, 'yes') && !(await confirm(run, `Delete the namespace ${namespace} with all its entries?`))) {
     throw new CommandError(run.io.stdin.isTerminal ? 'nothing was deleted' : 'without a terminal, deleting a namespace needs --yes');
   }
   if (isProposing(run)) {

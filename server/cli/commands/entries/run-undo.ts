@@ -17,7 +17,7 @@ import type { Run } from '../../declaration.ts';
 import { CommandError, EXIT, UsageError, exitCodeOf, explain, withHint } from '../../exit.ts';
 import { type Plan, readLinked, readNamespace } from '../../plan/plan.ts';
 import { planData, planText, readSecrecy } from '../../plan/show-plan.ts';
-import { confirm } from '../../print.ts';
+import { confirm } from '../../confirm.ts';
 import { printable } from '../../text-table.ts';
 import { batchesOf, isProposing, proposeAll, requireEnforcedOrder } from '../change-requests/propose.ts';
 import { operationsOf } from '../import-export/apply-plan.ts';
@@ -198,7 +198,7 @@ async function confirmUndo(run: Run, connection: Connection, undo: Undo, plan: P
   await printPlan(connection, plan, data, undo.path);
   if (flagOption(run, 'yes') || endedRequests(data).length === 0) return;
   if (!run.io.stdin.isTerminal) throw new UsageError(`without a terminal, ${scriptAdvice(undo)}; nothing was applied`);
-  if (!(await confirm(run.io, `Apply this through ${connection.endpoints[0] ?? ''}?`))) throw new CommandError('nothing was applied');
+  if (!(await confirm(run, 'Apply this?'))) throw new CommandError('nothing was applied');
 }
 
 /** Ending a rollout needs no approval, so it does not depend on the edits: `--yes` does it first, and a terminal offers it alone. */
@@ -209,7 +209,7 @@ async function carryOut(run: Run, connection: Connection, undo: Undo, data: Undo
     const urgent = isAsked(run) ? await urgentRequests(connection, undo, data) : [];
     if (urgent.length === 0) throw error;
     await say(run, explain(error).split('\n'));
-    const isConfirmed = await confirm(run.io, 'End only the rollouts and requests above?');
+    const isConfirmed = await confirm(run, 'End only the rollouts and requests above?');
     if (isConfirmed) await requests.end(urgent);
     throw new CommandError(isConfirmed ? REST_REFUSED : 'nothing was applied', exitCodeOf(error), { cause: error });
   });

@@ -8,7 +8,7 @@ import type { Connection } from '../../connect.ts';
 import { flagOption, textOption } from '../../arguments.ts';
 import { CommandError, UsageError } from '../../exit.ts';
 import type { Run } from '../../declaration.ts';
-import { confirm } from '../../print.ts';
+import { confirm } from '../../confirm.ts';
 
 /** Maximum number of attempts at changing a rule that others keep changing. */
 const ATTEMPTS_MAX = 5;
@@ -70,7 +70,7 @@ async function confirmWidening(run: Run, name: string, widens: readonly string[]
   if (widens.length === 0) return;
   const { io } = run;
   await io.stderr.write(`confman: this change of ${name} widens access: ${widens.join('; ')}\n`);
-  if (!flagOption(run, 'yes') && io.stdin.isTerminal && io.stderr.isTerminal && !(await confirm(io, 'Save it?')))
+  if (!flagOption(run, 'yes') && io.stdin.isTerminal && io.stderr.isTerminal && !(await confirm(run, 'Save it?')))
     throw new CommandError('nothing was changed');
 }
 
@@ -122,7 +122,7 @@ async function sendWithConfirmation(
 ): Promise<AccessRuleChange> {
   const { data } = await send(flagOption(run, 'yes')).catch(async (error: unknown) => {
     if (!isConfmanError(error, 'confirmation-needed') || !run.io.stdin.isTerminal) throw error;
-    if (!(await confirm(run.io, `${error.message} Do it?`))) throw new CommandError('nothing was changed', undefined, { cause: error });
+    if (!(await confirm(run, `${error.message} Do it?`))) throw new CommandError('nothing was changed', undefined, { cause: error });
     return send(true);
   });
   return data;

@@ -3,7 +3,7 @@ import { isNotFound } from '../../../../lib/client/errors.ts';
 import { pendingNodesText } from '../../../../lib/contract/pending-nodes.ts';
 import { flagOption, textOption } from '../../arguments.ts';
 import { CommandError, EXIT, UsageError } from '../../exit.ts';
-import { confirm } from '../../print.ts';
+import { confirm } from '../../confirm.ts';
 import type { Role } from '../../../../lib/contract/model.ts';
 import type { Run } from '../../declaration.ts';
 
@@ -55,7 +55,7 @@ export async function createKey(run: Run, [name = '']: readonly string[]): Promi
 }
 
 export async function revokeKey(run: Run, [id = '']: readonly string[]): Promise<undefined> {
-  if (!flagOption(run, 'yes') && run.io.stdin.isTerminal && !(await confirm(run.io, `Revoke the key ${id}?`)))
+  if (!flagOption(run, 'yes') && run.io.stdin.isTerminal && !(await confirm(run, `Revoke the key ${id}?`)))
     throw new CommandError('nothing was revoked');
   const { client, read, write, print } = await run.connect();
   const { data } = await client.keys.revoke(id, write).catch(async (error: unknown) => {

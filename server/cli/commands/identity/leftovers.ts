@@ -7,7 +7,7 @@ import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { flagOption, textOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import { CommandError, UsageError } from '../../exit.ts';
-import { confirm } from '../../print.ts';
+import { confirm } from '../../confirm.ts';
 import type { Run } from '../../declaration.ts';
 
 type Kinds = readonly Leftover['kind'][];
@@ -26,8 +26,7 @@ export function revokeOption(run: Run): Kinds | null {
 async function revokeIfChosen(run: Run, { client, write }: Connection, item: Leftover, kinds: Kinds | null): Promise<Outcome> {
   const shouldPrompt = kinds === null && !flagOption(run, 'yes');
   const shouldRevoke =
-    item.revocable &&
-    (shouldPrompt ? await confirm(run.io, `${REVOCATIONS[item.kind].verb} the ${item.text}?`) : kinds?.includes(item.kind));
+    item.revocable && (shouldPrompt ? await confirm(run, `${REVOCATIONS[item.kind].verb} the ${item.text}?`) : kinds?.includes(item.kind));
   if (shouldRevoke !== true) return { ...item, revoked: false };
   try {
     await revokeLeftover(client, item, write);

@@ -5,7 +5,7 @@ import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { flagOption, textOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import { CommandError, UsageError } from '../../exit.ts';
-import { confirm } from '../../print.ts';
+import { confirm } from '../../confirm.ts';
 import type { Run } from '../../declaration.ts';
 import { grantsText } from './access.ts';
 import { revokeOption, handleLeftovers } from './leftovers.ts';
@@ -20,7 +20,7 @@ function profileOf(run: Run): ResetUserRequest {
 }
 
 async function requireConsent(run: Run, prompt: string): Promise<void> {
-  if (!flagOption(run, 'yes') && run.io.stdin.isTerminal && !(await confirm(run.io, prompt))) throw new CommandError('nothing was changed');
+  if (!flagOption(run, 'yes') && run.io.stdin.isTerminal && !(await confirm(run, prompt))) throw new CommandError('nothing was changed');
 }
 
 async function printInvitation({ io }: Run, { output, print }: Connection, invitation: Invitation): Promise<void> {

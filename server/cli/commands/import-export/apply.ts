@@ -7,7 +7,7 @@ import { excessesOf, warnOfSplits } from '../../plan/batches.ts';
 import { overwriteNotes } from '../../plan/overwrites.ts';
 import { flagOption, refuseOptions, textOption } from '../../arguments.ts';
 import { CommandError, EXIT, UsageError } from '../../exit.ts';
-import { confirm } from '../../print.ts';
+import { confirm } from '../../confirm.ts';
 import { type AppliedPlan, applyPlan, operationsOf } from './apply-plan.ts';
 import { checkPlan } from './check-plan.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
@@ -192,7 +192,7 @@ export async function confirmPlan(
   open: readonly OpenRequest[],
   scriptAdvice = 'apply needs --yes or a saved plan',
 ): Promise<void> {
-  const { output, endpoints } = connection;
+  const { output } = connection;
   const { stdin, stdout, stderr } = run.io;
   const secrecy = await readSecrecy(connection, plan);
   const shouldPrompt =
@@ -201,7 +201,7 @@ export async function confirmPlan(
   else if (shouldPrompt) await stderr.write(planText(plan, secrecy));
   else await warnOfSplits(run, connection, operationsOf(plan));
   if (shouldPrompt && !stdin.isTerminal) throw new UsageError(`without a terminal, ${scriptAdvice}; nothing was applied`);
-  if (shouldPrompt && !(await confirm(run.io, `Apply this through ${endpoints[0] ?? ''}?`))) throw new CommandError('nothing was applied');
+  if (shouldPrompt && !(await confirm(run, 'Apply this?'))) throw new CommandError('nothing was applied');
 }
 
 function savedPlanner(run: Run, saved: SavedPlan): Planner {

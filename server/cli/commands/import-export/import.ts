@@ -2,7 +2,7 @@ import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { flagOption, refuseOptions, textOption } from '../../arguments.ts';
 import { CommandError, EXIT, UsageError } from '../../exit.ts';
-import { confirm } from '../../print.ts';
+import { confirm } from '../../confirm.ts';
 import { printable } from '../../text-table.ts';
 import { type AppliedPlan, applyPlan, operationsOf } from './apply-plan.ts';
 import { checkPlan } from './check-plan.ts';
@@ -55,7 +55,7 @@ export async function importPath(run: Run, [path = '']: readonly string[]): Prom
   if (plan.refused.some(({ isHazard }) => !allowsPartial || isHazard === true)) throw refusalError(plan, shouldDelete);
   await requireEnforcedOrder(run, connection, plan.after);
   await warnOfSplits(run, connection, operationsOf(plan));
-  await confirmImport(run, connection, plan);
+  await confirmImport(run, plan);
   if (isProposing(run)) {
     await proposeAll(run, connection, operationsOf(plan), { plan });
     if (plan.refused.length > 0)
@@ -78,7 +78,7 @@ function truncateLines(lines: readonly string[]): string {
 }
 
 /** Asks for confirmation. Without a terminal and without --yes, an import may only add entries that replace no inherited value. */
-async function confirmImport(run: Run, { endpoints }: Connection, plan: Plan): Promise<void> {
+async function confirmImport(run: Run, plan: Plan): Promise<void> {
   const overriding = new Set(
     plan.resolved?.flatMap(({ effect, key, after, namespaces }) =>
       effect === 'changed' ? (after?.namespace === namespaces[0] ? namespaces : [after?.namespace]).map((one) => `${one} ${key}`) : [],
@@ -105,7 +105,7 @@ async function confirmImport(run: Run, { endpoints }: Connection, plan: Plan): P
     throw new UsageError(
       `${overwrites.length} existing entries would change, and without a terminal this needs --yes; nothing was imported`,
     );
-  if (!(await confirm(run.io, `Store this through ${endpoints[0] ?? ''}?`))) throw new CommandError('nothing was imported');
+  if (!(await confirm(run, 'Store this?'))) throw new CommandError('nothing was imported');
 }
 
 function changeLine(change: Change): string {

@@ -6,7 +6,7 @@ import { yamlData } from '../../../../lib/values/yaml-entries.ts';
 import { yamlViolation } from '../../../../lib/values/yaml.ts';
 import { confirmOption, flagOption, namespaceArgument, readValueFile, textOption } from '../../arguments.ts';
 import { CommandError, UsageError } from '../../exit.ts';
-import { confirm } from '../../print.ts';
+import { confirm } from '../../confirm.ts';
 import { preview, printable } from '../../text-table.ts';
 import { stringify } from '../../yaml.ts';
 import { truncateList } from '../../../../lib/kernel/truncate.ts';
@@ -77,14 +77,15 @@ const effectText = ({ warnings = [], ...change }: PolicyChange): string =>
   indent(effectLines(change)) + (warnings.length === 0 ? '' : `warnings:\n${indent(warnings)}`);
 
 /** Asks on a terminal, and otherwise warns. A file is refused instead, because it drops every field that it omits. Returns the lines shown. */
-async function confirmWeaker({ io }: Run, change: PolicyChange, isFile: boolean): Promise<readonly string[]> {
+async function confirmWeaker(run: Run, change: PolicyChange, isFile: boolean): Promise<readonly string[]> {
+  const { io } = run;
   const isWeaker = change.weaker.length > 0;
   if (!isWeaker && (change.links?.lost ?? 0) === 0) return [];
   const consequence = isWeaker ? (isFile ? 'weakens it' : 'weakens the policy') : 'takes inherited values away';
   const warning = `${isFile ? 'the file replaces the whole policy, and' : 'this'} ${consequence}:\n${effectText(change)}`;
   const canPrompt = io.stdin.isTerminal && io.stderr.isTerminal;
   if (!canPrompt && !isFile) await io.stderr.write(`warning: ${warning}`);
-  else if (!(await confirm(io, `${warning}Save it?`)))
+  else if (!(await confirm(run, `${warning}Save it?`)))
     throw new CommandError(
       canPrompt ? 'nothing was saved' : `${warning}nothing was saved: add --yes, or change single fields with FIELD=@FILE`,
     );
@@ -98,7 +99,7 @@ export async function deletePolicy(run: Run, [pathText]: readonly string[]): Pro
   const { client, write, print } = await run.connect();
   if (shouldPrompt) {
     const effect = effectText((await client.policies.delete(path, { ...write, unlink, dryRun: true })).data);
-    if (!(await confirm(run.io, `${effect}Delete the policy of ${pathText}?`))) throw new CommandError('nothing was deleted');
+    if (!(await confirm(run, `${effect}Delete the policy of ${pathText}?`))) throw new CommandError('nothing was deleted');
   }
   const { data } = await client.policies.delete(path, {
     ...write,

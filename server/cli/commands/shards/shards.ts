@@ -7,7 +7,7 @@ import type { Answer } from '../../../../lib/client/types.ts';
 import { flagOption, namespaceArgument, numberArgument, textOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import { CommandError, UsageError } from '../../exit.ts';
-import { confirm } from '../../print.ts';
+import { confirm } from '../../confirm.ts';
 import type { Run } from '../../declaration.ts';
 import { textTable } from '../../text-table.ts';
 import { wherePath } from './consul-path.ts';
@@ -92,7 +92,7 @@ async function runChange(run: Run, send: SendChange, prompt: string): Promise<un
   const shouldPrompt = !dryRun && !flagOption(run, 'yes') && run.io.stdin.isTerminal;
   if (shouldPrompt) {
     const { data: plan } = await send(connection, { ...write, dryRun: true });
-    if (!(await confirm(run.io, `${outcomeText(plan)}${prompt}?`))) throw new CommandError('nothing was changed');
+    if (!(await confirm(run, `${outcomeText(plan)}${prompt}?`))) throw new CommandError('nothing was changed');
   }
   const { data } = await send(connection, { ...write, dryRun });
   await print(data, () => outcomeText(data));

@@ -2,7 +2,7 @@ import { COMMAND } from '../../../../libraries/config/command-name.ts';
 import { resolve } from 'node:path';
 import { flagOption, textOption } from '../../../arguments.ts';
 import { CommandError, UsageError } from '../../../exit.ts';
-import { confirm } from '../../../print.ts';
+import { confirm } from '../../../confirm.ts';
 import { printable } from '../../../text-table.ts';
 import type { Findings, GroupFindings } from '../../../../main/offline/recovery.ts';
 import type { Run } from '../../../declaration.ts';
@@ -23,7 +23,8 @@ export async function recover(run: Run): Promise<undefined> {
   try {
     const findings = recovery.findings();
     await run.io.stderr.write(warning(dir, findings));
-    if (!flagOption(run, 'yes') && !(await confirm(run.io, 'Give up the other members and make this the only node?'))) {
+    const question = `Give up the other members and make this the only node of ${printable(findings.clusterName)} (${findings.clusterId})?`;
+    if (!flagOption(run, 'yes') && !(await confirm(run, question))) {
       throw new CommandError(run.io.stdin.isTerminal ? 'nothing was changed' : 'nothing was changed: without a terminal, this needs --yes');
     }
     const { lineageId, groups, keptIn, warnings } = await recovery.run(textOption(run, 'recreateEmpty')?.split(','));
