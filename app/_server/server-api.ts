@@ -16,8 +16,10 @@ import { type ConsoleApi, allowsLeader, readOptions } from '@/components/shell/q
 import { apiFetch } from './api-fetch.ts';
 import { nodeHandle } from './node-handle.ts';
 
-/** Time limit for a read in the first render. */
+/** Time limit for a read in the first render. The browser repeats a read that takes longer. */
 const READ_TIMEOUT_MS = 2500;
+/** Time limit for the session, without which no page renders. After a start, loading a page's code can block the thread for seconds. */
+export const SESSION_TIMEOUT_MS = 30_000;
 
 export interface ServerApi extends ConsoleApi {
   readonly choice: ReadingChoice;
@@ -46,7 +48,7 @@ export const serverApi = cache(async (): Promise<ServerApi> => {
       () => true,
       () => allowsLeader(choice),
     ),
-    timeouts: { totalMs: READ_TIMEOUT_MS, attemptMs: READ_TIMEOUT_MS },
+    timeouts: { totalMs: READ_TIMEOUT_MS, attemptMs: SESSION_TIMEOUT_MS },
     retry: { attemptsMax: 1 },
     onNotice: (notice) => {
       if (notice.type === 'version-dropped') dropped.push(notice);

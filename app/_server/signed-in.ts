@@ -1,7 +1,7 @@
 import { cache } from 'react';
 import { ConfmanError } from '@/lib/client/errors.ts';
 import type { Session } from '@/lib/contract/schemas/access.ts';
-import { serverApi } from './server-api.ts';
+import { serverApi, SESSION_TIMEOUT_MS } from './server-api.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
 
 export type SignInState =
@@ -14,7 +14,7 @@ export type SignInState =
 export const getSignInState = cache(async (): Promise<SignInState> => {
   const { client } = await serverApi();
   try {
-    const { data } = await fullClient(client).signIn.whoAmI({ session: false });
+    const { data } = await fullClient(client).signIn.whoAmI({ session: false, timeoutMs: SESSION_TIMEOUT_MS });
     return { kind: 'signed-in', session: data };
   } catch (error) {
     if (!(error instanceof ConfmanError)) throw error;
