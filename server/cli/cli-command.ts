@@ -1,5 +1,6 @@
 import { Command, type ErrorOptions, type ParseOptions } from 'commander';
 import { withoutValues } from './hidden-values.ts';
+import { placeNamespace } from './namespace-place.ts';
 import { optionHint, pathOf } from './option-hint.ts';
 import { separateProgram } from './run-arguments.ts';
 
@@ -23,7 +24,7 @@ export class CliCommand extends Command {
   }
 
   override async parseAsync(args: readonly string[], options?: ParseOptions): Promise<this> {
-    const { argv, notice } = separateProgram(this, args);
+    const { argv, notice } = separateProgram(this, placeNamespace(this, args));
     if (notice !== null) this.configureOutput().writeErr?.(`confman: ${notice}\n`);
     return super.parseAsync(argv, options);
   }
@@ -38,6 +39,7 @@ export class CliCommand extends Command {
   #hint(message: string): string | null {
     const [, option] = /^error: unknown option '--([a-z-]+)/.exec(message) ?? [];
     if (option !== undefined) return optionHint(this, option);
+    if (message.startsWith("error: unknown option '-n'")) return optionHint(this, 'namespace');
     const suggestion = this.parent === null ? SYNONYMS.get(/^error: unknown command '(\w+)'/.exec(message)?.[1] ?? '') : undefined;
     return suggestion === undefined ? null : `Did you mean ${suggestion}?`;
   }

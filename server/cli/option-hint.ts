@@ -6,7 +6,10 @@ import type { Command } from 'commander';
 /** What options are called in other commands. */
 const synonyms: Readonly<Record<string, string>> = {
   namespace: 'scope',
+  namespaces: 'scope',
   scope: 'namespace',
+  recursive: 'subtree',
+  delete: 'prune',
   since: 'from',
   from: 'since',
   force: 'yes',

@@ -51,7 +51,7 @@ describe('values on the command line', () => {
     [['render', '--scope', 'app', 'a:b'], 'Did you mean --namespace?'],
     [['audit', '--since', '2026-03-01'], 'Did you mean --from?'],
     [['status', '--json'], 'Did you mean --output json?'],
-    [['ls', '--namespace', 'app'], 'The namespace is an argument: '],
+    [['keys', 'create', 'ci', '-n', 'app'], 'Did you mean --scope?'],
     [['put', 'app', 'k', '--value', 'v'], 'The value is an argument: '],
     [['keys', 'list', '--role', 'viewer'], 'keys create, '],
     [['status', '--listen', '127.0.0.1:1'], ' node)'],

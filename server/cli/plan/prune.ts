@@ -34,8 +34,8 @@ export function pruneOptions(run: Run): Omit<PruneOptions, 'isPreview'> {
 }
 
 /** @param flag the option that turns deletions on */
-export async function warnOfPruneOptions(run: Run, flag: 'prune' | 'delete'): Promise<void> {
-  if (!flagOption(run, flag)) await warnOfOptions(run, ['keep', 'pruneRestricted'], `without --${flag}`);
+export async function warnOfPruneOptions(run: Run): Promise<void> {
+  if (!flagOption(run, 'prune')) await warnOfOptions(run, ['keep', 'pruneRestricted'], 'without --prune');
 }
 
 export class Pruner {

@@ -1,5 +1,5 @@
 import { COMMAND } from '../../../libraries/config/command-name.ts';
-import { optionSet, repeatedOption } from '../../shared-options.ts';
+import { optionSet, repeatedOption, withAlias } from '../../shared-options.ts';
 import type { Declaration } from '../../declaration.ts';
 
 const sharedOptions = optionSet('Application options', [
@@ -47,12 +47,12 @@ export const applicationCommands: readonly Declaration[] = [
     kind: 'text',
     options: [
       ...commonOptions,
-      ['--prefix <text>', 'put this in front of every name'],
+      ...withAlias(['--env-prefix <text>', 'put this in front of the name of every variable'], '--prefix'),
       repeatedOption('--only <pattern>', 'only keys like this, such as "db/*"'),
       repeatedOption('--map <name=key>', 'give the variable NAME the value of KEY'),
       ['--keep-case', 'do not convert names to upper case'],
       repeatedOption('--allow <pattern>', 'set such variables although they change how programs are loaded: "PYTHON*"'),
-      ['--keep', 'variables that the environment already has win'],
+      ...withAlias(['--keep-env', 'variables that the environment already has win'], '--keep'),
       repeatedOption('--template <template:file>', 'render a file too, before each start'),
       ['--signal <name>', 'when files change, send this to the program instead of restarting it'],
       ['--stop-signal <name>', "stop the program with this, and take it as a shutdown: an image's STOPSIGNAL (TERM)"],

@@ -2,7 +2,7 @@ import { Option } from 'commander';
 import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { logTable } from '../../../libraries/config/log-table.ts';
 import { upTable } from '../../../libraries/config/up-table.ts';
-import { settingOption, yesOption } from '../../shared-options.ts';
+import { settingOption, yesOption, withAlias } from '../../shared-options.ts';
 import type { Declaration } from '../../declaration.ts';
 
 const peerOption = ['--peer <host:port>', 'address of its peer port, as the other nodes reach it'] as const;
@@ -123,9 +123,9 @@ export const backupCommands: readonly Declaration[] = [
     kind: 'download',
     options: [
       ['--force', 'replace the file if it exists'],
-      ['--keep <n>', 'treat <file> as a directory: add a timestamped backup, and keep the newest n'],
+      ...withAlias(['--keep-last <n>', 'treat <file> as a directory: add a timestamped backup, and keep the newest n'], '--keep'),
     ],
-    examples: ['backup confman.backup', 'backup backups --keep 14'],
+    examples: ['backup confman.backup', 'backup backups --keep-last 14'],
     load: async () => (await import('./backup/backup.ts')).backup,
   },
   {

@@ -1,6 +1,6 @@
 import { Option } from 'commander';
 import { ROLES } from '../../../../lib/contract/model.ts';
-import { commaSeparated, yesOption } from '../../shared-options.ts';
+import { commaSeparated, yesOption, withAlias } from '../../shared-options.ts';
 import type { Declaration } from '../../declaration.ts';
 
 const revokeOption = commaSeparated(
@@ -148,10 +148,13 @@ export const identityCommands: readonly Declaration[] = [
         options: [
           ...profileOptions,
           new Option('--role <role>', 'also create an access rule with this role').choices(ROLES),
-          commaSeparated('-n, --namespace <namespaces>', 'limit the role to these namespaces, such as shop or "*/prod"'),
+          ...withAlias(
+            commaSeparated('--scope <namespaces>', 'limit the role to these namespaces, such as shop or "*/prod"'),
+            '-n, --namespace',
+          ),
           ['--reveal', 'let the role read restricted values'],
         ],
-        examples: ['users add ana --role editor --namespace shop', "users add bo --name 'Bo Lund' --group leads"],
+        examples: ['users add ana --role editor --scope shop', "users add bo --name 'Bo Lund' --group leads"],
         load: async () => (await import('./users.ts')).addUser,
       },
       {

@@ -71,8 +71,8 @@ export async function listUsers(run: Run): Promise<undefined> {
 }
 
 export async function addUser(run: Run, [username = '']: readonly string[]): Promise<undefined> {
-  const [role, namespaces] = [textOption(run, 'role') as Role | undefined, listOf(run, 'namespace')];
-  if (role === undefined && namespaces !== undefined) throw new UsageError('--namespace needs a --role');
+  const [role, namespaces] = [textOption(run, 'role') as Role | undefined, listOf(run, 'scope')];
+  if (role === undefined && namespaces !== undefined) throw new UsageError('--scope needs a --role');
   const reveal = flagOption(run, 'reveal') || undefined;
   if (role === undefined && reveal) throw new UsageError('--reveal needs a --role');
   const connection = await run.connect();

@@ -101,7 +101,7 @@ async function makeValidatedPlan(
 export async function showPlan(run: Run, [path = '']: readonly string[]): Promise<number> {
   const out = textOption(run, 'out');
   const planner = plannerOf(run, path, out === undefined);
-  await warnOfPruneOptions(run, 'prune');
+  await warnOfPruneOptions(run);
   if (out === '-') throw new UsageError('--out takes a file, because a saved plan contains secrets; --output json prints a masked plan');
   const connection = await run.connect();
   const { plan, open, published } = await makeValidatedPlan(run, connection, planner, true, []);
@@ -132,7 +132,7 @@ function sourceToSave(run: Run, path: string): SavedSource | undefined {
 
 export async function apply(run: Run, [path = '']: readonly string[]): Promise<void> {
   const planner = plannerOf(run, path, false);
-  await warnOfPruneOptions(run, 'prune');
+  await warnOfPruneOptions(run);
   const connection = await run.connect();
   const { plan, ...earlier } = await prepare(run, connection, planner);
   if (isProposing(run)) return proposeAll(run, connection, operationsOf(plan), { earlier, plan });

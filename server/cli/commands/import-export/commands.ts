@@ -9,6 +9,7 @@ import {
   optionSet,
   repeatedOption,
   yesOption,
+  withAlias,
 } from '../../shared-options.ts';
 import { proposeOptions } from '../change-requests/commands.ts';
 import type { Declaration } from '../../declaration.ts';
@@ -59,7 +60,7 @@ export const importExportCommands: readonly Declaration[] = [
     kind: 'update',
     options: [
       ...sourceOptions,
-      ['--delete', 'delete entries that the source lacks, in the namespaces that it has'],
+      ...withAlias(['--prune', 'delete entries that the source lacks, in the namespaces that it has'], '--delete'),
       ...pruneOptions,
       ['--skip-refused', 'with --from or --documents: import the rest when something is refused'],
       dryRunOption,

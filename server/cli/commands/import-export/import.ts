@@ -22,16 +22,16 @@ const LINES_MAX = 20;
 
 /**
  * Imports a folder, a document or the export of another system. If anything is refused, a folder with a file per key is still stored as
- * far as possible; other sources only with `--skip-refused`, and none with `--delete`.
+ * far as possible; other sources only with `--skip-refused`, and none with `--prune`.
  */
 export async function importPath(run: Run, [path = '']: readonly string[]): Promise<number> {
-  const [dryRun, shouldDelete, from] = [flagOption(run, 'dryRun'), flagOption(run, 'delete'), textOption(run, 'from')];
+  const [dryRun, shouldDelete, from] = [flagOption(run, 'dryRun'), flagOption(run, 'prune'), textOption(run, 'from')];
   const isFolder = from === undefined && statSync(resolve(run.io.cwd, path), { throwIfNoEntry: false })?.isDirectory() === true;
   if (!dryRun) refuseOptions(run, ['exitCode'], 'works only with --dry-run');
-  if (shouldDelete) refuseOptions(run, ['skipRefused'], 'cannot be combined with --delete');
+  if (shouldDelete) refuseOptions(run, ['skipRefused'], 'cannot be combined with --prune');
   const allowsPartial = !shouldDelete && (flagOption(run, 'skipRefused') || (isFolder && !flagOption(run, 'documents')));
   const source = openSource(run, path);
-  await warnOfPruneOptions(run, 'delete');
+  await warnOfPruneOptions(run);
   const connection = await run.connect();
   const draft = await makePlan(connection, source, {
     ...valueOptions(run),
@@ -69,7 +69,7 @@ function refusalError(plan: Plan, shouldDelete: boolean): CommandError {
   const count = `${plan.refused.length} refused, so nothing was imported`;
   const lines = truncateLines(errorLines(plan));
   if (plan.refused.some(({ isHazard }) => isHazard === true)) return new CommandError(`${count}\n${lines}`);
-  if (shouldDelete) return new CommandError(`${count}; --delete needs a source without errors\n${lines}`, failureCode(plan));
+  if (shouldDelete) return new CommandError(`${count}; --prune needs a source without errors\n${lines}`, failureCode(plan));
   return new CommandError(`${count}; --skip-refused imports the rest\n${lines}`);
 }
 

@@ -107,7 +107,7 @@ test('a keep comment is no description, and a pattern that matches nothing is re
 test.each([
   ['plan', '--prune'],
   ['apply -y', '--prune'],
-  ['import -y --from env', '--delete'],
+  ['import -y --from env', '--prune'],
 ])('%s warns that the options of a prune have no effect without %s', async (command, flag) => {
   write({ 'e.env': 'host=db\n' });
   const line = `${command} e.env -n shop/prod --keep db/* --prune-restricted`;

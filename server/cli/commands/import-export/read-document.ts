@@ -40,7 +40,7 @@ export async function readDocument(io: Io, system: System, path: string, options
   if (path === '-' && hasFolders) throw new UsageError(`--from ${system} takes keys from file names, so it cannot read standard input`);
   if (path === '-') {
     const bytes = await io.stdin.readAll();
-    // The command before the pipe has probably failed, and --delete would empty the namespace.
+    // The command before the pipe has probably failed, and --prune would empty the namespace.
     if (bytes.length === 0) throw new UsageError('standard input is empty');
     return parseSource(system, [{ path: 'stdin', bytes }], 'stdin', options);
   }

@@ -135,7 +135,7 @@ describe('import', () => {
     expect(ended.stdout).toContain('0 new, 0 changed, 1 equal, 2 deleted (imported), 0 refused');
     expect([...fixture.api.entries('app'), ...fixture.api.entries('other')].map(({ key }) => key)).toEqual(['a', 'z']);
     writeTree({ 'app/odd': new Uint8Array([0x61, 0xf6, 0x0a]) });
-    expect((await confman(['import', 'tree', '--delete', '--yes'])).stderr).toContain('--delete needs a source without errors');
+    expect((await confman(['import', 'tree', '--delete', '--yes'])).stderr).toContain('--prune needs a source without errors');
   });
 
   test('adds notes about the files of other tools and of exports', async () => {

@@ -48,7 +48,7 @@ async function namespacesBelow({ client, read }: Connection, path: string): Prom
 
 /** Lists stored entries that do not match their schemas, and missing required keys. Fails if there are any. */
 export async function check(run: Run, [pathText]: readonly string[]): Promise<undefined> {
-  const recursive = flagOption(run, 'recursive');
+  const recursive = flagOption(run, 'subtree');
   const path = recursive && pathText === '/' ? '' : namespaceArgument(pathText);
   const connection = await run.connect();
   const policyOf = await readPolicies(connection.client, connection.read);

@@ -1,4 +1,4 @@
-import { confirmOption, dryRunOption, messageOption, yesOption } from '../../shared-options.ts';
+import { confirmOption, dryRunOption, messageOption, yesOption, withAlias } from '../../shared-options.ts';
 import type { Declaration } from '../../declaration.ts';
 
 const emergencyOption = ['--emergency <reason>', 'change inherits although that alters values without review'] as const;
@@ -63,7 +63,7 @@ export const policyCommands: readonly Declaration[] = [
     description: 'list stored entries that do not match their schemas, and missing required keys',
     section: 'Environments and policies',
     kind: 'read',
-    options: [['-r, --recursive', 'also check all namespaces below; "/" is the whole cluster']],
+    options: withAlias(['--subtree', 'the namespaces below it, too; "/" is the whole cluster'], '-r, --recursive'),
     examples: ['check shop/prod'],
     load: async () => (await import('./check.ts')).check,
   },

@@ -1,5 +1,6 @@
 import { Option } from 'commander';
 import { WEBHOOK_FORMATS, WEBHOOK_TOPICS } from '../../../../lib/contract/webhooks.ts';
+import { withAlias } from '../../shared-options.ts';
 import type { Declaration } from '../../declaration.ts';
 
 export const webhookCommands: readonly Declaration[] = [
@@ -22,13 +23,16 @@ export const webhookCommands: readonly Declaration[] = [
         options: [
           ['--url <url>', 'where events are sent'],
           new Option('--url-file <file>', 'read a secret URL from a file; - for standard input').conflicts('url'),
-          ['--namespaces <list>', "only these namespaces and those below them, separated by commas; '' for all"],
+          ...withAlias(
+            ['--scope <namespaces>', "only these namespaces and those below them, separated by commas; '' for all"],
+            '--namespaces',
+          ),
           ['--events <list>', `${WEBHOOK_TOPICS.join(', ')}, or event types, separated by commas; by default all but secrets`],
           new Option('--format <format>', 'format of the messages').choices(WEBHOOK_FORMATS),
           new Option('--per <unit>', 'send one event per changed key, which is the default, or one per batch').choices(['key', 'batch']),
         ],
         examples: [
-          "webhooks put deploy --url https://ci.example.com/confman --namespaces '*/prod'",
+          "webhooks put deploy --url https://ci.example.com/confman --scope '*/prod'",
           'webhooks put team --format slack --url-file slack-url --events requests',
         ],
         load: async () => (await import('./webhooks.ts')).put,

@@ -63,7 +63,7 @@ export async function put(run: Run, [name = '']: readonly string[]): Promise<und
   const per = textOption(run, 'per');
   const body = {
     url: file === undefined ? textOption(run, 'url') : (await readValueFile(run.io, file)).trim(),
-    namespaces: items('namespaces'),
+    namespaces: items('scope'),
     events: items('events'),
     format: textOption(run, 'format') as Webhook['format'] | undefined,
     batch: per === undefined ? undefined : per === 'batch',

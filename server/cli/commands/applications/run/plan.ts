@@ -94,9 +94,9 @@ function changesFiles(targets: readonly Target[], candidate: DesiredState, key: 
 }
 
 function environmentOptions(run: Run): EnvironmentOptions {
-  const prefix = textOption(run, 'prefix') ?? '';
+  const prefix = textOption(run, 'envPrefix') ?? '';
   if (!/^(?:[A-Za-z_]\w*)?$/.test(prefix))
-    throw new UsageError('--prefix is the start of a variable: letters, digits and "_", no digit in front');
+    throw new UsageError('--env-prefix is the start of a variable: letters, digits and "_", no digit in front');
   const map = listOption(run, 'map').map((text) => {
     const match = /^([A-Za-z_]\w*)=(.+)$/s.exec(text);
     if (match === null) throw new UsageError('--map is given as NAME=KEY');
@@ -106,7 +106,7 @@ function environmentOptions(run: Run): EnvironmentOptions {
     prefix,
     only: listOption(run, 'only'),
     map: new Map(map),
-    keep: flagOption(run, 'keep'),
+    keep: flagOption(run, 'keepEnv'),
     keepCase: flagOption(run, 'keepCase'),
     allow: listOption(run, 'allow'),
   };

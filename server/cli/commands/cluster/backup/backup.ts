@@ -20,13 +20,14 @@ import { formatVersion } from '../../../../../lib/contract/token.ts';
 
 /** Saves a backup and verifies it while it arrives. The file gets its name only when it is complete. "-" is standard output. */
 export async function backup(run: Run, [file = '']: readonly string[]): Promise<undefined> {
-  const keepText = textOption(run, 'keep');
-  const keep = keepText === undefined ? null : numberArgument(keepText, '--keep', 1);
+  const keepText = textOption(run, 'keepLast');
+  const keep = keepText === undefined ? null : numberArgument(keepText, '--keep-last', 1);
   if (file === '-' && keep === null) return backupToStdout(run);
   const path = resolve(run.io.cwd, file);
   const isDirectory = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
-  if (keep !== null && !isDirectory) throw new UsageError(`--keep needs an existing directory, and ${file} is none`);
-  if (keep === null && isDirectory) throw new UsageError(`${file} is a directory: name a file, or use --keep N to keep N backups in it`);
+  if (keep !== null && !isDirectory) throw new UsageError(`--keep-last needs an existing directory, and ${file} is none`);
+  if (keep === null && isDirectory)
+    throw new UsageError(`${file} is a directory: name a file, or use --keep-last N to keep N backups in it`);
   if (keep === null && !flagOption(run, 'force') && existsSync(path))
     throw new UsageError(`${file} exists: name a new file, or use --force`);
   const pending = keep === null ? path : join(path, PENDING_NAME);
@@ -41,7 +42,7 @@ export async function backup(run: Run, [file = '']: readonly string[]): Promise<
     const targetOf = (header: BackupHeader): string => resolve(run.io.cwd, nameOf(header));
     const header = await save(run.io, download, pending, targetOf).catch((error: unknown) => {
       if (keep === null || !/^(?:ENOSPC|EDQUOT)$/.test((error as NodeJS.ErrnoException).code ?? '')) throw error;
-      const advice = `it needs room for ${keep + 1} backups. Enlarge it, or delete the oldest backups and lower --keep`;
+      const advice = `it needs room for ${keep + 1} backups. Enlarge it, or delete the oldest backups and lower --keep-last`;
       throw new Error(`${file} is full, and no backup was saved or deleted: ${advice}`, { cause: error });
     });
     await confirmAndWarn(run.io, download);

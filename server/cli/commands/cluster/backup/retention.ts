@@ -1,4 +1,4 @@
-/** Names and retention of the files that `backup --keep` writes into a directory. */
+/** Names and retention of the files that `backup --keep-last` writes into a directory. */
 import { randomBytes } from 'node:crypto';
 import { readdirSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
