@@ -10,6 +10,7 @@ const sharedOptions = optionSet('Application options', [
   ['--state-max-age <duration>', 'do not start from last known good values older than this'],
   ['--wait <duration>', 'fail if there are no values to start with after this long'],
   ['--name <text>', 'how the console lists this reader; by default host and process'],
+  repeatedOption('--template-env <name>', 'let templates read this variable as env.NAME; may be given several times'),
   ['--mode <octal>', 'mode of files that are new (0600)'],
   ['--in-place', 'write into files that cannot be replaced; readers may see half of one'],
   repeatedOption('--validate <[file:]command>', 'replace a file only if this succeeds; {} is the new file: "nginx -t -c {}"'),

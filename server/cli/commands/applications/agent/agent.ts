@@ -109,7 +109,7 @@ export async function agent(run: Run, texts: readonly string[]): Promise<number>
   const stray = texts.find((text) => !text.includes(':'));
   if (stray !== undefined)
     throw new UsageError(`'${stray}' is not TEMPLATE:FILE. Name a namespace with -n; to start a program, use confman run`);
-  const targets = await parseTargets(texts, io.cwd);
+  const targets = await parseTargets(run, texts);
   if (targets.some(({ file }) => file === STDOUT)) throw new UsageError('the agent writes templates to files, not to standard output');
   const namespaces = [...new Set(namespacesOf(run))];
   const { address, token } = listenOptions(run);

@@ -27,7 +27,7 @@ export interface Consumer extends Pick<OpenOptions, 'consumer' | 'service' | 'on
 /** Writes files from templates, now and whenever their entries change. */
 export async function render(run: Run, texts: readonly string[]): Promise<number> {
   const { io } = run;
-  const targets = await parseTargets(texts, io.cwd);
+  const targets = await parseTargets(run, texts);
   const usesStdout = targets.some(({ file }) => file === STDOUT);
   const isCheck = flagOption(run, 'check');
   if (isCheck && flagOption(run, 'once')) throw new UsageError('--check reads once by itself, and writes nothing');

@@ -5,6 +5,8 @@ import { must } from '../../../../../lib/kernel/assert.ts';
 import { UsageError } from '../../../exit.ts';
 import { type OutputFileOptions, currentText, writeOutputFile } from '../../../output-file.ts';
 import type { Settings } from '../subscription/settings.ts';
+import { type TemplateEnv, templateEnvOf, unnamedVariableText } from './template-env.ts';
+import type { Run } from '../../../declaration.ts';
 import type * as Templates from './templates.ts';
 
 /** The `file` of a target that goes to standard output. */
@@ -15,6 +17,7 @@ export interface Target {
   readonly file: string;
   /** Command that `sh -c` runs when the file has changed. */
   readonly command: string | null;
+  readonly env?: TemplateEnv | undefined;
 }
 
 export interface RenderedFile extends Target {
@@ -32,11 +35,21 @@ export function parseTarget(text: string, cwd: string): Target {
 /** The template engine. It is loaded with the first target, because it takes a third of the start and several megabytes. */
 let templates: typeof Templates | null = null;
 
-export async function parseTargets(texts: readonly string[], cwd: string): Promise<readonly Target[]> {
-  const targets = texts.map((text) => parseTarget(text, cwd));
+export async function parseTargets(run: Run, texts: readonly string[]): Promise<readonly Target[]> {
+  const env = templateEnvOf(run);
+  if (env !== undefined && texts.length === 0) throw new UsageError('--template-env works only with a template');
+  const targets = texts.map((text) => ({ ...parseTarget(text, run.io.cwd), env }));
   const duplicate = targets.find(({ file }, at) => targets.findIndex((other) => other.file === file) !== at);
   if (duplicate !== undefined) throw new UsageError(`${duplicate.file} is made by two templates`);
-  for (const { template } of targets) (templates ??= await import('./templates.ts')).checkTemplate(template);
+  for (const { template } of targets) {
+    const names = (templates ??= await import('./templates.ts')).checkTemplate(template);
+    const unnamed = names.filter((name) => !Object.hasOwn(env ?? {}, name));
+    if (unnamed.length === 0) continue;
+    const text = `${template}: ${unnamed.map(unnamedVariableText).join('; ')}`;
+    if (env !== undefined) throw new UsageError(text);
+    // Without the flag, `env` is a missing variable like any other, which a condition or a default may allow.
+    await run.io.stderr.write(`confman: ${text}\n`);
+  }
   return targets;
 }
 
@@ -55,7 +68,7 @@ export function renderTargets(targets: readonly Target[], settings: Settings): R
   const keys = new Set<string>();
   const data = templateData(settings, keys);
   const render = (checksum: () => string): readonly RenderedFile[] =>
-    targets.map((target) => ({ ...target, text: renderTemplate(target.template, { ...data, checksum }) }));
+    targets.map((target) => ({ ...target, text: renderTemplate(target.template, { ...data, checksum }, target.env) }));
   let isPrinted = false;
   const filesWithoutChecksum = render(() => {
     isPrinted = true;

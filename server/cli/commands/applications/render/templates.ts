@@ -1,6 +1,6 @@
 /**
- * Renders templates in the Liquid language. They cannot run JavaScript, see nothing but the settings, and include only files from their own
- * folder.
+ * Renders templates in the Liquid language. They cannot run JavaScript, see nothing but the settings and the variables that they are given,
+ * and include only files from their own folder.
  */
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, resolve, sep } from 'node:path';
@@ -9,6 +9,7 @@ import { readTextFile } from '../../../../libraries/config/text-file.ts';
 import { type Settings, mergeSettings } from '../subscription/settings.ts';
 import { dataOf, toJson, toYaml, WrittenNumber } from './data.ts';
 import { shellWord } from '../../../../../lib/kernel/shell-word.ts';
+import { type TemplateEnv, unnamedVariableText } from './template-env.ts';
 import { isPlainObject, registerStrictTags, StrictContext } from './strict-liquid.ts';
 
 /** Maximum number of characters of a template, together with everything that it includes. */
@@ -58,9 +59,31 @@ function printAsJson(value: unknown): void {
   printAsJson(Object.values(value));
 }
 
-/** @throws Error if a template cannot be read or parsed */
-export function checkTemplate(file: string): void {
-  withTemplate(file, () => null);
+/**
+ * Returns the names that a template reads as `env.NAME`, unless `env` is its own variable there.
+ *
+ * @throws Error if it cannot be read or parsed
+ */
+export function checkTemplate(file: string): readonly string[] {
+  return withTemplate(file, (liquid, parsed) => {
+    try {
+      const reads = liquid.analyzeSync(parsed).globals['env'] ?? [];
+      return [...new Set(reads.flatMap(({ segments: [, name] }) => (typeof name === 'string' ? [name] : [])))];
+    } catch {
+      // The analysis opens every included file, also one that rendering never reaches.
+      return [];
+    }
+  });
+}
+
+/** Makes reading an unnamed variable an error, also in a condition or before `default`, where it would look like an unset one. */
+function guarded(env: TemplateEnv): TemplateEnv {
+  return new Proxy(env, {
+    getOwnPropertyDescriptor: (target, name) => {
+      if (typeof name === 'string' && !Object.hasOwn(target, name)) throw new Error(unnamedVariableText(name));
+      return Reflect.getOwnPropertyDescriptor(target, name);
+    },
+  });
 }
 
 /**
@@ -68,9 +91,10 @@ export function checkTemplate(file: string): void {
  *
  * @throws Error that names the file and the line, and the key if one is missing
  */
-export function renderTemplate(file: string, data: TemplateData): string {
+export function renderTemplate(file: string, data: TemplateData, env?: TemplateEnv): string {
+  const globals = env === undefined ? {} : { env: guarded(env) };
   return withTemplate(file, (liquid, parsed) =>
-    String(liquid.renderSync(parsed, new StrictContext({ ...data }, liquid.options, { sync: true }, { liquid }))),
+    String(liquid.renderSync(parsed, new StrictContext({ ...data }, liquid.options, { sync: true, globals }, { liquid }))),
   );
 }
 
@@ -107,7 +131,9 @@ function withTemplate<T>(file: string, work: (liquid: Liquid, parsed: Template[]
   try {
     return work(liquid, liquid.parse(text, resolve(file)));
   } catch (error) {
-    throw withFileName(error, files);
+    const named = withFileName(error, files);
+    if (named instanceof Error && named.message.startsWith('undefined variable: env,')) named.message += `; ${unnamedVariableText('NAME')}`;
+    throw named;
   }
 }
 

@@ -29,7 +29,7 @@ export async function runProgram(baseRun: Run, command: readonly string[]): Prom
   try {
     const stopSignal = stopSignalOf(run);
     run = interruptibleBy(run, stopSignal, ended.signal);
-    const targets = await parseTargets(listOption(run, 'template'), io.cwd);
+    const targets = await parseTargets(run, listOption(run, 'template'));
     const supervision = supervisionOf(run, true);
     const { reloads, checked, fallback, reloadUrl } = supervision;
     const plan = planOf(run, { command, targets, reloads, ended: ended.signal, onNotice });
