@@ -4,6 +4,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { rename } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { confman } from '../cluster/cli.ts';
 import { expectEqualContents } from '../cluster/convergence.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
@@ -81,6 +82,14 @@ describe('a list of three nodes', () => {
     await n1.listening();
     const early = await three.put(n1, 'forming', 'early', 'v', { headers: { 'x-confman-max-wait': '100ms' } });
     expect(early.status).toBe(503);
+    const status = async (key: string, nodes: readonly NodeProcess[]): ReturnType<typeof confman> =>
+      confman(['status'], { CONFMAN_ENDPOINT: nodes.map(({ url }) => url).join(), CONFMAN_KEY: key });
+    for (const nodes of [[n1], [n2, n3], [n3, n2]]) {
+      const { code, err } = await status(three.adminKey, nodes);
+      expect([code, err]).toEqual([5, expect.stringContaining(`It waits for n2 at ${n2.spec.peer} (no response).`)]);
+    }
+    for (const key of [null, `${three.adminKey}x`])
+      for (const path of ['/cluster', '/health/ready']) expect((await three.api(n1, path, { key })).text).not.toMatch(/\bn2\b/);
     const list = n2.spec.flags[n2.spec.flags.indexOf('--initial-cluster') + 1] ?? '';
     n2.start({ '--initial-cluster': list.replace(/n3=[^,]+/, 'n3=127.0.0.1:9') });
     const [logLine] = await until('n1 refuses', () => {
@@ -88,6 +97,7 @@ describe('a list of three nodes', () => {
       return lines.length > 0 ? lines : null;
     });
     expect(logLine?.['reason']).toMatch(/initial-cluster differs at n2/);
+    expect((await three.api(n1, '/cluster')).json['detail']).toContain('--initial-cluster differs at n2.');
     await n2.kill();
   });
 

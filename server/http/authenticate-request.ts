@@ -1,5 +1,6 @@
 /** Authenticates each request before its body is read. Every route needs an API key, token or session unless it is declared open. */
-import type { RelayResponse, RelayRequest } from '../engine/types.ts';
+import { type RelayResponse, type RelayRequest, ReplicaUnavailableError } from '../engine/types.ts';
+import { sameHash } from '../auth/secret.ts';
 import { isOwnOrigin } from '../auth/origin.ts';
 import type { ConsistencyRequest } from '../consistency/request.ts';
 import type { Authentication, Credentials, AuthResult } from '../auth/authenticate.ts';
@@ -47,7 +48,7 @@ export function authenticateRequest(api: ApiRuntime): Hook {
       const right = request.is404 ? rightOfUnknownPath(request) : (request.routeOptions.config.right ?? 'read');
       if (right !== 'open') {
         requireCurrentAccess(api, request);
-        const admission = admit(api, request, reply, right);
+        const admission = asksWhyUnformed(api, request) ? refuseAsUnformed(api) : admit(api, request, reply, right);
         if (admission !== null) {
           void awaitAdmission(admission, done, (error) => sendProblem(api, request, reply, request.caller, error));
           return;
@@ -59,6 +60,23 @@ export function authenticateRequest(api: ApiRuntime): Hook {
     }
     done();
   };
+}
+
+/** A forming node has no keys yet, and admits nobody. It only recognizes the key that its own settings name as the first one. */
+function asksWhyUnformed({ services, settings: { firstKeyHash }, authenticator }: ApiRuntime, request: ApiRequest): boolean {
+  if (request.routeOptions.url !== '/api/v1/cluster' || firstKeyHash === undefined) return false;
+  if (services.engine.view(CLUSTER_GROUP).condition !== 'forming') return false;
+  const { authorization, apiKey } = credentialsOf(request);
+  const claim = authenticator.claimOf({ authorization, apiKey, cookie: undefined });
+  return claim?.kind === 'key' && sameHash(firstKeyHash, claim.hash);
+}
+
+async function refuseAsUnformed({ services: { engine } }: ApiRuntime): Promise<never> {
+  const { id, reasons } = (await engine.status()).cluster;
+  // The cluster may have formed meanwhile, and its status needs a key that is in force.
+  if (id !== '') throw new ReplicaUnavailableError('forming');
+  const detail = reasons.map(({ text, help }) => `${text} ${help}`).join(' ');
+  throw new ServiceError('node-not-ready', `${engine.nodeId} is forming, as /health/ready shows. ${detail}`, { retryAfterMs: 1000 });
 }
 
 /** A node that is too stale may not know of a revocation. It still serves what is needed to monitor it. */

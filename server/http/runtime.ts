@@ -29,6 +29,8 @@ export interface ApiSettings extends ServiceSettings {
   readonly trustedProxies: readonly string[];
   /** Maximum number of blocking queries and long polls that may wait at the same time. */
   readonly blockingQueriesMax: number;
+  /** Hash of the setting `admin-key`. Before the cluster is formed, its holder may learn what the node waits for. */
+  readonly firstKeyHash?: string | undefined;
   /** Lifetime of a session of the console. */
   readonly sessionMs: number;
 }

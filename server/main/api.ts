@@ -2,6 +2,7 @@ import type { FastifyInstance } from 'fastify';
 import type pino from 'pino';
 import type { NodeSettings } from '../libraries/config/node-settings.ts';
 import type { Engine } from '../engine/types.ts';
+import { hashSecret } from '../auth/secret.ts';
 import { createApi } from '../features/create-api.ts';
 import type { ApiSettings } from '../http/runtime.ts';
 import { connectionsWithin, openFilesMax, streamsWithin } from './open-files.ts';
@@ -34,6 +35,7 @@ function apiSettings(settings: NodeSettings, isMainThread: boolean): ApiSettings
     webhookAllow: settings.webhookAllow,
     webhookProxy: settings.webhookProxy,
     prometheus: settings.prometheus,
+    firstKeyHash: settings.adminKey === null ? undefined : hashSecret(settings.adminKey),
     sessionMs: SESSION_MS,
   };
 }

@@ -33,6 +33,11 @@ export class Bootstrap {
     return this.#detail;
   }
 
+  /** What keeps this node from forming its cluster. Unlike `detail`, it is not for the open health checks. */
+  get obstacle(): string {
+    return this.#formation?.obstacle ?? '';
+  }
+
   /** Claim of a joining node. */
   get claim(): string | undefined {
     return this.#claim;

@@ -261,7 +261,9 @@ export class ConsensusNode implements NodeServices {
 
   async status(): Promise<ClusterStatus> {
     const { name, clusterName } = this.#options;
-    return this.#serving?.status.collect() ?? unformedStatus(name, clusterName, this.#phase, this.#phaseDetail);
+    const obstacle = this.#bootstrap?.obstacle ?? '';
+    const detail = obstacle === '' ? this.#phaseDetail : `The cluster is not formed yet. ${obstacle}`;
+    return this.#serving?.status.collect() ?? unformedStatus(name, clusterName, this.#phase, detail);
   }
 
   #healthInput(): NodeHealthInput {

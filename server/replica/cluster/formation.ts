@@ -72,6 +72,7 @@ export interface FormationOptions {
   readonly signal: AbortSignal;
 }
 
+const MISSING_ADVICE = 'If such a node runs, check its peer port, cluster secret and peer certificate.';
 const ROUND_MS = 150;
 const REQUEST_TIMEOUT_MS = 1000;
 
@@ -80,6 +81,7 @@ export class Formation {
   readonly #listHash: string;
   #identity: NodeIdentity;
   #lastLogged = '';
+  #obstacle = '';
 
   constructor(options: FormationOptions) {
     this.#options = options;
@@ -98,6 +100,11 @@ export class Formation {
       await this.#options.pause(ROUND_MS);
     }
     return { kind: 'stopped' };
+  }
+
+  /** What kept the last round from forming the cluster, in sentences that name the nodes; empty if nothing is known. */
+  get obstacle(): string {
+    return this.#obstacle;
   }
 
   #stage(): NodeIdentity['stage'] {
@@ -157,20 +164,32 @@ export class Formation {
   async #round(): Promise<void> {
     const responses = await Promise.all(this.#otherMembers().map(async ({ name }) => ({ name, state: await this.#requestState(name) })));
     for (const { state } of responses) if (state?.stage === 'formed' && state.clusterId !== null) this.#finish(state.clusterId);
-    if (this.#identity.stage === 'formed' || !this.#isCoordinator()) return;
     const missing = responses.filter(({ state }) => state === null).map(({ name }) => name);
     const unequal = responses.filter(({ state }) => state !== null && state.listHash !== this.#listHash).map(({ name }) => name);
+    this.#obstacle = [
+      ...(missing.length === 0 ? [] : [`It waits for ${missing.map((name) => this.#missingText(name)).join(', ')}.`, MISSING_ADVICE]),
+      ...(unequal.length === 0 ? [] : [`--initial-cluster differs at ${unequal.join(', ')}.`]),
+    ].join(' ');
+    if (this.#identity.stage === 'formed' || !this.#isCoordinator()) return;
     if (missing.length > 0) return this.#logIfChanged('forming-waits', { for: missing.join(',') });
     if (unequal.length > 0) return this.#logIfChanged('forming-refused', { reason: `--initial-cluster differs at ${unequal.join(',')}` });
     if (this.#identity.stage === 'empty') {
       const drafted = responses.filter(({ state }) => state?.stage !== 'empty').map(({ name }) => name);
-      if (drafted.length > 0)
-        return this.#logIfChanged('forming-refused', {
-          reason: `${drafted.join(',')} hold a draft that this node has lost; empty their data directories to form the cluster again`,
-        });
+      if (drafted.length > 0) {
+        const reason = `${drafted.join(',')} hold a draft that this node has lost; empty their data directories to form the cluster again`;
+        this.#obstacle = `${reason}.`;
+        return this.#logIfChanged('forming-refused', { reason });
+      }
       this.#createDraft(responses.flatMap(({ state }) => state?.member ?? []));
     }
     await this.#distributeDraft();
+  }
+
+  #missingText(name: string): string {
+    const { list, transport } = this.#options;
+    const refusal = transport.state(name)?.refused?.reason;
+    const cause = refusal === undefined ? 'no response' : `connection refused: ${refusal}`;
+    return `${name} at ${list.find((member) => member.name === name)?.peer} (${cause})`;
   }
 
   /** Logs an event unless it equals the last one. */
