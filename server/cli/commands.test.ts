@@ -286,6 +286,16 @@ describe('settings of commands', () => {
     expect((await fixture.workspace.run(['get', 'app', 'k', '--config', join(fixture.workspace.cwd, 'c.yaml')])).stdout).toBe('x');
   });
 
+  test('prints what is set and a verdict, and the defaults on request', async () => {
+    const check = (...args: readonly string[]): ReturnType<typeof fixture.workspace.run> =>
+      fixture.workspace.run(['config', 'check', ...args]);
+    expect((await check('--id', 'n2', '--admin-key', apiKey)).stdout).toMatch(
+      /^SETTING +VALUE +FROM\nid +n2 +flag --id\nadmin-key +\*{8} +flag --admin-key\n\nThe settings are valid\. All others .* --all shows\.\n$/,
+    );
+    expect((await check('--all')).stdout).toMatch(/\nweb +true +default\n[^]*\nThe settings are valid\.\n$/);
+    expect(await check('--tick', 'soon')).toMatchObject({ code: 2, stdout: '' });
+  });
+
   test('prints effective settings with their origins, and masks secrets', async () => {
     const ended = await fixture.workspace.run(['config', 'check', '--id', 'n2', '-o', 'json'], {
       env: { CONFMAN_ADMIN_KEY: apiKey, CONFMAN_TICK: '50ms', CONFMAN_TYCK: '1' },

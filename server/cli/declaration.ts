@@ -36,6 +36,8 @@ export interface CommandDeclaration extends DocumentedCommand {
   /** Decides which global options it obeys. */
   readonly kind: CommandKind;
   readonly options?: readonly (readonly [flags: string, description: string] | Option)[];
+  /** Text that the help and the reference show after the options, with its lines as they are. */
+  readonly details?: string;
   /** Command lines without the name of the program. Tests run the first one. */
   readonly examples: readonly [string, ...string[]];
   /** Imports the action, so that a command loads only its own code. */

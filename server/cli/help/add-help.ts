@@ -50,6 +50,7 @@ export function addHelp(program: Command, commands: readonly CommandInfo[], io: 
     const row = commands.find(isRowOf(name));
     if (row === undefined) continue;
     command.configureHelp({ formatItemList: name === 'rollout start' ? listItems : referToRolloutOptions, groupItems: ownOptionsFirst });
+    if (row.name === name && row.details !== undefined) command.addHelpText('after', `\n${row.details}`);
     command.addHelpText('after', () => `${examplesText(commands, name)}\n${globalsText(row.name === name ? unusedOptions(row.kind) : [])}`);
     if (row.name !== name) continue;
     command.hook('preAction', async () => {

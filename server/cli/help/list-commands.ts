@@ -2,7 +2,7 @@
 import { SECTIONS, type Section } from './sections.ts';
 import type { CommandDeclaration, Declaration, DocumentedCommand } from '../declaration.ts';
 
-export interface CommandInfo extends Pick<CommandDeclaration, 'kind' | 'examples'> {
+export interface CommandInfo extends Pick<CommandDeclaration, 'kind' | 'examples' | 'details'> {
   /** Name with that of the parent command, such as `keys create`. */
   readonly name: string;
   readonly section: Section;

@@ -31,7 +31,7 @@ const optionsOf = (name: string): readonly Option[] => commands.get(name)!.optio
 const setOf = (option: Option): string | undefined => option.helpGroupHeading?.slice(0, -1);
 const setsOf = (name: string): readonly string[] => [...new Set(optionsOf(name).flatMap((option) => setOf(option) ?? []))];
 
-function commandText({ name, examples }: CommandInfo): readonly string[] {
+function commandText({ name, examples, details = '' }: CommandInfo): readonly string[] {
   const command = commands.get(name)!;
   const usage = `confman ${name} ${command.usage().replace(/\[options\] ?/, '')}`.trim();
   const sets = setsOf(name).map((title) => link(title.toLowerCase()));
@@ -40,6 +40,7 @@ function commandText({ name, examples }: CommandInfo): readonly string[] {
     `\`${usage}\`: ${escaped(command.description())}.`,
     examples.map((line) => `    confman ${line}`).join('\n'),
     optionTable(optionsOf(name).filter((option) => setOf(option) === undefined)),
+    details.replaceAll(/^(?=.)/gm, '    '),
     sets.length === 0 ? '' : `Also: ${sets.join(', ')}.`,
   ];
 }

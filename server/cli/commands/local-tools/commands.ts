@@ -36,9 +36,12 @@ export const localToolCommands: readonly Declaration[] = [
     commands: [
       {
         usage: 'check',
-        description: 'print the settings of a node (or, with --client, of commands) and where each comes from',
+        description: 'validate the settings of a node (or, with --client, of commands), and print those that are set and where',
         kind: 'settings',
-        options: [['--client', 'the settings of commands instead']],
+        options: [
+          ['--client', 'the settings of commands instead'],
+          ['--all', 'also print the defaults, as JSON and YAML always do'],
+        ],
         examples: ['config check --client', 'config check --config node.yaml'],
         load: async () => (await import('./config-check.ts')).rejectMisplacedFlags,
       },

@@ -8,24 +8,25 @@ import { parseFlags } from '../../../libraries/config/flags.ts';
 import { type ResolvedSettings, describeOrigin } from '../../../libraries/config/sources.ts';
 import { resolveClientSettings } from '../../connect.ts';
 import { EXIT, UsageError } from '../../exit.ts';
-import { print } from '../../print.ts';
+import { hasColor, print } from '../../print.ts';
+import { textTable } from '../../text-table.ts';
 import type { SettingTable } from '../../../libraries/config/setting.ts';
 import type { Io } from '../../io.ts';
 
-/** Prints the settings with which a node would run, or a command with `--client`, and the origin of each value. */
+/** Prints the settings of a node, or of a command with `--client`, the origin of each value, and a verdict. Invalid ones throw. */
 export async function runConfigCheck(argv: readonly string[], io: Io): Promise<number> {
-  const { format, forClient, rest } = splitArguments(argv);
+  const { forClient, rest, ...view } = splitArguments(argv);
   if (forClient) {
-    await show(io, format, clientTable, await resolveClientSettings(parseFlags(clientTable, rest), io));
+    await show(io, view, clientTable, await resolveClientSettings(parseFlags(clientTable, rest), io));
   } else {
     const { settings, resolved } = loadNodeSettingsWithOrigins({ argv: rest, env: io.env, cwd: io.cwd });
     checkCertificates(settings);
     const { checkPeerCertificate } = await import('../../../main/peer-tls.ts');
     await checkPeerCertificate(settings);
     (await import('../../../main/public-tls.ts')).checkPublicCertificate(settings);
-    await show(io, format, nodeTable, resolved);
     const bomAdvice = secretBomAdvice(settings.clusterSecret);
     if (bomAdvice !== null) await io.stderr.write(`confman: ${bomAdvice}\n`);
+    await show(io, view, nodeTable, resolved);
   }
   return EXIT.ok;
 }
@@ -35,8 +36,13 @@ export async function rejectMisplacedFlags(): Promise<undefined> {
   throw new UsageError(`the settings to check come after the command: ${COMMAND} config check --id n1 …`);
 }
 
-function splitArguments(argv: readonly string[]): {
+interface View {
   readonly format: OutputFormat | null;
+  /** Whether the table has the defaults too. JSON and YAML always do. */
+  readonly showsAll: boolean;
+}
+
+function splitArguments(argv: readonly string[]): View & {
   readonly forClient: boolean;
   readonly rest: readonly string[];
 } {
@@ -45,23 +51,26 @@ function splitArguments(argv: readonly string[]): {
   let format: OutputFormat | null = null;
   for (let at = 0; at < argv.length; at++) {
     const argument = argv[at] ?? '';
-    if (argument === '--client') continue;
+    if (argument === '--client' || argument === '--all') continue;
     const output = /^(?:-o|--output)(?:=(.*))?$/.exec(argument);
     if (output === null) rest.push(argument);
     else format = clientTable.output.parse(output[1] ?? argv[++at] ?? '');
   }
-  return { format, forClient, rest };
+  return { format, showsAll: argv.includes('--all'), forClient, rest };
 }
 
-async function show(io: Io, format: OutputFormat | null, table: SettingTable, resolved: ResolvedSettings<SettingTable>): Promise<void> {
+async function show(io: Io, { format, showsAll }: View, table: SettingTable, resolved: ResolvedSettings<SettingTable>): Promise<void> {
   const rows = Object.entries(table).map(([name, setting]) => {
     const text = setting.format(resolved.values[name]);
     const origin = resolved.origins[name] ?? { kind: 'default' as const };
     return { setting: name, value: setting.secret && text !== '' ? '********' : text, from: describeOrigin(origin) };
   });
-  await print(io, format, rows, () => ({
-    header: ['SETTING', 'VALUE', 'FROM'],
-    rows: rows.map(({ setting, value, from }) => [setting, value === '' ? '-' : value, from]),
-  }));
   for (const name of resolved.unknownVariables) await io.stderr.write(`confman: the variable ${name} has no effect here\n`);
+  const shown = rows.filter(({ setting }) => showsAll || (resolved.origins[setting]?.kind ?? 'default') !== 'default');
+  await print(io, format, rows, () => {
+    const cells = shown.map(({ setting, value, from }) => [setting, value === '' ? '-' : value, from]);
+    const list = cells.length === 0 ? '' : `${textTable(['SETTING', 'VALUE', 'FROM'], cells, hasColor(io))}\n`;
+    const defaults = showsAll ? '' : ` ${shown.length === 0 ? 'All' : 'All others'} have their defaults, which --all shows.`;
+    return `${list}The settings are valid.${defaults}\n`;
+  });
 }

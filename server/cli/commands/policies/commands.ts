@@ -1,4 +1,5 @@
 import { confirmOption, dryRunOption, messageOption, yesOption, withAlias } from '../../shared-options.ts';
+import { fieldsText } from './fields.ts';
 import type { Declaration } from '../../declaration.ts';
 
 const emergencyOption = ['--emergency <reason>', 'change inherits although that alters values without review'] as const;
@@ -39,8 +40,11 @@ export const policyCommands: readonly Declaration[] = [
           confirmOption,
           ['-y, --yes', 'save even if the change weakens the policy or takes inherited values away, or too few users could approve'],
         ],
+        details: fieldsText(),
         examples: [
           'policy set shop/prod protected=true label=production secret=db/url,pin',
+          'policy set shop/prod review.approvals=1',
+          'policy set shop/prod rollout.required=true rollout.stages=10,100 rollout.bake=5m',
           'policy set shop/prod rollout.paceWrites=true rollout.maxUnavailable=25% rollout.requireHealthCheck=true',
           'policy set shop/prod inherits=shared/prod,shop/base',
           'policy set shop schemas=@schemas.json --dry-run',

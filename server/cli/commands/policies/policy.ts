@@ -1,15 +1,17 @@
-/** Commands for policies. They know no field by name: the server validates the policy. */
+/** Commands for policies. The server validates the policy, so that the fields of a newer one can be set too. */
 import { matchLines } from '../../../../lib/contract/policy-text.ts';
 import { linkChangeText } from '../../../../lib/contract/reach-text.ts';
-import { Policy, type PolicyChange } from '../../../../lib/contract/schemas/policies.ts';
+import { Policy, type PolicyChange, PutPolicyRequest } from '../../../../lib/contract/schemas/policies.ts';
 import { yamlData } from '../../../../lib/values/yaml-entries.ts';
 import { yamlViolation } from '../../../../lib/values/yaml.ts';
 import { confirmOption, flagOption, namespaceArgument, readValueFile, textOption } from '../../arguments.ts';
-import { CommandError, UsageError } from '../../exit.ts';
+import { isConfmanError } from '../../../../lib/client/errors.ts';
+import { CommandError, UsageError, withHint } from '../../exit.ts';
 import { confirm } from '../../confirm.ts';
 import { preview, printable } from '../../text-table.ts';
 import { stringify } from '../../yaml.ts';
 import { truncateList } from '../../../../lib/kernel/truncate.ts';
+import { fieldAdvice } from './fields.ts';
 import { inForceLines } from './in-force.ts';
 import type { Run } from '../../declaration.ts';
 import { jsonData } from '../../../../lib/values/json-data.ts';
@@ -41,7 +43,8 @@ export async function getPolicy(run: Run, [pathText]: readonly string[]): Promis
 
 export async function setPolicy(run: Run, [pathText, ...assignments]: readonly string[]): Promise<undefined> {
   const [path, file] = [pathArgument(pathText), textOption(run, 'file')];
-  if (file === undefined && assignments.length === 0) throw new UsageError('give fields, such as protected=true, or --file');
+  if (file === undefined && assignments.length === 0)
+    throw new UsageError('give fields, such as protected=true or review.approvals=1, or --file');
   const filePolicy = file === undefined ? undefined : await readData(run, file);
   if (filePolicy !== undefined && !isFields(filePolicy)) throw new UsageError(`${file} must contain a map of policy fields`);
   const { client, write, print } = await run.connect();
@@ -58,11 +61,25 @@ export async function setPolicy(run: Run, [pathText, ...assignments]: readonly s
     unlink: flagOption(run, 'unlink') || undefined,
   };
   const body = { message: textOption(run, 'message'), ...policy };
-  const effect =
-    options.dryRun || options.confirm === true ? null : (await client.policies.put(path, body, { ...options, dryRun: true })).data;
+  const put = (
+    changed: Partial<typeof options> | { readonly confirm: string | true | undefined },
+  ): ReturnType<typeof client.policies.put> =>
+    client.policies.put(path, body, { ...options, ...changed }).catch((error: unknown) => {
+      throw withFieldAdvice(run, error, body);
+    });
+  const effect = options.dryRun || options.confirm === true ? null : (await put({ dryRun: true })).data;
   const shownLines = new Set(effect === null ? [] : await confirmWeaker(run, effect, filePolicy !== undefined));
-  const { data } = await client.policies.put(path, body, { ...options, confirm: confirmOption(run, path) ?? options.confirm });
+  const { data } = await put({ confirm: confirmOption(run, path) ?? options.confirm });
   await print(data, () => changeText(data, 'saved', shownLines));
+}
+
+/** Adds the right fields to the server's refusal of wrong ones. With `--output json`, the problem stays as it is. */
+function withFieldAdvice(run: Run, error: unknown, body: Fields): unknown {
+  if (!isConfmanError(error) || error.problem?.errors === undefined || run.flags['output'] === 'json') return error;
+  const names = (PutPolicyRequest.safeParse(body).error?.issues ?? []).flatMap((issue) =>
+    issue.code === 'unrecognized_keys' ? issue.keys.map((key) => [...issue.path, key].join('.')) : [issue.path.join('.')],
+  );
+  return names.length === 0 ? error : withHint(error, [...new Set(names.flatMap(fieldAdvice))].join('\n  '));
 }
 
 const indent = (lines: readonly string[]): string => lines.map((line) => `  ${line}\n`).join('');
