@@ -1,12 +1,14 @@
 /** Certificates that are renewed, expire, or get another authority, under a running node and its clients. */
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
+import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { TestAuthority } from '../../server/peers/testing/certificates.ts';
 import { confman } from '../cluster/cli.ts';
 import { RealCluster } from '../cluster/cluster.ts';
+import { printed, startInitialized } from '../cluster/init-cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { until, untilSettled } from '../../testing/harness/until.ts';
 import { CLI } from '../rollouts/fleet.ts';
@@ -29,7 +31,7 @@ async function secured(authority: TestAuthority, flaws?: Parameters<TestAuthorit
   node.start();
   await cluster.ready();
   const env = { CONFMAN_ENDPOINT: node.url, CONFMAN_KEY: cluster.adminKey, CONFMAN_CA: caFile, XDG_STATE_HOME: cluster.folder };
-  return { cluster, node, install, caFile, files, env };
+  return { cluster, node, install, files, env };
 }
 
 /** Waits until the status has, or no longer has, a text. Polling with the CLI would start a process each time. */
@@ -75,10 +77,32 @@ test('a node warns before its certificate expires, and keeps it until the replac
   expect(await refused()).toBe(0);
 });
 
-test('a running client says why it cannot verify a node, and recovers when its CA file is replaced', async () => {
+test('a cluster from init-cluster grows and renews a certificate; a client says why it cannot verify a node, and recovers with a new CA file', async () => {
+  const { cluster, folder, fourth, run, start } = await startInitialized();
+  const node = cluster.node('n1');
+  const added = await run(['init-cluster', 'add', folder, fourth]);
+  await run(printed(added, 'members add')[0] ?? []);
+  await start(added);
+  await expect.poll(async () => cluster.voters(node)).toEqual(['n1', 'n2', 'n3', 'n4']);
+
+  const renewed = await run(['init-cluster', 'renew', folder, 'n1']);
+  const [cp = '', ...files] = printed(renewed, 'cp')[0] ?? [];
+  execFileSync(cp, files);
+  const { validTo } = new X509Certificate(readFileSync(files[1] ?? ''));
+  for (const setting of ['tls-cert', 'peer-tls-cert']) {
+    const expiry = async (): Promise<number> => cluster.metric(node, `confman_certificate_expiry_timestamp_seconds{setting="${setting}"}`);
+    await expect.poll(expiry, { interval: 250 }).toBe(Date.parse(validTo) / 1000);
+  }
+  await until('the reload is logged', () => node.logged('tls-reloaded').length > 0);
+  await untilSettled('the cluster is healthy', async () => (await cluster.status(node)).cluster.verdict === 'healthy');
+  await run(printed(renewed, 'status')[0] ?? []);
+
   const root = new TestAuthority();
-  const [old, next] = [new TestAuthority(), new TestAuthority({}, root)];
-  const { cluster, node, install, caFile, env } = await secured(old);
+  const next = new TestAuthority({}, root);
+  const [certFile = '', keyFile = '', caFile = ''] = ['tls.crt', 'tls.key', 'ca.pem'].map((name) => join(cluster.folder, name));
+  const oldCa = readFileSync(join(folder, 'ca.pem'), 'utf8');
+  writeFileSync(caFile, oldCa);
+  const env = { CONFMAN_ENDPOINT: node.url, CONFMAN_KEY: cluster.adminKey, CONFMAN_CA: caFile, XDG_STATE_HOME: cluster.folder };
   await cluster.put(node, 'shop', 'V', 'before');
   const program = [process.execPath, '-e', 'console.log(process.env.V); process.stdin.on("end", process.exit).resume()'];
   const client = spawn(process.execPath, [CLI, 'run', '-n', 'shop', '--', ...program], { env: env as unknown as NodeJS.ProcessEnv });
@@ -93,13 +117,15 @@ test('a running client says why it cannot verify a node, and recovers when its C
 
   await node.terminate();
   await until('the outage is logged', () => output.includes('receiving no updates'));
-  install(next.issue('n1'));
+  const { cert, key } = next.issue('n1');
+  writeFileSync(certFile, cert);
+  writeFileSync(keyFile, key, { mode: 0o600 });
   node.spec = { ...node.spec, ca: root.ca };
-  node.start();
+  node.start({ '--tls-cert': certFile, '--tls-key': keyFile });
   await cluster.ready();
-  await cluster.put(node, 'shop', 'V', 'after');
+  await until('the write is accepted', async () => (await cluster.put(node, 'shop', 'V', 'after')).status < 300);
   await until('the certificate is named', () => output.includes('certificate'));
-  writeFileSync(caFile, old.ca + next.ca);
+  writeFileSync(caFile, oldCa + next.ca);
   await until('the program has the new value', () => /^after$/m.test(output));
   expect(output).toContain('receiving updates again');
 });

@@ -12,6 +12,7 @@ import { CronJob } from 'kubernetes-models/batch/v1';
 import { PodDisruptionBudget } from 'kubernetes-models/policy/v1';
 import { Service } from 'kubernetes-models/v1';
 import { beforeEach, describe, expect, test } from 'vitest';
+import { shellWord } from '../../lib/kernel/shell-word.ts';
 import { listenAddress } from '../../server/cli/commands/applications/probes/liveness.ts';
 import { loadNodeSettings } from '../../server/libraries/config/load-node-settings.ts';
 import { parseDurationMs } from '../../server/libraries/config/units.ts';
@@ -195,9 +196,11 @@ describe.each([
   ["the system's configuration", false],
   ['a configuration that adds no extensions, as on macOS', true],
 ])('openssl with %s', (_, isBare) => {
-  const manual = readFileSync(join(DEPLOY, '..', 'docs', 'operating', 'tls.md'), 'utf8');
-  const blocks = manual.match(/(?:^ {4,}.*\n)+/gm)!.map((block) => block.replaceAll(/^ +/gm, ''));
-  const [configure = '', createCa = '', issue = '', reissue = ''] = blocks.filter((block) => /\.cnf/.test(block));
+  const blocks = ['cluster.md', 'tls.md']
+    .flatMap((page) => readFileSync(join(DEPLOY, '..', 'docs', 'operating', page), 'utf8').match(/(?:^ {4,}.*\n)+/gm) ?? [])
+    .map((block) => block.replaceAll(/^ +/gm, ''));
+  const blockWith = (text: string): string => blocks.find((block) => block.includes(text)) ?? 'false';
+  const confman = `confman() { ${shellWord(process.execPath)} ${shellWord(join(DEPLOY, '..', 'dist', 'cli.mjs'))} "$@"; }\n`;
   const INCOMPLETE_CA =
     "openssl req -config bare.cnf -x509 -newkey rsa:2048 -nodes -subj '/CN=Confman authority' -addext keyUsage=critical,keyCertSign,cRLSign";
   let folder = '';
@@ -220,7 +223,7 @@ describe.each([
 
   test.each([
     ['the script', 'sh make-secrets.sh', 'secrets/ca.crt', 'secrets/tls.crt'],
-    ['the manual', configure + createCa + issue, 'ca.pem', 'node1.pem'],
+    ['the manual', confman + blockWith('init-cluster prod') + blockWith('init-cluster renew'), 'prod/ca.pem', 'prod/renewed/*/n1/node.pem'],
   ])('%s makes P-256 certificates that pass strict verification', (_recipe, script, ca, certificate) => {
     shell(script);
     verify(ca, certificate);
@@ -238,10 +241,10 @@ describe.each([
   });
 
   test('reissuing an incomplete RSA CA keeps its certificates valid', () => {
-    shell(`${INCOMPLETE_CA} -keyout ca.key -out ca.pem\n${configure}${issue}`);
-    expect(() => verify('ca.pem', 'node1.pem')).toThrow(/invalid CA/);
-    shell(reissue);
-    verify('ca.pem', 'node1.pem');
+    shell(`mkdir secrets; ${INCOMPLETE_CA} -keyout secrets/ca.key -out secrets/ca.crt; sh make-secrets.sh`);
+    expect(() => verify('secrets/ca.crt', 'secrets/tls.crt')).toThrow(/invalid CA/);
+    shell(`cp secrets/ca.key .\n${blockWith('ca.cnf')}`);
+    verify('ca.pem', 'secrets/tls.crt');
   });
 });
 

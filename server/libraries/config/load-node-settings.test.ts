@@ -110,6 +110,26 @@ describe('precedence', () => {
     expect(load(['--config', 'c.yaml'], {}, { 'c.yaml': listed }).initialMembers).toHaveLength(1);
   });
 
+  test("resolves a file's paths from its folder only if the file says so", () => {
+    const yaml = 'id: data\ndata: data\ntls-cert: /c.pem\ntlsKey: ../k.pem\ncluster-secret-file: s\n';
+    const given = {
+      'etc/old.yaml': yaml,
+      'etc/new.yaml': `${yaml}paths-relative-to: file`,
+      'etc/bad.yaml': 'paths-relative-to: /etc',
+      s: secret,
+      'etc/s': `${secret} beside it`,
+    };
+    expect(load(['--config', 'etc/old.yaml'], {}, given)).toMatchObject({ data: '/work/data', clusterSecret: secret });
+    expect(load(['--config', 'etc/new.yaml'], {}, given)).toMatchObject({
+      id: 'data',
+      data: '/work/etc/data',
+      tls: { certFile: '/c.pem', keyFile: '/work/k.pem' },
+      clusterSecret: `${secret} beside it`,
+    });
+    expect(load(['--config', 'etc/new.yaml', '--data', 'flag'], {}, given).data).toBe('/work/flag');
+    expect(errorsOf(['--config', 'etc/bad.yaml'], {}, given)).toEqual(['etc/bad.yaml: paths-relative-to is cwd or file']);
+  });
+
   test('treats an empty variable as not set', () => {
     expect(load([], { CONFMAN_LOG_LEVEL: '' }).logLevel).toBe('info');
   });

@@ -1,8 +1,12 @@
 /** Resolves settings from flags, variables, a file and defaults, in this order of precedence. Each value is returned with its origin. */
+import { dirname, isAbsolute, join } from 'node:path';
 import { hidePasswords } from '../../../lib/kernel/hide-passwords.ts';
 import { readTextFile } from './text-file.ts';
 import { NotationError } from './units.ts';
 import type { Setting, SettingTable, Values } from './setting.ts';
+
+/** Field of a settings file that says where its relative paths start: in the working directory (`cwd`), or in its own folder (`file`). */
+export const PATHS_FIELD = 'paths-relative-to';
 
 export type Origin =
   | { readonly kind: 'flag'; readonly name: string }
@@ -81,7 +85,7 @@ export function resolveSettings<T extends SettingTable>(table: T, sources: Sourc
   const readText = sources.readText ?? readTextFile;
   const errors: string[] = [];
   const knownNames = new Set([...namesOf(table), ...(sources.otherNames ?? []), 'config']);
-  const layers = [flagLayer(sources.flags), variableLayer(sources.env), fileLayer(sources, readText, knownNames, errors)];
+  const layers = [flagLayer(sources.flags), variableLayer(sources.env), fileLayer(table, sources, readText, knownNames, errors)];
 
   const values: Record<string, unknown> = {};
   const origins: Record<string, Origin> = {};
@@ -125,7 +129,7 @@ function variableLayer(env: Sources['env']): Layer {
   };
 }
 
-function fileLayer(sources: Sources, readText: ReadText, knownNames: ReadonlySet<string>, errors: string[]): Layer {
+function fileLayer(table: SettingTable, sources: Sources, readText: ReadText, knownNames: ReadonlySet<string>, errors: string[]): Layer {
   const path = sources.flags['config'] ?? (sources.env['CONFMAN_CONFIG'] || undefined);
   if (path === undefined) return () => null;
   const fields = readFields(path, (file) => sources.parseYaml(readText(file)), errors);
@@ -133,12 +137,23 @@ function fileLayer(sources: Sources, readText: ReadText, knownNames: ReadonlySet
   for (const [field, content] of Object.entries(fields)) {
     const name = field.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
     const text = fieldText(content);
-    if (!knownNames.has(name) || name === 'config') errors.push(`${path}: there is no setting ${JSON.stringify(field)}`);
+    if ((!knownNames.has(name) && name !== PATHS_FIELD) || name === 'config')
+      errors.push(`${path}: there is no setting ${JSON.stringify(field)}`);
     else if (text === null) errors.push(`${path}: field ${field} must be text, a number, true or false, a list or a map of these`);
     else if (byName.has(name)) errors.push(`${path}: ${field} is set twice`);
     else byName.set(name, { text, origin: { kind: 'file', path, field } });
   }
-  return (name) => byName.get(name) ?? null;
+  const base = byName.get(PATHS_FIELD)?.text ?? 'cwd';
+  if (base !== 'cwd' && base !== 'file') errors.push(`${path}: ${PATHS_FIELD} is cwd or file`);
+  return (name) => {
+    const found = byName.get(name) ?? null;
+    if (found === null || base !== 'file' || !isPath(table, name) || found.text === '' || isAbsolute(found.text)) return found;
+    return { ...found, text: join(dirname(path), found.text) };
+  };
+}
+
+function isPath(table: SettingTable, name: string): boolean {
+  return name.endsWith('-file') || ['FILE', 'DIR'].includes(table[name]?.placeholder ?? '');
 }
 
 function readFields(path: string, read: (path: string) => unknown, errors: string[]): Readonly<Record<string, unknown>> {

@@ -21,6 +21,40 @@ export const clusterCommands: readonly Declaration[] = [
     load: async () => (await import('./up/up.ts')).up,
   },
   {
+    usage: 'init-cluster',
+    description: 'prepare a production cluster: its CA, certificates, secrets and settings; offline',
+    section: 'Cluster',
+    commands: [
+      {
+        usage: 'create <name> <nodes...>',
+        description:
+          'write a folder for each node, and show how to start them. A node is NAME=HOST[:PORT[:PEER-PORT]], by default with 8443 and the next port',
+        isDefault: true,
+        kind: 'local',
+        options: [['--dir <folder>', "the new folder for the cluster's files; by default its name"]],
+        examples: [
+          'init-cluster create prod n1=node1.example.com n2=node2.example.com n3=10.0.0.3',
+          'init-cluster create trial n1=127.0.0.1 n2=127.0.0.1 n3=127.0.0.1',
+        ],
+        load: async () => (await import('./init/init-cluster.ts')).createCluster,
+      },
+      {
+        usage: 'add <folder> <node>',
+        description: 'write the folder of a further node, and show how it joins',
+        kind: 'local',
+        examples: ['init-cluster add prod n4=node4.example.com'],
+        load: async () => (await import('./init/init-cluster.ts')).addNode,
+      },
+      {
+        usage: 'renew <folder> [nodes...]',
+        description: 'issue new keys and certificates for these nodes, or for all; the old ones are kept',
+        kind: 'local',
+        examples: ['init-cluster renew prod n1'],
+        load: async () => (await import('./init/init-cluster.ts')).renewCertificates,
+      },
+    ],
+  },
+  {
     usage: 'node',
     description: `run one node; see ${COMMAND} node --help for its settings`,
     section: 'Cluster',

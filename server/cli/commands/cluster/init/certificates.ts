@@ -1,0 +1,116 @@
+/** Creates the certificate authority (CA) of a cluster, and issues the certificates of its nodes. All keys are ECDSA P-256. */
+// @peculiar/x509 needs this polyfill when it loads.
+import 'reflect-metadata';
+import { KeyObject, X509Certificate, createPrivateKey, randomBytes } from 'node:crypto';
+import { isIP } from 'node:net';
+import * as x509 from '@peculiar/x509';
+import { CommandError } from '../../../exit.ts';
+import type { NodeAddress } from './addresses.ts';
+
+const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const;
+const DAY_MS = 86_400_000;
+const AUTHORITY_LIFE_MS = 3650 * DAY_MS;
+/** Apple's systems refuse a server certificate that is valid for more than 825 days. */
+const NODE_LIFE_MS = 730 * DAY_MS;
+/** Lets a machine whose clock is behind accept a new certificate. */
+const BACKDATE_MS = 3_600_000;
+
+/** A certificate and its private key, as PEM. */
+export interface KeyPair {
+  readonly cert: string;
+  readonly key: string;
+}
+
+export const expiryOf = ({ cert }: KeyPair): Date => new Date(new X509Certificate(cert).validTo);
+
+const newKeys = (): Promise<CryptoKeyPair> => crypto.subtle.generateKey(ALGORITHM, true, ['sign', 'verify']);
+
+/** Returns 126 random bits as a positive number without a leading zero. */
+function newSerial(): string {
+  const bytes = randomBytes(16);
+  bytes.writeUInt8((bytes.readUInt8(0) & 0x3f) | 0x40, 0);
+  return bytes.toString('hex');
+}
+
+/** The library would parse escapes in plain strings. */
+function nameOf(clusterName: string, commonName: string): x509.Name {
+  return new x509.Name([{ O: [{ utf8String: clusterName }] }, { CN: [{ utf8String: commonName }] }]);
+}
+
+function toPem(certificate: x509.X509Certificate, { privateKey }: CryptoKeyPair): KeyPair {
+  const key = KeyObject.from(privateKey).export({ type: 'pkcs8', format: 'pem' });
+  return { cert: `${certificate.toString('pem').trimEnd()}\n`, key: key.toString() };
+}
+
+export async function createAuthority(clusterName: string, wallMs: number): Promise<KeyPair> {
+  const keys = await newKeys();
+  const certificate = await x509.X509CertificateGenerator.createSelfSigned({
+    serialNumber: newSerial(),
+    // During a rotation, two CAs of one cluster are in the same file.
+    name: nameOf(clusterName, `Confman CA ${randomBytes(4).toString('hex')}`),
+    notBefore: new Date(wallMs - BACKDATE_MS),
+    notAfter: new Date(wallMs + AUTHORITY_LIFE_MS),
+    signingAlgorithm: ALGORITHM,
+    keys,
+    extensions: [
+      new x509.BasicConstraintsExtension(true, 0, true),
+      new x509.KeyUsagesExtension(x509.KeyUsageFlags.keyCertSign | x509.KeyUsageFlags.cRLSign, true),
+      await x509.SubjectKeyIdentifierExtension.create(keys.publicKey),
+    ],
+  });
+  return toPem(certificate, keys);
+}
+
+/** @throws CommandError if the CA cannot issue a certificate that is valid now */
+async function openAuthority(authority: KeyPair, wallMs: number): Promise<{ issuer: x509.X509Certificate; signingKey: CryptoKey }> {
+  let issuer: x509.X509Certificate;
+  let signingKey: CryptoKey;
+  try {
+    const [certificate, key] = [new X509Certificate(authority.cert), createPrivateKey(authority.key)];
+    if (!certificate.ca || !certificate.checkPrivateKey(key)) throw new Error('they do not belong together');
+    issuer = new x509.X509Certificate(new Uint8Array(certificate.raw));
+    const pkcs8 = new Uint8Array(key.export({ type: 'pkcs8', format: 'der' }));
+    signingKey = await crypto.subtle.importKey('pkcs8', pkcs8, ALGORITHM, false, ['sign']);
+  } catch (cause) {
+    throw new CommandError('ca.pem and ca.key are not the pair that init-cluster wrote: put both back', undefined, { cause });
+  }
+  if (wallMs < issuer.notBefore.getTime())
+    throw new CommandError(`the CA is valid only from ${issuer.notBefore.toISOString()}: check the clock of this machine`);
+  if (wallMs >= issuer.notAfter.getTime())
+    throw new CommandError(`the CA expired on ${issuer.notAfter.toISOString()}: see docs/operating/tls.md to rotate it`);
+  return { issuer, signingKey };
+}
+
+/**
+ * Issues a certificate with a new key, for both ports of a node. It ends with the CA at the latest.
+ *
+ * @throws CommandError if the CA cannot be used
+ */
+export async function issueCertificate(
+  authority: KeyPair,
+  clusterName: string,
+  { id, host }: Pick<NodeAddress, 'id' | 'host'>,
+  wallMs: number,
+): Promise<KeyPair> {
+  const { issuer, signingKey } = await openAuthority(authority, wallMs);
+  const keys = await newKeys();
+  const certificate = await x509.X509CertificateGenerator.create({
+    serialNumber: newSerial(),
+    subject: nameOf(clusterName, id),
+    issuer: issuer.subjectName,
+    notBefore: new Date(wallMs - BACKDATE_MS),
+    notAfter: new Date(Math.min(wallMs + NODE_LIFE_MS, issuer.notAfter.getTime())),
+    signingAlgorithm: ALGORITHM,
+    publicKey: keys.publicKey,
+    signingKey,
+    extensions: [
+      new x509.SubjectAlternativeNameExtension([{ type: isIP(host) === 0 ? 'dns' : 'ip', value: host }]),
+      new x509.BasicConstraintsExtension(false, undefined, true),
+      new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
+      new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.serverAuth, x509.ExtendedKeyUsage.clientAuth]),
+      await x509.SubjectKeyIdentifierExtension.create(keys.publicKey),
+      await x509.AuthorityKeyIdentifierExtension.create(issuer.publicKey),
+    ],
+  });
+  return toPem(certificate, keys);
+}
