@@ -19,7 +19,7 @@ export async function confman(args: readonly string[], env: Readonly<Record<stri
   const child = spawn(process.execPath, [cli, ...args], {
     cwd: ROOT,
     // On a busy machine, the login of `log create` can take longer than the default.
-    env: environmentWith({ PGCONNECT_TIMEOUT: '120', ...env }),
+    env: environmentWith({ PGCONNECT_TIMEOUT: '120', CONFMAN_CONTEXT: 'none', ...env }),
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   let [out, err] = ['', ''];

@@ -19,12 +19,13 @@ export async function confirm(run: Run, question: string): Promise<boolean> {
   return answer !== null && /^y(?:es)?$/i.test(answer.trim());
 }
 
-async function clusterText({ client, endpoints, read }: Connection): Promise<string> {
+async function clusterText({ client, endpoints, read, target }: Connection): Promise<string> {
+  const context = target.context === null ? '' : `, context ${target.context}`;
   try {
     const { data, meta } = await client.cluster.status({ signal: read.signal, session: false, timeoutMs: NAME_MS });
-    return printable(`On the cluster ${data.cluster.name} (${data.cluster.id}) at ${meta.endpoint ?? endpoints.join(', ')}`);
+    return printable(`On the cluster ${data.cluster.name} (${data.cluster.id}) at ${meta.endpoint ?? endpoints.join(', ')}${context}`);
   } catch (error) {
     if (!isConfmanError(error) || error.code === 'aborted') throw error;
-    return `On the cluster at ${endpoints.join(', ')}`;
+    return `On the cluster at ${endpoints.join(', ')}${context}`;
   }
 }

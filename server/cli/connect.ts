@@ -1,23 +1,21 @@
 /** Creates the client of a command from the settings, the defaults of a local cluster, and the versions that earlier commands have seen. */
 import { hash } from 'node:crypto';
-import { join } from 'node:path';
 import { type Capabilities, capabilitiesOf } from '../../lib/changes/capabilities.ts';
 import { type ConfmanClient, createClient } from '../../lib/client/create-client.ts';
 import { orderEndpoints } from '../../lib/client/endpoint-order.ts';
-import { parseObject } from '../../lib/client/errors.ts';
-import { readFileIfAny } from '../../lib/client/node/atomic-file.ts';
+import { ConfmanError } from '../../lib/client/errors.ts';
 import { followAuthorities } from '../../lib/client/node/certificate-authorities.ts';
 import { tokenReader } from '../../lib/client/node/token-file.ts';
 import { httpFetch } from '../../lib/client/node/http-fetch.ts';
 import { type OutputFormat, clientTable } from '../libraries/config/client-table.ts';
-import { readGeneratedSecret } from '../libraries/config/generated-secret.ts';
 import { allSettingNames } from '../libraries/config/setting-names.ts';
-import { type ResolvedSettings, resolveSettings } from '../libraries/config/sources.ts';
-import { isLoopback } from '../libraries/config/units.ts';
+import { resolveSettings } from '../libraries/config/sources.ts';
+import { type ClientSettings, type Target, chooseTarget } from './choose-target.ts';
 import { forwardingReads } from './forward-reads.ts';
 import { type Table, print } from './print.ts';
 import { recallingVersions } from './recall-versions.ts';
-import { CookieJar, savedLogin } from './saved-logins.ts';
+import { CookieJar } from './saved-logins.ts';
+import { surroundingsOf } from './surroundings.ts';
 import { historyOfToken, StateFile, stateFilePath } from './state-file.ts';
 import type { Fetch, FetchAnswer, FetchInit } from '../../lib/client/transport/fetch.ts';
 import type { ClientOptions, Notice, ReadOptions, WriteOptions } from '../../lib/client/types.ts';
@@ -43,6 +41,7 @@ export interface Connection {
   /** Returns a client with the same credentials and session for another address. */
   readonly clientAt: (endpoint: string) => ConfmanClient;
   readonly endpoints: readonly string[];
+  readonly target: Target;
   /** What identifies the credential: the API key, the token's file, or the saved session. */
   readonly key: string | null;
   /** Sets the listener that is called when another key of `--key-file` has come into use. */
@@ -65,9 +64,7 @@ export interface Connection {
   close(): Promise<void>;
 }
 
-const localEndpoint = 'http://127.0.0.1:6100';
-
-export async function resolveClientSettings(flags: Flags, io: Io): Promise<ResolvedSettings<typeof clientTable>> {
+export async function resolveClientSettings(flags: Flags, io: Io): Promise<ClientSettings> {
   const hasConfigFile = flags['config'] !== undefined || (io.env['CONFMAN_CONFIG'] ?? '') !== '';
   const parseYaml = hasConfigFile ? (await import('../libraries/config/settings-yaml.ts')).parseSettingsYaml : (): unknown => ({});
   return resolveSettings(clientTable, { flags, env: io.env, parseYaml, otherNames: allSettingNames });
@@ -80,19 +77,20 @@ export interface Subscriber {
 
 const WRITING_KINDS: ReadonlySet<CommandKind> = new Set(['write', 'update', 'membership']);
 
-type Caller = Pick<Run, 'flags' | 'io' | 'kind'> & Partial<Pick<Run, 'options'>>;
+/** `target` replaces the one that the settings choose. */
+export type Caller = Pick<Run, 'flags' | 'io' | 'kind'> & Partial<Pick<Run, 'options'>> & { readonly target?: Target };
 
 export async function connect(run: Caller, subscriber: Subscriber | null = null): Promise<Connection> {
   const { flags, io, kind } = run;
-  const { values, files, origins } = await resolveClientSettings(flags, io);
-  const listed = values.endpoint.length > 0 ? values.endpoint : localEndpoints(io.cwd);
-  // The client gets them in order, so that a prompt can name the one that it uses.
-  const endpoints = orderEndpoints(listed, values['endpoint-order'], Math.random);
-  const tokenFile = values['token-file'];
-  const jar = new CookieJar(values.key === null && tokenFile === null ? savedLogin(io.env, endpoints) : null);
-  // A session that has ended does not give way to the local admin key: the user would not notice who they act as.
-  const key = values.key ?? (tokenFile === null ? (jar.cookie === null ? localKey(endpoints, io.cwd) : null) : tokenReader(tokenFile));
-  if (values.key !== null && flags['token-file'] !== undefined)
+  const settings = await resolveClientSettings(flags, io);
+  const { values, origins } = settings;
+  const target = run.target ?? chooseTarget(settings, surroundingsOf(io));
+  const { credential, keyFile, ca } = target;
+  // The client gets them in order, so that all its parts prefer the same one.
+  const endpoints = orderEndpoints(target.endpoints, values['endpoint-order'], Math.random);
+  const jar = new CookieJar(credential?.kind === 'session' ? credential.value : null);
+  const key = credential?.kind === 'token-file' ? tokenReader(credential.value) : credential?.kind === 'key' ? credential.value : undefined;
+  if (credential?.kind === 'key' && flags['token-file'] !== undefined)
     await io.stderr.write('confman: --token-file has no effect, because an API key is set (--key, CONFMAN_KEY or a settings file)\n');
   const state = new StateFile(stateFilePath(io.env), () => subscriber !== null || io.interrupted.aborted);
   const session = state.load(endpoints);
@@ -102,15 +100,17 @@ export async function connect(run: Caller, subscriber: Subscriber | null = null)
   let isOtherCluster = false;
   const reported = new Set<string>();
   let onKeyChange: ((key: string) => void) | null = null;
-  const { fetch: directFetch, close } = httpFetch({ ca: values.ca === null ? undefined : followAuthorities(values.ca) });
+  const { fetch: directFetch, close } = httpFetch({ ca: ca === null ? undefined : followAuthorities(ca) });
   const fetch =
-    files.key === undefined ? directFetch : followingKeyFile(directFetch, files.key, values.key ?? '', (next) => onKeyChange?.(next));
+    keyFile === undefined
+      ? onlyTo(directFetch, target)
+      : followingKeyFile(directFetch, keyFile, values.key ?? '', (next) => onKeyChange?.(next));
   const send = recordingHistories(jar.wrap(WRITING_KINDS.has(kind) ? forwardingReads(fetch) : fetch), endpoints, histories);
   const options: ClientOptions = {
     source: 'cli',
     headers: subscriber === null ? {} : { 'x-confman-client': subscriber.name },
     endpoints,
-    key: key ?? undefined,
+    key,
     fetch: recallingVersions(send, session, state.loadByHistory()),
     session,
     onNotice: (notice) => {
@@ -133,9 +133,13 @@ export async function connect(run: Caller, subscriber: Subscriber | null = null)
   return {
     client,
     capabilities: async () => (capabilities ??= capabilitiesOf(client, capabilityOptions)),
-    clientAt: (endpoint) => createClient({ ...options, endpoints: [endpoint] }),
+    clientAt: (endpoint) => {
+      requireOwnEndpoint(target, new URL(endpoint).origin);
+      return createClient({ ...options, endpoints: [endpoint] });
+    },
     endpoints,
-    key: typeof key === 'function' ? tokenFile : (key ?? jar.cookie),
+    target,
+    key: credential?.value ?? null,
     onKeyChange: (listener) => {
       onKeyChange = listener;
     },
@@ -210,19 +214,21 @@ async function report(notice: Notice, io: Io, kind: CommandKind): Promise<void> 
   else if (io.stderr.isTerminal) await io.stderr.write(`confman: still trying (${notice.code})\n`);
 }
 
-/** Returns the endpoints of the cluster that `confman up` has started in the current directory. */
-function localEndpoints(cwd: string): readonly string[] {
-  const { nodes } = parseObject(readFileIfAny(join(cwd, '.confman', 'cluster.json')) ?? '') ?? {};
-  const urls = Array.isArray(nodes)
-    ? nodes.flatMap((node: { readonly url?: unknown } | null) => (typeof node?.url === 'string' ? [node.url] : []))
-    : [];
-  return urls.length > 0 ? urls : [localEndpoint];
+/** Wraps `fetch` so that the credential of a context follows no redirect to another address. */
+function onlyTo(fetch: Fetch, target: Target): Fetch {
+  return async (url, init) => {
+    requireOwnEndpoint(target, new URL(url).origin);
+    return fetch(url, init);
+  };
 }
 
-/** Returns the development key of the local cluster, which is only ever sent to this machine. */
-function localKey(endpoints: readonly string[], cwd: string): string | null {
-  const isLocal = endpoints.every((endpoint) => isLoopback(new URL(endpoint).hostname.replaceAll(/[[\]]/g, '')));
-  return isLocal ? readGeneratedSecret(join(cwd, '.confman', 'admin-key')) : null;
+function requireOwnEndpoint({ context, ownEndpoints }: Target, endpoint: string): void {
+  if (ownEndpoints === null || ownEndpoints.includes(endpoint)) return;
+  const command = `confman login ${[...ownEndpoints, endpoint].join(',')} --context ${context}`;
+  throw new ConfmanError(
+    'invalid-options',
+    `the credential of the context ${context} is not sent to ${endpoint}; to add it, run ${command}`,
+  );
 }
 
 /**

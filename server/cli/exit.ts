@@ -114,6 +114,7 @@ export function explain(error: unknown): string {
   if (error.code === 'unauthenticated')
     lines.push(
       '  give an API key with --key, CONFMAN_KEY or CONFMAN_KEY_FILE, or a valid token with --token-file; local users run confman login USERNAME',
+      '  to sign in to a context again, run confman login [USERNAME] --context NAME',
     );
   return lines.join('\n');
 }

@@ -1,8 +1,7 @@
 /** Runs one step of a command with a client, and afterwards saves the versions that it has seen, even if it failed. */
-import { type Connection, connect } from './connect.ts';
-import type { Run } from './declaration.ts';
+import { type Caller, type Connection, connect } from './connect.ts';
 
-export async function withClient<T>(run: Run, work: (connection: Connection) => Promise<T>): Promise<T> {
+export async function withClient<T>(run: Caller, work: (connection: Connection) => Promise<T>): Promise<T> {
   const connection = await connect(run);
   try {
     return await work(connection);

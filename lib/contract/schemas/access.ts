@@ -100,6 +100,7 @@ export const Session = z
     role: Role.meta({ description: 'The highest of the grants' }),
     scope: z.array(z.string()).nullable().meta({ description: 'Of all grants together; null: everywhere' }),
     issuer: z.string().optional().meta({ description: 'Where a user signed in, in sessions that began with SSO or a password' }),
+    groups: z.array(z.string()).optional().meta({ description: 'Of a user, for access rules. Only in `GET /session`. Absent up to 0.7.0' }),
     via: z.enum(['bearer', 'cookie']),
     expiresAt: Time.nullable().meta({ description: 'When the session cookie or the key expires; null: never' }),
     node: z.string(),

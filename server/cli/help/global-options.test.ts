@@ -18,6 +18,7 @@ const INVOCATIONS: Readonly<Record<string, string>> = {
   agent: 'agent -n shop/prod --listen 127.0.0.1:0 --no-state',
   'verify-backup': 'verify-backup saved',
   'members replace': 'members replace n1 --peer n1:1',
+  'context use': 'context use none',
   'log create': 'log create --log invalid',
 };
 
@@ -40,6 +41,7 @@ const OPTIONS: Readonly<Record<string, readonly [value: string, effect: Effect]>
   output: ['json', (requests, { stdout, stderr }) => /^[[{]/m.test(stdout || stderr) || requests[0]?.path.includes('/watch') === true],
   version: ['', () => false],
   config: ['absent.yaml', (_, { stderr }) => stderr.includes('absent.yaml')],
+  context: ['No', (_, { stderr }) => stderr.includes('the name of a context')],
   endpoint: ['nowhere', (_, { stderr }) => stderr.includes('endpoint')],
   'endpoint-order': ['nowhere', (_, { stderr }) => stderr.includes('expected one of listed, random')],
   ca: ['absent.pem', (_, { stderr }) => stderr.includes('absent.pem')],

@@ -10,6 +10,7 @@ interface Usage {
 
 const CONNECTION_OPTIONS = ['endpoint-order', 'key', 'key-file', 'token-file', 'ca'];
 const REQUEST_OPTIONS = [...CONNECTION_OPTIONS, 'timeout', 'node', 'max-wait', 'on-timeout', 'min-version', 'consistency'];
+const CLUSTER_OPTIONS = [...REQUEST_OPTIONS, 'endpoint', 'context'];
 
 /** How each kind of command treats the global options. It obeys all that are not listed. */
 const USAGES = {
@@ -22,9 +23,10 @@ const USAGES = {
   watch: { ignores: ['timeout', 'on-timeout'], reason: 'it streams until it is interrupted' },
   download: { ignores: ['timeout'], reason: 'it streams for as long as that takes' },
   token: { ignores: [...REQUEST_OPTIONS, 'output'], reason: 'it only uses the local token file' },
-  server: { ignores: [...REQUEST_OPTIONS, 'output', 'endpoint'], reason: 'it is not a client of a cluster' },
-  file: { ignores: [...REQUEST_OPTIONS, 'endpoint'], reason: 'it only reads a file' },
-  local: { ignores: [...REQUEST_OPTIONS, 'output', 'endpoint', 'config'], reason: 'it is not a client of a cluster' },
+  server: { ignores: [...CLUSTER_OPTIONS, 'output'], reason: 'it is not a client of a cluster' },
+  file: { ignores: CLUSTER_OPTIONS, reason: 'it only reads a file' },
+  contexts: { ignores: CLUSTER_OPTIONS, reason: 'it only uses the saved contexts' },
+  local: { ignores: [...CLUSTER_OPTIONS, 'output', 'config'], reason: 'it is not a client of a cluster' },
   /** Commands with their own parser, which refuses what it does not know. */
   settings: { ignores: [], reason: '' },
 } as const satisfies Readonly<Record<string, Usage>>;

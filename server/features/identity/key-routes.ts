@@ -5,7 +5,7 @@ import type { Principal } from '../../auth/principal.ts';
 import { cookieValue, sessionCookieName, setCookie } from '../../auth/session-cookie.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { createKey, listKeys, revokeKey } from './api-keys.ts';
-import { type SignedIn, clusterIdOf, signIn, whoAmI } from './session.ts';
+import { type SignedIn, clusterIdOf, groupsOf, signIn, whoAmI } from './session.ts';
 import { recoverKey } from './recover-key.ts';
 import { signOutPerson } from './sign-out.ts';
 import { plainResponse, readResponse, writeResponse } from '../../http/response.ts';
@@ -119,7 +119,7 @@ export const keyRoutes = [
     summary: 'Get the current identity',
     description: 'Returns the caller, their permissions and the responding node.',
     responses: { 200: { description: 'The caller', schema: access.Session } },
-    handle: ({ api, call }) => plainResponse(whoAmI(api.services, call.principal)),
+    handle: ({ api, call }) => plainResponse({ ...whoAmI(api.services, call.principal), groups: groupsOf(api.services, call.principal) }),
   }),
   identityRoute<Record<string, never>, access.SignInRequest>({
     id: 'signIn',

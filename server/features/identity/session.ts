@@ -37,6 +37,14 @@ export function issuerOf({ engine }: Services, { by, keyId, issuer }: Principal)
   return issuer ?? engine.read(CLUSTER_GROUP, { type: 'person', id: keyId }).data?.issuer;
 }
 
+/** The claim `groups` of a user; undefined for other callers. */
+export function groupsOf({ engine }: Services, { by, keyId }: Principal): string[] | undefined {
+  const person = by === undefined ? null : engine.read(CLUSTER_GROUP, { type: 'person', id: keyId }).data;
+  if (person === null) return undefined;
+  const { groups } = JSON.parse(person.claims) as { readonly groups?: unknown };
+  return Array.isArray(groups) ? groups.filter((group) => typeof group === 'string') : [];
+}
+
 export function whoAmI(services: Services, principal: Principal): Session {
   const { keyId: id, name, grants } = principal;
   // Once `default` has a level, every node knows it, and writes wait for the other groups to follow.

@@ -1,6 +1,7 @@
 /** Settings of the commands that connect to a cluster. */
 import { CONSISTENCY_MODES } from '../../../lib/contract/model.ts';
 import { parseToken, TokenError } from '../../../lib/contract/token.ts';
+import { parseContextName } from './context-name.ts';
 import { list, nonEmpty, oneOf, optional, value, parseNodeId } from './setting.ts';
 import { formatDuration, NotationError, parseBaseUrl, parseDurationMs, plainVersion } from './units.ts';
 
@@ -27,11 +28,16 @@ function parseVersion(text: string): string {
 }
 
 export const clientTable = {
+  context: optional({
+    placeholder: 'NAME',
+    parse: parseContextName,
+    doc: 'Endpoints, CA and credential that login has saved under this name, or none.',
+  }),
   endpoint: list({
     placeholder: 'URL',
     element: parseBaseUrl,
     fallback: [],
-    doc: 'URL of a node; give several for failover. Default: the cluster of ./.confman, else http://127.0.0.1:6100.',
+    doc: 'URL of a node; give several for failover. Default: the cluster of ./.confman, else the current context, else http://127.0.0.1:6100.',
   }),
   'endpoint-order': value({
     placeholder: 'ORDER',

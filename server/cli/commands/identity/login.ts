@@ -1,67 +1,61 @@
 /** Signs a local user in and out, and changes their password. */
-import type { Session } from '../../../../lib/contract/schemas/access.ts';
 import { must } from '../../../../lib/kernel/assert.ts';
 import { type Connection, resolveClientSettings } from '../../connect.ts';
-import { CommandError, UsageError } from '../../exit.ts';
+import { NO_CONTEXT } from '../../../libraries/config/context-name.ts';
+import { describeOrigin } from '../../../libraries/config/sources.ts';
+import { overrideOf } from '../../choose-target.ts';
+import { findContext, hasCurrentContext, readContext, saveContext } from '../../saved-contexts.ts';
+import { surroundingsOf } from '../../surroundings.ts';
+import { UsageError } from '../../exit.ts';
 import type { Io } from '../../io.ts';
 import type { Run } from '../../declaration.ts';
-import { deleteLogin, saveLogin, savedLogin } from '../../saved-logins.ts';
-import { grantsText } from './access.ts';
+import { deleteLogin, saveLogin } from '../../saved-logins.ts';
+import { loginToContext, signedInText } from './login-to-context.ts';
+import { CURRENT_PROMPT, type LoginArguments, NEW_PROMPT, readArguments, readSecrets } from './login-input.ts';
 import { withClient } from '../../with-client.ts';
-
-const [CURRENT_PROMPT, NEW_PROMPT] = ['Password', 'New password'];
-
-/** Asks for passwords on a terminal, for a new one twice. Otherwise reads one per line of standard input. */
-async function readPasswords({ stdin, stderr }: Io, prompts: readonly string[]): Promise<readonly string[]> {
-  if (!stdin.isTerminal) {
-    const lines = Buffer.from(await stdin.readAll())
-      .toString()
-      .split(/\r?\n/);
-    if (prompts.every((_, at) => (lines[at] ?? '') !== '')) return lines;
-    throw new UsageError(`without a terminal, standard input needs a line with the ${prompts.join(', then one with the ').toLowerCase()}`);
-  }
-  const promptFor = async (prompt: string): Promise<string> => {
-    const line = (await stdin.readLine({ prompt: async () => stderr.write(`${prompt}: `) })) ?? '';
-    await stderr.write('\n');
-    if (line === '') throw new CommandError('no password was entered');
-    return line;
-  };
-  const passwords: string[] = [];
-  for (const prompt of prompts) passwords.push(await promptFor(prompt));
-  if (prompts.includes(NEW_PROMPT) && (await promptFor('Repeat it')) !== passwords.at(-1))
-    throw new CommandError('the passwords do not match');
-  return passwords;
-}
-
-function readLink(text: string): { readonly username: string; readonly invitation: string; readonly endpoint: string } {
-  const url = URL.canParse(text) ? new URL(text) : null;
-  const fragment = new URLSearchParams(url?.hash.slice(1));
-  const [username, invitation] = [fragment.get('user'), fragment.get('token')];
-  if (url === null || username === null || invitation === null)
-    throw new UsageError('this invitation link is incomplete: copy all of it, in quotes because it contains "&"');
-  return { username, invitation, endpoint: url.origin };
-}
 
 function saveSession({ env }: Io, { endpoints, jar }: Connection): void {
   deleteLogin(env, endpoints);
   saveLogin(env, endpoints, must(jar.cookie, 'a sign-in sets a cookie'));
 }
 
-const describe = ({ actor, grants, expiresAt }: Session): string =>
-  `signed in as ${actor.name} until ${expiresAt}: ${grantsText(grants)}\n`;
+const withoutContext = (run: Run): Run => ({ ...run, flags: { ...run.flags, context: NO_CONTEXT } });
 
-export async function login(run: Run, [user = '']: readonly string[]): Promise<undefined> {
+/** Whether other commands with these settings would use a context that the command line does not name. */
+async function impliesContext({ flags, io }: Run): Promise<boolean> {
+  const settings = await resolveClientSettings(flags, io);
+  if (settings.values.context !== null) return settings.values.context !== NO_CONTEXT && flags['endpoint'] === undefined;
+  return hasCurrentContext(io.env) && overrideOf(settings, surroundingsOf(io)) === null;
+}
+
+/** Only the command line makes `login` and `logout` change a context, so that no script signs its user in or out by accident. */
+export async function login(run: Run, args: readonly string[]): Promise<undefined> {
+  const given = readArguments(args);
+  const { url, username } = given;
+  if (url !== null || (run.flags['context'] ?? NO_CONTEXT) !== NO_CONTEXT) return loginToContext(run, given);
+  if (username === null) throw new UsageError('give a username, an invitation link, or the URL of a cluster');
+  if (await impliesContext(run)) {
+    const { values, origins } = await resolveClientSettings(run.flags, run.io);
+    if (values.context !== null)
+      throw new UsageError(
+        `the ${describeOrigin(origins.context)} selects a context, so commands would not use this session: add --context ${values.context}, or unset it`,
+      );
+    await run.io.stderr.write('confman: this login is not for the current context; to sign in there, add --context NAME\n');
+  }
+  return loginWithoutContext(withoutContext(run), username, given);
+}
+
+async function loginWithoutContext(run: Run, username: string, { link }: LoginArguments): Promise<undefined> {
   const { io } = run;
-  const link = user.includes('/') ? readLink(user) : null;
   const { values } = await resolveClientSettings(run.flags, io);
   const configuredEndpoints = await withClient(run, ({ endpoints }) => Promise.resolve(endpoints));
-  const [password = ''] = await readPasswords(io, [link === null ? CURRENT_PROMPT : NEW_PROMPT]);
+  const [password = ''] = await readSecrets(io, [link === null ? CURRENT_PROMPT : NEW_PROMPT]);
   const endpoint = link === null || values.endpoint.length > 0 || configuredEndpoints.includes(link.endpoint) ? null : link.endpoint;
   await withClient(endpoint === null ? run : { ...run, flags: { ...run.flags, endpoint } }, async (connection) => {
     const { client, write, print } = connection;
-    const { data } = await client.users.signIn({ username: link?.username ?? user, password, invitation: link?.invitation }, write);
+    const { data } = await client.users.signIn({ username, password, invitation: link?.invitation }, write);
     saveSession(io, connection);
-    await print(data, () => describe(data));
+    await print(data, () => signedInText(data));
   });
   if (endpoint !== null) await io.stderr.write(`confman: to use this session, set CONFMAN_ENDPOINT=${endpoint}\n`);
   if (values.key !== null || values['token-file'] !== null)
@@ -69,18 +63,36 @@ export async function login(run: Run, [user = '']: readonly string[]): Promise<u
 }
 
 export async function logout(run: Run): Promise<undefined> {
-  const { endpoints } = await run.connect();
-  const text = deleteLogin(run.io.env, endpoints) ? 'deleted the saved session for' : 'no session was saved for';
-  await run.io.stdout.write(`${text} ${endpoints.join(', ')}\n`);
+  const { env, stdout, stderr } = run.io;
+  const keepsContext = await impliesContext(run);
+  const name = run.flags['context'] ?? NO_CONTEXT;
+  if (name !== NO_CONTEXT) {
+    const context = readContext(env, name);
+    saveContext(env, name, { ...context, credential: null });
+    const text = context.credential === null ? 'had no credential' : 'has no credential any more';
+    await stdout.write(`the context ${name} ${text}; it keeps its endpoints for the next login\n`);
+    return;
+  }
+  const { endpoints } = await withoutContext(run).connect();
+  const text = deleteLogin(env, endpoints) ? 'deleted the saved session for' : 'no session was saved for';
+  await stdout.write(`${text} ${endpoints.join(', ')}\n`);
+  if (keepsContext) await stderr.write('confman: you are not signed out of the context in use: for that, add --context NAME\n');
 }
 
 export async function changePassword(run: Run): Promise<undefined> {
   const { io } = run;
   const connection = await run.connect();
-  const { client, write, print, endpoints } = connection;
-  const [password = '', newPassword = ''] = await readPasswords(io, [CURRENT_PROMPT, NEW_PROMPT]);
-  const usesLogin = connection.jar.cookie !== null && connection.jar.cookie === savedLogin(io.env, endpoints);
+  const { client, write, print, target, jar } = connection;
+  const [password = '', newPassword = ''] = await readSecrets(io, [CURRENT_PROMPT, NEW_PROMPT]);
   const { data } = await client.users.changePassword({ password, newPassword }, write);
-  if (usesLogin) saveSession(io, connection);
+  if (target.credential?.kind === 'session') {
+    if (target.context === null) saveSession(io, connection);
+    else {
+      const context = findContext(io.env, target.context);
+      // Another command may have replaced the context meanwhile.
+      if (context?.credential?.value === target.credential.value)
+        saveContext(io.env, target.context, { ...context, credential: { kind: 'session', value: must(jar.cookie, 'it had a cookie') } });
+    }
+  }
   await print(data, () => `${data.actor.name}: password changed; other sessions have ended, personal access tokens stay valid\n`);
 }

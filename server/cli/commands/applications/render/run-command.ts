@@ -6,6 +6,7 @@ import { explain } from '../../../exit.ts';
 import { durationOption } from '../subscription/open-settings.ts';
 import { ProcessTree } from '../run/process-tree.ts';
 import { spawnError } from '../run/spawn-error.ts';
+import { contextForChild } from '../../../surroundings.ts';
 import type { Run } from '../../../declaration.ts';
 import type { Failure, FailureSource } from '../../../../../lib/contract/instances.ts';
 import type { Action, ActionContext, ActionFailure } from '../probes/network.ts';
@@ -27,7 +28,7 @@ interface CommandOptions extends ActionContext {
 /** Returns the environment for programs and commands, which has the API key only with `--hand-on-key`. */
 export function childEnvironment(run: Run): Run['io']['env'] {
   const { CONFMAN_KEY: _key, ...others } = run.io.env;
-  return flagOption(run, 'handOnKey') ? run.io.env : others;
+  return { ...(flagOption(run, 'handOnKey') ? run.io.env : others), ...contextForChild(run) };
 }
 
 export function commandTimeoutMs(run: Run): number {

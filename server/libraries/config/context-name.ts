@@ -1,0 +1,14 @@
+/** The names under which `confman login` saves contexts. */
+import { NotationError } from './units.ts';
+
+/** In place of a name, it selects no context. */
+export const NO_CONTEXT = 'none';
+
+/** A name is also that of a file, on file systems that ignore case. */
+export const CONTEXT_NAME = /^[a-z0-9][a-z0-9._-]{0,99}$/;
+
+export function parseContextName(text: string): string {
+  if (!CONTEXT_NAME.test(text))
+    throw new NotationError('the name of a context has up to 100 lowercase letters, digits and ._-, and begins with a letter or digit');
+  return text;
+}
