@@ -1,6 +1,6 @@
 import { readFileSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
-import { ScriptedServer } from '../../../../lib/client/testing/scripted-server.ts';
+import { ScriptedServer, problem } from '../../../../lib/client/testing/scripted-server.ts';
 import { CliFixture } from '../../testing/cli-fixture.ts';
 import type { CliResult, TestProcess } from '../../testing/test-io.ts';
 import { apiKey, TestNode } from '../../testing/test-node.ts';
@@ -43,6 +43,7 @@ test('signs in to two clusters, switches between them, and removes them', async 
   expect(await bare('context use prdo')).toMatchObject({ code: 2, stderr: expect.stringContaining('only prod, staging') as string });
   expect((await bare(`login ${other.url} --context prod`, { stdin: apiKey })).stderr).toContain('is for the cluster aaaaaaaa');
   expect((await bare('context use staging', { env: { CONFMAN_KEY: 'k' } })).stderr).toContain('variable CONFMAN_KEY takes precedence');
+  expect((await cli.confman('whoami')).stdout).toContain('none, because the variable CONFMAN_ENDPOINT takes precedence');
   await bare('context use none');
   expect(await json('context')).toMatchObject([{ current: false }, { current: false }]);
   await bare('context use prod');
@@ -52,7 +53,10 @@ test('signs in to two clusters, switches between them, and removes them', async 
 
 test('a user accepts an invitation, changes her password, signs out and signs in again', async () => {
   const link = new URL((await cli.confman('users add ana --role editor --namespace shop --group leads')).stdout.trim());
-  expect(await bare(`login ${cli.api.url}${link.pathname}${link.hash} --context prod`, { stdin: PASSWORD })).toMatchObject({ code: 0, stderr: '' });
+  expect(await bare(`login ${cli.api.url}${link.pathname}${link.hash} --context prod`, { stdin: PASSWORD })).toMatchObject({
+    code: 0,
+    stderr: '',
+  });
   expect(await json('whoami')).toMatchObject({
     actor: { name: 'ana', kind: 'person' },
     groups: ['leads'],
@@ -86,6 +90,8 @@ test('copies a key, saves the absolute path of a CA, and takes its name from the
   rmSync(cli.path('key'));
   expect(await json('context')).toMatchObject([{ name: `127.0.0.1-${new URL(cli.api.url).port}`, ca: cli.path('ca.pem') }]);
   expect((await bare('whoami')).code).toBe(0);
+  rmSync(cli.path('ca.pem'));
+  expect((await bare('whoami')).stderr).toContain(cli.path('ca.pem'));
 });
 
 test('a refused key saves nothing', async () => {
@@ -107,6 +113,12 @@ test('fails over between its endpoints, and follows no redirect to another addre
   expect((await bare('put shop k 2')).stderr).toContain(`the credential of the context prod is not sent to ${foreign.url}`);
   expect((await bare(`get shop k --context prod --endpoint ${foreign.url}`)).code).toBe(2);
   expect(foreign.requests).toEqual([]);
+});
+
+test('--node does not take the credential to the address that a node advertises', async () => {
+  await loginAs('prod');
+  cli.api.intercept = ({ path }) => (path === '/api/v1/session' ? problem('forbidden') : null);
+  expect((await bare('backup saved --node n1')).stderr).toContain('the credential of the context prod is not sent to');
 });
 
 test('damaged files fail only the commands that need them', async () => {

@@ -40,7 +40,9 @@ export async function login(run: Run, args: readonly string[]): Promise<undefine
       throw new UsageError(
         `the ${describeOrigin(origins.context)} selects a context, so commands would not use this session: add --context ${values.context}, or unset it`,
       );
-    await run.io.stderr.write('confman: this login is not for the current context; to sign in there, add --context NAME\n');
+    await run.io.stderr.write(
+      'confman: this login is not for the current context, and takes precedence over it until logout; to sign in there, add --context NAME\n',
+    );
   }
   return loginWithoutContext(withoutContext(run), username, given);
 }

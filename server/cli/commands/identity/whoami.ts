@@ -1,7 +1,10 @@
 /** Shows who the caller is, on which cluster, and with which roles. */
 import type { Session } from '../../../../lib/contract/schemas/access.ts';
-import type { Connection } from '../../connect.ts';
+import { overrideOf } from '../../choose-target.ts';
+import { type Connection, resolveClientSettings } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
+import { hasCurrentContext } from '../../saved-contexts.ts';
+import { surroundingsOf } from '../../surroundings.ts';
 import { printable } from '../../text-table.ts';
 import { grantsText } from './access.ts';
 
@@ -9,7 +12,7 @@ export async function whoami(run: Run): Promise<undefined> {
   const connection = await run.connect();
   const { target, output, print } = connection;
   const { endpoints, context, chosenBy } = target;
-  const where = { Context: context, Endpoints: endpoints.join(', '), 'Chosen by': chosenBy };
+  const where = { Context: context ?? (await whyNoContext(run)), Endpoints: endpoints.join(', '), 'Chosen by': chosenBy };
   const { session, name } = await ask(connection).catch(async (error: unknown) => {
     // Where a command goes matters most when it fails.
     if ((output ?? 'table') === 'table') await run.io.stderr.write(linesOf(where));
@@ -27,6 +30,11 @@ export async function whoami(run: Run): Promise<undefined> {
       ...where,
     }),
   );
+}
+
+async function whyNoContext({ flags, io }: Run): Promise<string | null> {
+  const override = hasCurrentContext(io.env) ? overrideOf(await resolveClientSettings(flags, io), surroundingsOf(io)) : null;
+  return override === null ? null : `none, because ${override} takes precedence over the current one`;
 }
 
 async function ask({ client, read }: Connection): Promise<{ readonly session: Session; readonly name: string }> {
