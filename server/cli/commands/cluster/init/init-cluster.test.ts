@@ -142,6 +142,13 @@ test('names stay text in settings, certificates and printed commands', async () 
   );
 });
 
+test('the printed login has all endpoints, and a valid name for its context', async () => {
+  const { stdout } = await workspace.run(['init-cluster', 'Prod EU', 'n1=a', 'n2=b']);
+  expect(stdout).toContain(
+    "login --context prod-eu --endpoint https://a:8443,https://b:8443 --ca 'Prod EU/ca.pem' --key-file 'Prod EU/admin-key'",
+  );
+});
+
 test("an added node joins the others, also after the founders' folders were moved away", async () => {
   await init(PROD);
   const { clusterSecret } = settingsOf('prod/nodes/n1');

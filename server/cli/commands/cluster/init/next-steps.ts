@@ -57,13 +57,16 @@ function startSteps(folder: string, nodes: readonly NodeAddress[]): readonly Ste
 
 export function createdText(folder: string, cluster: Cluster, pair: KeyPair): string {
   const { name, nodes } = cluster;
-  const login = `${COMMAND} login --context ${word(name.replaceAll(' ', '-'))} ${connectionFlags(folder, nodes)}`;
+  const login = `${COMMAND} login --context ${word(name.toLowerCase().replaceAll(' ', '-'))} ${connectionFlags(folder, nodes)}`;
   return [
     `Prepared the cluster ${name} in ${pathWord(folder)}: a CA, the secrets, and a folder for each of ${idsOf(nodes)}.`,
     `Keep ${pathWord(folder)} safe, and off the nodes: it has the only copy of the CA's key, which "init-cluster add" and "renew" need.`,
     `The nodes' certificates are ${validityText(cluster, pair)}.`,
     '',
-    stepsText([...startSteps(folder, nodes), ['The cluster forms when all nodes run. Then sign in:', login]]),
+    stepsText([
+      ...startSteps(folder, nodes),
+      ['The cluster forms when all nodes run. Then sign in. Later commands read ca.pem from this path:', login],
+    ]),
     'Encryption at rest and backups are not set up. Continue with docs/operating/checklist.md.',
     '',
   ].join('\n');
