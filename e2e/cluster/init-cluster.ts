@@ -8,7 +8,7 @@ import { confman } from './cli.ts';
 import { RealCluster } from './cluster.ts';
 
 export interface InitializedCluster {
-  /** n1 to n3 run, and n4 is not prepared yet. */
+  /** n1 to n3 run, and are the current context of `run`. n4 is not prepared yet. */
   readonly cluster: RealCluster;
   /** The folder that `init-cluster` wrote. */
   readonly folder: string;
@@ -62,5 +62,6 @@ export async function startInitialized(): Promise<InitializedCluster> {
     await cluster.ready(nodes);
   };
   await start(created);
+  await run(printed(created, 'login')[0] ?? []);
   return { cluster, folder, fourth: argumentOf(3), run, start };
 }
