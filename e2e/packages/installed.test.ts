@@ -38,7 +38,7 @@ afterAll(async () => {
 describe('the installed product', () => {
   test('does what the first screen of the README does', async () => {
     const put = await directory.run(confman(), ['put', 'shop', 'greeting', 'hello'], { cwd: 'project' });
-    expect(put).toMatchObject({ code: 0, err: '' });
+    expect(put).toMatchObject({ code: 0, err: 'confman: created the namespace shop\n' });
     expect(put.out).toContain('shop greeting: created, revision 1');
     const read = await directory.run(confman(), ['get', 'shop', 'greeting', '--endpoint', up.urls[2]!], { cwd: 'project' });
     expect(read).toMatchObject({ code: 0, out: 'hello' });

@@ -1,11 +1,9 @@
 import { Command, type ErrorOptions, type ParseOptions } from 'commander';
+import { guessHint } from './guesses.ts';
 import { withoutValues } from './hidden-values.ts';
 import { placeNamespace } from './namespace-place.ts';
 import { optionHint, pathOf } from './option-hint.ts';
 import { separateProgram } from './run-arguments.ts';
-
-/** What other tools call our commands. The parser only suggests names with similar letters. */
-const SYNONYMS: ReadonlyMap<string, string> = new Map(Object.entries({ set: 'put', delete: 'rm', del: 'rm', remove: 'rm', list: 'ls' }));
 
 /** Reports the first argument of a group as an unknown command, with the parser's suggestions. Its method for that has no types. */
 export function refuseSubcommand(group: Command): never {
@@ -38,18 +36,24 @@ export class CliCommand extends Command {
 
   #hint(message: string): string | null {
     const [, option] = /^error: unknown option '--([a-z-]+)/.exec(message) ?? [];
-    if (option !== undefined) return optionHint(this, option);
     if (message.startsWith("error: unknown option '-n'")) return optionHint(this, 'namespace');
-    const suggestion = this.parent === null ? SYNONYMS.get(/^error: unknown command '(\w+)'/.exec(message)?.[1] ?? '') : undefined;
-    return suggestion === undefined ? null : `Did you mean ${suggestion}?`;
+    return option === undefined ? null : optionHint(this, option);
+  }
+
+  /** Looks up an unknown command, or a known one with the wrong number of arguments. */
+  #guess(message: string): string | null {
+    const path = pathOf(this).split(' ').slice(1);
+    if (message.startsWith('error: unknown command')) return guessHint([...path, ...this.args], path.length + 1);
+    return /^error: (?:missing required argument|too many arguments)/.test(message) ? guessHint(path, path.length) : null;
   }
 
   override error(message: string, options?: ErrorOptions): never {
     if (this.parent !== null && this.#isMistypedSubcommand()) refuseSubcommand(this.parent);
     const hint = this.#hint(message);
-    const takesValue = this.registeredArguments.some((argument) => argument.name() === 'value');
+    const advice = hint === null ? this.#guess(message) : `(${hint})`;
+    const takesValue = this.registeredArguments.some((argument) => ['value', 'key=value'].includes(argument.name()));
     const shown = withoutValues(message, takesValue);
-    const text = hint === null ? shown : `${shown.split('\n')[0]}\n(${hint})`;
+    const text = advice === null ? shown : `${shown.split('\n')[0]}\n${advice}`;
     return super.error(`${text}\n${usageText(this)}`, options);
   }
 }

@@ -31,6 +31,8 @@ export interface DocumentedCommand {
 }
 
 export interface CommandDeclaration extends DocumentedCommand {
+  /** Another name under which it runs. */
+  readonly alias?: string;
   /** Whether it runs when the command line names only its group. */
   readonly isDefault?: boolean;
   /** Decides which global options it obeys. */

@@ -27,7 +27,7 @@ function mayBeOption(argument: string): boolean {
  * because any of it may be the value.
  */
 export function withoutValues(text: string, takesValue: boolean): string {
-  const shown = text.replace(/(unknown option '[^'=]*)=[^]*'(?=\n\(Did you mean |$)/, "$1'");
+  const shown = text.replace(/(unknown (?:option|command) '[^'=]*)=[^]*'(?=\n\(Did you mean |$)/, "$1'");
   if (!takesValue) return shown;
   const hint = 'a value that begins with "-" goes after "--"';
   return shown

@@ -33,13 +33,8 @@ test('ls names the namespaces below a path that is none itself', async () => {
   expect(await outputOf('ls sho')).not.toContain('below');
 });
 
-test.each([
-  ['set a b c', 'put'],
-  ['delete a b', 'rm'],
-  ['list', 'ls'],
-  ['gte a b', 'get'],
-])('%s suggests %s', async (line, command) => {
-  expect(await outputOf(line)).toContain(`(Did you mean ${command}?)`);
+test('a mistyped command gets the one with similar letters', async () => {
+  expect(await outputOf('gte a b')).toContain('(Did you mean get?)');
 });
 
 test.each([

@@ -62,8 +62,12 @@ export function createProgram(io: Io, outcome: Outcome): Command {
   });
   addGlobalOptions(program);
 
-  const addCommand = (parent: Command, { usage, description, kind, isDefault = false, options = [], load }: CommandDeclaration): void => {
+  const addCommand = (
+    parent: Command,
+    { usage, alias, description, kind, isDefault = false, options = [], load }: CommandDeclaration,
+  ): void => {
     const subcommand = parent.command(usage, { isDefault }).description(description);
+    if (alias !== undefined) subcommand.alias(alias);
     for (const option of options) {
       if (option instanceof Option) subcommand.addOption(option);
       else subcommand.option(...option);

@@ -1,6 +1,4 @@
 /** Runs one command, and returns its exit code. */
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { CommanderError } from 'commander';
 import { usageText } from './cli-command.ts';
 import { exitCodeOf, EXIT, explain, NOT_STARTED, UsageError } from './exit.ts';
@@ -8,6 +6,7 @@ import { examplesText } from './help/add-help.ts';
 import { escapeValues } from './hidden-values.ts';
 import { COMMANDS, createProgram, type Outcome } from './program.ts';
 import { isConfmanError } from '../../lib/client/errors.ts';
+import { printVersion } from './version.ts';
 import type { Io } from './io.ts';
 
 /** @param argv arguments without the program and the script */
@@ -15,7 +14,7 @@ export async function runCli(argv: readonly string[], io: Io): Promise<number> {
   const outcome: Outcome = { exitCode: EXIT.ok };
   try {
     if (argv[0] === '--version') {
-      await io.stdout.write(`${versionOf(io)}${buildOf(io)}\n`);
+      await printVersion({ io });
       return EXIT.ok;
     }
     // `node` and `restore-backup` take the settings of a node, which have their own parser.
@@ -40,19 +39,6 @@ export async function runCli(argv: readonly string[], io: Io): Promise<number> {
   } catch (error) {
     return reportFailure(error, argv, io, outcome);
   }
-}
-
-/** Returns the version from the manifest beside the built programs. */
-function versionOf(io: Io): string {
-  const manifest: unknown = JSON.parse(readFileSync(join(io.programs, '..', 'package.json'), 'utf8'));
-  return typeof manifest === 'object' && manifest !== null && 'version' in manifest ? String(manifest.version) : 'unknown';
-}
-
-/** Names the builds of the server and of the console, which tell programs with the same version apart. */
-function buildOf(io: Io): string {
-  const files = { build: join(io.programs, 'build-id'), console: join(io.programs, '..', '.next', 'server', 'build-id') };
-  const ids = Object.entries(files).flatMap(([part, file]) => (existsSync(file) ? [`${part} ${readFileSync(file, 'utf8')}`] : []));
-  return ids.length === 0 ? '' : ` (${ids.join(', ')})`;
 }
 
 function isHelp(argv: readonly string[]): boolean {

@@ -20,7 +20,9 @@ describe('values on the command line', () => {
     '-old-password',
     '\u{10fffd}x',
   ])('takes %j as it is', async (value) => {
-    expect((await confman(['put', 'app', 'k', value, '--type', 'text', '-m', '--- why'])).stderr).toBe('');
+    expect((await confman(['put', 'app', 'k', value, '--type', 'text', '-m', '--- why'])).stderr).toBe(
+      'confman: created the namespace app\n',
+    );
     expect(fixture.api.entry('app', 'k')).toMatchObject({ value, message: '--- why' });
   });
 

@@ -25,6 +25,7 @@ import { COMMENT_CHARS_MAX, commandFor } from '../../../../lib/contract/change-r
 import { dependenciesOf, dependencyLine } from '../../../../lib/contract/text-v06.ts';
 import { joinTruncated } from '../../../../lib/kernel/truncate.ts';
 import { canListLayers } from '../../inherited.ts';
+import { absentOf, reportNewInRequest } from '../../new-namespace.ts';
 import { dryRunPreview } from '../../plan/dry-run.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { type Batches, type Changes, batchesFor, requireOneBatch } from '../../plan/batches.ts';
@@ -95,6 +96,14 @@ async function openRequests(
     };
   });
   for (const [namespace] of changes) await announceRollout(run, connection, namespace);
+  const mayBeNew = changes.filter(
+    ([, operations]) => operations.length > 0 && operations.every((one) => one.op === 'put' && one.ifMatch === undefined),
+  );
+  const absent = await absentOf(
+    run,
+    connection,
+    mayBeNew.map(([namespace]) => namespace),
+  );
   const requests: ProposedRequest[] = [];
   const errors: unknown[] = [];
   const unreached = new Set(changes.flatMap(([namespace, { length }]) => (length === 0 ? [] : namespace)));
@@ -102,7 +111,8 @@ async function openRequests(
     if (request === undefined) return;
     const { receipt, failure, unordered } = request;
     const kept = keptIn.get(namespace)?.find((one) => one.receipt.number === receipt.number);
-    unreached.delete(namespace);
+    const isFirst = unreached.delete(namespace);
+    if (isFirst && failure === undefined && absent.has(namespace)) await reportNewInRequest(run, receipt);
     if (unordered)
       await run.io.stderr.write(`confman: ${nameOf(receipt)}: until all nodes are upgraded, the order of parts is not enforced\n`);
     requests.push(proposedRequest(request, proposal, kept));

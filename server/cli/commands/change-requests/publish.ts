@@ -8,6 +8,7 @@ import { confirmOption, flagOption, textOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
 import { CommandError, EXIT, withHint } from '../../exit.ts';
+import { absentOf, reportNewInRequest } from '../../new-namespace.ts';
 import { awaitsRollout, nameOf, nextAttempt } from '../rollouts/attempt.ts';
 import { closeRefused, isProposing, requireEmergencyRole, unpublishedError } from './propose.ts';
 import { type ProposedRequest, reportOne } from './report.ts';
@@ -41,11 +42,13 @@ export async function publish(run: Run, args: readonly string[]): Promise<void> 
   const name = requestArguments(args);
   const connection = await run.connect();
   const request = await readRequest(connection, name);
+  const absent = await absentOf(run, connection, [request.namespace]);
   const published = await publishByPolicy(run, connection, request).catch((error: unknown) => {
     if (!isConfmanError(error, 'not-approved')) throw error;
     error.message += `. To publish it once it is approved: "${commandFor('requests publish', request)} --when-approved"`;
     throw error;
   });
+  if (absent.size > 0) await reportNewInRequest(run, published.receipt);
   // Scripts take the exit code 0 of a plain publication for "published".
   const isFollowing = textOption(run, 'wait') !== undefined || !(flagOption(run, 'whenApproved') || flagOption(run, 'detach'));
   return reportOne(run, connection, { requests: [published], errors: [] }, isFollowing);

@@ -51,6 +51,7 @@ export const entryCommands: readonly Declaration[] = [
       ifMatchOption,
       ['--create', 'only if there is no such entry'],
       ['--dry-run', 'only validate'],
+      yesOption,
       ...proposeOptions,
     ],
     examples: [
@@ -61,6 +62,15 @@ export const entryCommands: readonly Declaration[] = [
       'put shop/prod db/pool 40 --rollout',
     ],
     load: async () => (await import('./put.ts')).put,
+  },
+  {
+    usage: 'set <namespace> <key=value...>',
+    description: 'store several values in one atomic batch; a value is all that follows the first "="',
+    section: 'Entries',
+    kind: 'update',
+    options: [typeOption, messageOption, ['--dry-run', 'only validate'], yesOption, ...proposeOptions],
+    examples: ['set shop/prod db/pool=30 db/host=db.internal', 'set shop/prod db/pool=40 db/timeout=5 --when-approved'],
+    load: async () => (await import('./set.ts')).set,
   },
   {
     usage: 'rm <namespace> [keys...]',
@@ -80,7 +90,7 @@ export const entryCommands: readonly Declaration[] = [
   },
   {
     usage: 'ls [namespace]',
-    description: 'list namespaces, or the entries of one',
+    description: 'list namespaces, or the entries of one; "shop/" lists the namespaces below shop',
     section: 'Entries',
     kind: 'read',
     options: [
@@ -89,16 +99,16 @@ export const entryCommands: readonly Declaration[] = [
       ['--own', 'without inherited entries'],
       limitOption,
     ],
-    examples: ['ls shop/prod --values'],
+    examples: ['ls shop/prod --values', 'ls shop/'],
     load: async () => (await import('./ls.ts')).ls,
   },
   {
     usage: 'edit <namespace> <key>',
     description: 'change a value in $EDITOR; fails, and keeps your text, if the entry changed meanwhile',
     section: 'Entries',
-    documentedAfter: 'put',
+    documentedAfter: 'set',
     kind: 'update',
-    options: [typeOption, messageOption, ...proposeOptions],
+    options: [typeOption, messageOption, yesOption, ...proposeOptions],
     examples: ['edit shop/prod db/pool'],
     load: async () => (await import('./edit.ts')).edit,
   },
@@ -113,19 +123,21 @@ export const entryCommands: readonly Declaration[] = [
   },
   {
     usage: 'diff <namespace> [key] [from] [to]',
-    description: 'compare two revisions of an entry, by default the last two, or show one change',
+    description:
+      'compare two revisions of an entry, by default the last two, or show one change; with a second namespace in place of the key, the same as diff-env',
     section: 'History and rollback',
-    kind: 'text',
+    kind: 'read',
     options: [
       ['--change <version>', 'instead of a key: all values of this change, by its version or id'],
       ['--file <file>', 'compare with a file instead'],
       revealOption,
     ],
-    examples: ['diff shop/prod db/pool 1 2', 'diff shop --change 4:464'],
+    examples: ['diff shop/prod db/pool 1 2', 'diff shop --change 4:464', 'diff shop/staging shop/prod'],
     load: async () => (await import('./diff.ts')).diff,
   },
   {
     usage: 'revert <namespace> [change]',
+    alias: 'undo',
     description: 'undo one change, by its version or id; by default the newest running or waiting rollout, or else the latest change',
     section: 'History and rollback',
     kind: 'update',

@@ -28,6 +28,7 @@ import type { Run } from '../../declaration.ts';
 import { preview, printable } from '../../text-table.ts';
 import { awaitDryRun, isProposing, propose } from '../change-requests/propose.ts';
 import { readPolicies } from '../../read-policies.ts';
+import { reportCreated } from '../../new-namespace.ts';
 import { RESTRICTED } from '../../restricted.ts';
 
 const READS_AT_ONCE = 16;
@@ -150,8 +151,13 @@ async function promoteRows(run: Run, connection: Connection, from: string, to: s
     { namespaces: [{ namespace: to, operations, confirm: options.confirm }], message: body.message },
     {
       write,
-      afterStep: async ({ response }) =>
-        print({ ...response?.data, change: response?.meta.change ?? null }, () => `${summary}, version ${response?.data.version}\n${list}`),
+      afterStep: async ({ response }) => {
+        if (response?.data.namespaceCreated === true) await reportCreated(run, [to]);
+        await print(
+          { ...response?.data, change: response?.meta.change ?? null },
+          () => `${summary}, version ${response?.data.version}\n${list}`,
+        );
+      },
     },
   );
 }

@@ -1,5 +1,9 @@
+import { isConfmanError } from '../../../../lib/client/errors.ts';
+import { isNamespace } from '../../../../lib/contract/names.ts';
 import { keyArgument, namespaceArgument, numberArgument, readValueFile, refuseOptions, textOption } from '../../arguments.ts';
 import { CommandError, EXIT, UsageError } from '../../exit.ts';
+import { checkGlobalOptions } from '../../help/global-options.ts';
+import { resolvedEntry } from '../../inherited.ts';
 import { unifiedDiff } from '../../line-diff.ts';
 import { MASK, maskSecrets } from '../../masking.ts';
 import { hasColor } from '../../print.ts';
@@ -9,21 +13,26 @@ import type { Run } from '../../declaration.ts';
 import { diffOfChange } from './diff-change.ts';
 
 /** Prints a unified diff; nothing if there is no difference. */
-export async function diff(run: Run, [namespaceText, keyText, fromText, toText]: readonly string[]): Promise<undefined> {
+export async function diff(run: Run, [namespaceText, keyText, fromText, toText]: readonly string[]): Promise<number | undefined> {
   const namespace = namespaceArgument(namespaceText);
   const change = textOption(run, 'change');
   if ((change === undefined) === (keyText === undefined))
     throw new UsageError('diff takes either a key, or --change VERSION for a row of history');
+  const warnOfOutput = async (): Promise<void> => checkGlobalOptions(run.io, 'diff', 'text', run.flags);
   if (change !== undefined) {
+    await warnOfOutput();
     refuseOptions(run, ['file'], 'works only with a key');
     await run.io.stdout.write(colorize(await diffOfChange(run, namespace, change), hasColor(run.io)));
-    return;
+    return EXIT.ok;
   }
   const key = keyArgument(keyText);
   const file = textOption(run, 'file');
   if (file !== undefined && toText !== undefined) throw new UsageError('--file takes the place of the second revision');
   const [from, to] = [fromText, toText].map((text) => (text === undefined ? undefined : numberArgument(text, 'a revision', 1)));
   const connection = await run.connect();
+  if (file === undefined && from === undefined && (await isOtherNamespace(connection, namespace, key)))
+    return (await import('./diff-env.ts')).diffEnv({ ...run, connect: async () => connection }, [namespace, key]);
+  await warnOfOutput();
   const printDiff = async (
     beforeName: string,
     before: string,
@@ -54,7 +63,7 @@ export async function diff(run: Run, [namespaceText, keyText, fromText, toText]:
       after.value ?? '',
       [before, after].flatMap(({ deleted, revision }) => (deleted ? [] : revision)),
     );
-    return;
+    return EXIT.ok;
   }
   const stored =
     from === undefined
@@ -67,6 +76,21 @@ export async function diff(run: Run, [namespaceText, keyText, fromText, toText]:
     await readValueFile(run.io, file),
     from === undefined ? [] : [from],
   );
+  return EXIT.ok;
+}
+
+/** Whether a word names another namespace, and no key that this one has, had or inherits. */
+async function isOtherNamespace({ client, read }: Connection, namespace: string, word: string): Promise<boolean> {
+  if (word === namespace || !isNamespace(word)) return false;
+  const options = { ...read, restricted: 'omit' } as const;
+  try {
+    await client.config.history(namespace, word, { ...options, limit: 1 }).page();
+    return false;
+  } catch (error) {
+    if (!isConfmanError(error, 'entry-not-found')) throw error;
+  }
+  if ((await client.namespaces.get(word, read).catch(() => null)) === null) return false;
+  return (await resolvedEntry(client, namespace, word, options)) === undefined;
 }
 
 async function twoRevisions(

@@ -1,6 +1,8 @@
 import { isConfmanError } from '../../../../lib/client/errors.ts';
 import { keyArgument, namespaceArgument, textOption } from '../../arguments.ts';
 import { editorOf, editValue } from '../../editor.ts';
+import { checkNewNamespaces, reportCreated } from '../../new-namespace.ts';
+import { checkNewKey } from './pair-as-key.ts';
 import { warnOfAmbiguity } from './warn-of-ambiguity.ts';
 import { resolvedEntry } from '../../inherited.ts';
 import type { Entry, EntryType } from '../../../../lib/contract/model.ts';
@@ -14,6 +16,10 @@ export async function edit(run: Run, [namespaceText, keyText]: readonly string[]
   editorOf(run);
   const connection = await run.connect();
   const entry = await readEntry(connection, namespace, key);
+  if (entry === null) {
+    await checkNewKey(run, key, true);
+    await checkNewNamespaces(run, connection, [namespace], true);
+  }
   await editValue(run, key, { value: entry?.value ?? '', type: entry?.type }, async (value) =>
     store(run, connection, namespace, key, entry, value),
   );
@@ -47,6 +53,7 @@ async function store(run: Run, connection: Connection, namespace: string, key: s
     { value, type, message: textOption(run, 'message') },
     { ...write, ...condition },
   );
+  if (data.namespaceCreated) await reportCreated(run, [namespace]);
   if (data.type === 'yaml') await warnOfAmbiguity(run, connection, namespace, key, value);
   const note = entry === null || isOwn ? '' : `; it overrides the value of ${entry.namespace}`;
   await print(

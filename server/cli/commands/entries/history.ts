@@ -1,6 +1,7 @@
 import { keyArgument, namespaceArgument, numberArgument, textOption, versionOption } from '../../arguments.ts';
 import { failWithSource } from '../../inherited.ts';
 import { MASK, type Masked, maskSecrets } from '../../masking.ts';
+import { reportCreated } from '../../new-namespace.ts';
 import { printList } from '../../print-list.ts';
 import { preview } from '../../text-table.ts';
 import type { Run } from '../../declaration.ts';
@@ -54,6 +55,7 @@ export async function restore(run: Run, [namespaceText, keyText, revisionText]: 
     { revision, message: textOption(run, 'message') },
     { ...write, ifMatch: versionOption(run, 'ifMatch') },
   );
+  if (data.namespaceCreated) await reportCreated(run, [namespace]);
   await print(
     { ...data, change: meta.change ?? null },
     () => `${namespace} ${key}: revision ${revision} restored as revision ${data.revision}, version ${data.version}\n`,

@@ -13,29 +13,42 @@ import { RESTRICTED } from '../../restricted.ts';
 
 const NAMED_MAX = 5;
 
-export async function ls(run: Run, [namespaceText]: readonly string[]): Promise<undefined> {
-  const namespace = namespaceText === undefined ? null : namespaceArgument(namespaceText);
-  if (namespace === null) await warnOfOptions(run, ['values', 'own'], 'without a namespace');
+export async function ls(run: Run, [text]: readonly string[]): Promise<void> {
+  const path = text === undefined ? null : namespaceArgument(text.replace(/(?<=.)\/$/, ''));
   const connection = await run.connect();
-  if (namespace === null) await listNamespaces(run, connection);
-  else await listEntries(run, connection, namespace).catch(async (error: unknown) => failWithChildren(connection, namespace, error));
+  if (path === null || path !== text) return listNamespaces(run, connection, text);
+  // Scripts take the exit code 3 for "no such namespace", and the rows for keys.
+  const isForPeople = run.io.stdout.isTerminal && (connection.output ?? 'table') === 'table';
+  try {
+    await listEntries(run, connection, path);
+  } catch (error) {
+    if (connection.output === 'json' || !isConfmanError(error, 'namespace-not-found')) throw error;
+    const below = await belowText(connection, path);
+    if (below === null) throw error;
+    if (!isForPeople) throw withHint(error, below);
+    return listNamespaces(run, connection, `${path}/`);
+  }
+  const below = isForPeople ? await belowText(connection, path) : null;
+  if (below !== null) await run.io.stderr.write(`confman: ${path} also has namespaces ${below}\n`);
 }
 
-/** Throws an error, with the namespaces below a path that is not one itself. */
-async function failWithChildren({ client, read, output }: Connection, path: string, error: unknown): Promise<never> {
-  if (output === 'json' || !isConfmanError(error, 'namespace-not-found')) throw error;
+/** Names the namespaces below a path; null if none are known. */
+async function belowText({ client, read }: Connection, path: string): Promise<string | null> {
   const page = await client.namespaces
     .list({ ...read, prefix: `${path}/`, limit: NAMED_MAX + 1, retry: false })
     .page()
     .catch(() => null);
   const names = page?.data.items.map(({ namespace }) => namespace) ?? [];
-  const more = names.length > NAMED_MAX ? `, and more: see ${COMMAND} ls --prefix ${path}/` : '';
-  throw names.length === 0 ? error : withHint(error, `below it: ${names.slice(0, NAMED_MAX).join(', ')}${more}`);
+  if (names.length === 0) return null;
+  return `below it: ${names.slice(0, NAMED_MAX).join(', ')}${names.length > NAMED_MAX ? ', and more' : ''}\n  to list them: ${COMMAND} ls ${path}/`;
 }
 
-async function listNamespaces(run: Run, { client, read, output }: Connection): Promise<void> {
+/** @param parent a path with its final "/" */
+async function listNamespaces(run: Run, { client, read, output }: Connection, parent = ''): Promise<void> {
+  await warnOfOptions(run, ['values', 'own'], 'without a namespace');
+  const prefix = parent + (textOption(run, 'prefix') ?? '') || undefined;
   await printList(run, output, {
-    open: (limit) => client.namespaces.list({ ...read, limit, prefix: textOption(run, 'prefix') }),
+    open: (limit) => client.namespaces.list({ ...read, limit, prefix }),
     header: ['NAMESPACE', 'ENTRIES', 'VERSION', 'CHANGED', 'DESCRIPTION'],
     row: ({ namespace, entries, version, updatedAt, changedAt = updatedAt, description }) => [
       namespace,

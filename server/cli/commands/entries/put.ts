@@ -1,8 +1,11 @@
 import { ConfmanError, isConfmanError } from '../../../../lib/client/errors.ts';
-import { flagOption, keyArgument, namespaceArgument, refuseOptions, readValueFile, textOption, versionOption } from '../../arguments.ts';
+import { keyError } from '../../../../lib/contract/names.ts';
+import { flagOption, namespaceArgument, refuseOptions, readValueFile, textOption, versionOption } from '../../arguments.ts';
 import { UsageError } from '../../exit.ts';
 import { inheritedOrigins } from '../../inherited.ts';
+import { checkNewNamespaces, reportCreated } from '../../new-namespace.ts';
 import { dryRunPreview } from '../../plan/dry-run.ts';
+import { PAIRS_ADVICE, checkNewKey, isPair } from './pair-as-key.ts';
 import { warnOfAmbiguity } from './warn-of-ambiguity.ts';
 import type { EntryType } from '../../../../lib/contract/model.ts';
 import type { PutEntryRequest } from '../../../../lib/contract/schemas/entries.ts';
@@ -13,12 +16,15 @@ import type { Run } from '../../declaration.ts';
 import { isProposing, propose } from '../change-requests/propose.ts';
 
 export async function put(run: Run, [namespaceText, keyText, valueText]: readonly string[]): Promise<void> {
-  const [namespace, key] = [namespaceArgument(namespaceText), keyArgument(keyText)];
+  if (isPair(namespaceText)) throw new UsageError(`the namespace comes first. ${PAIRS_ADVICE}`);
+  const advice = isPair(keyText) ? `. ${PAIRS_ADVICE}` : '';
+  const [namespace, key, error] = [namespaceArgument(namespaceText), keyText ?? '', keyError(keyText ?? '')];
+  if (error !== null) throw new UsageError(error + advice);
   const file = textOption(run, 'file') ?? (valueText === '-' ? '-' : undefined);
   const description = textOption(run, 'description');
   if (description !== undefined && file === undefined && valueText === undefined) return setDescription(run, namespace, key, description);
   if ((textOption(run, 'file') === undefined) === (valueText === undefined))
-    throw new UsageError('give a value, "-" for standard input, or --file');
+    throw new UsageError(`give a value, "-" for standard input, or --file${advice}`);
   const value = file === undefined ? (valueText ?? '') : await readValueFile(run.io, file);
   const ifMatch = versionOption(run, 'ifMatch');
   const create = flagOption(run, 'create');
@@ -27,7 +33,12 @@ export async function put(run: Run, [namespaceText, keyText, valueText]: readonl
   const body = { value, type: textOption(run, 'type') as EntryType | undefined, description, message: textOption(run, 'message') };
   const connection = await run.connect();
   const options = { ...connection.write, ifMatch, ifNoneMatch: create ? ('*' as const) : undefined };
-  const target = { run, connection, namespace, key, options };
+  const current = create || (flagOption(run, 'dryRun') && !isProposing(run)) ? null : await readEntry(connection, namespace, key);
+  if (current === null) {
+    await checkNewKey(run, key, file !== '-');
+    await checkNewNamespaces(run, connection, [namespace], file !== '-');
+  }
+  const target = { run, connection, namespace, key, options, current };
   if (file === undefined) await store(target, body);
   else await storeFileValue(target, body);
 }
@@ -53,6 +64,8 @@ interface Target {
   readonly connection: Connection;
   readonly namespace: string;
   readonly key: string;
+  /** Null if there is no such entry, or it was not read. */
+  readonly current: FullEntry | null;
   readonly options: WriteOptions & { readonly ifMatch?: string | undefined; readonly ifNoneMatch?: '*' | undefined };
 }
 
@@ -72,7 +85,7 @@ async function storeFileValue(target: Target, body: PutEntryRequest): Promise<vo
   }
 }
 
-async function store({ run, connection, namespace, key, options }: Target, body: PutEntryRequest): Promise<void> {
+async function store({ run, connection, namespace, key, current, options }: Target, body: PutEntryRequest): Promise<void> {
   const { client, print } = connection;
   if (flagOption(run, 'dryRun') && !isProposing(run)) {
     const { data } = await client.config.dryRun(namespace, key, body, options);
@@ -84,9 +97,9 @@ async function store({ run, connection, namespace, key, options }: Target, body:
     );
     return;
   }
-  const equalEntry = options.ifNoneMatch === undefined ? await readEntryIfEqual(connection, namespace, key, body) : null;
-  if (equalEntry !== null && (options.ifMatch === undefined || options.ifMatch === equalEntry.version)) {
-    const { value: _, ...entry } = equalEntry;
+  // An equal value is not written, so programs that follow the entry are not woken.
+  if (current !== null && isEqual(current, body) && (options.ifMatch === undefined || options.ifMatch === current.version)) {
+    const { value: _, ...entry } = current;
     const { revision, version } = entry;
     const data = { ...entry, created: false, previousRevision: revision, namespaceCreated: false, unchanged: true, change: null };
     await print(data, () => `${namespace} ${key}: unchanged, still revision ${revision}, version ${version}\n`);
@@ -97,6 +110,7 @@ async function store({ run, connection, namespace, key, options }: Target, body:
     return propose(run, connection, namespace, [{ op: 'put', key, ...fields, ifMatch: options.ifMatch, ifNoneMatch: options.ifNoneMatch }]);
   }
   const { data, meta } = await client.config.put(namespace, key, body, options);
+  if (data.namespaceCreated) await reportCreated(run, [namespace]);
   if (data.type === 'yaml') await warnOfAmbiguity(run, connection, namespace, key, body.value);
   const origin = data.created && !data.namespaceCreated ? (await inheritedOrigins(connection, namespace, [key])).get(key) : undefined;
   const note = origin === undefined ? '' : `; it overrides the value of ${origin}`;
@@ -107,17 +121,14 @@ async function store({ run, connection, namespace, key, options }: Target, body:
   );
 }
 
-/** Returns the entry if it has the same value already. Then nothing is written, so programs that follow the entry are not woken. */
-async function readEntryIfEqual(
-  { client, write }: Connection,
-  namespace: string,
-  key: string,
-  { value, type, description }: PutEntryRequest,
-): Promise<FullEntry | null> {
+function isEqual(entry: FullEntry, { value, type, description }: PutEntryRequest): boolean {
+  if (description !== undefined && description !== (entry.description ?? '')) return false;
+  return entry.value === value && (type === undefined || type === entry.type);
+}
+
+async function readEntry({ client, write }: Connection, namespace: string, key: string): Promise<FullEntry | null> {
   try {
-    const { data } = await client.config.get(namespace, key, { ...write, restricted: 'omit', consistency: 'linearizable' });
-    if (description !== undefined && description !== (data.description ?? '')) return null;
-    return data.value === value && (type === undefined || type === data.type) ? data : null;
+    return (await client.config.get(namespace, key, { ...write, restricted: 'omit', consistency: 'linearizable' })).data;
   } catch (error) {
     // A retryable error means that the cluster is in trouble, so the write would fail too. All other errors are left to the write.
     // The node that `--node` names may merely be behind.

@@ -9,6 +9,7 @@ import { confirmOption, flagOption, textOption } from '../../arguments.ts';
 import { mapConcurrently } from '../../../../lib/kernel/concurrently.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { type Change, NAMESPACES_AT_ONCE, type Plan, isUncompared, keepsValue } from '../../plan/plan.ts';
+import { checkNewNamespaces, reportCreated } from '../../new-namespace.ts';
 import { Progress } from '../../progress.ts';
 import { isProposing } from '../change-requests/propose.ts';
 import { refusalsOf } from './plan-errors.ts';
@@ -41,6 +42,12 @@ export function operationsOf({ changes, after }: Plan): readonly (readonly [stri
   return inWaves([...changesByNamespace.keys()], after)
     .flat()
     .map((namespace) => [namespace, changesByNamespace.get(namespace)?.map(({ operation }) => operation) ?? []]);
+}
+
+/** Warns of new namespaces that look mistyped. The question about the whole plan covers them. */
+export async function warnOfNewNamespaces(run: Run, connection: Connection, { changes, namespaces }: Plan): Promise<void> {
+  const empty = [...new Set(changes.map(({ namespace }) => namespace))].filter((one) => namespaces.get(one)?.current.size === 0);
+  await checkNewNamespaces(run, connection, empty, false);
 }
 
 /**
@@ -103,6 +110,7 @@ export async function applyPlan(run: Run, connection: Connection, plan: Plan, { 
   }));
   const [written, writtenIds] = [new Set<string>(), new Set<string>()];
   const equalIds = new Set<string>();
+  const created: string[] = [];
   let lastChanges = EMPTY_TOKEN;
   let changeId: string | null = null;
   const warnOfSplit = async (namespace: string): Promise<void> =>
@@ -123,12 +131,16 @@ export async function applyPlan(run: Run, connection: Connection, plan: Plan, { 
             changeId ??= response?.meta.change ?? null;
           }
           written.add(namespace);
+          if (response?.data.namespaceCreated === true) created.push(namespace);
           for (const { key } of operations) writtenIds.add(editId({ namespace, key }));
           progress.advance(operations.length);
         },
       },
     )
-    .finally(async () => progress.end())
+    .finally(async () => {
+      await progress.end();
+      await reportCreated(run, created);
+    })
     .catch(async (error: unknown) => {
       if (written.size > 0) await run.io.stderr.write(`confman: written before the failure: ${[...written].toSorted().join(', ')}\n`);
       throw error;

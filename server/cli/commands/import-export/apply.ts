@@ -8,7 +8,7 @@ import { overwriteNotes } from '../../plan/overwrites.ts';
 import { flagOption, refuseOptions, textOption } from '../../arguments.ts';
 import { CommandError, EXIT, UsageError } from '../../exit.ts';
 import { confirm } from '../../confirm.ts';
-import { type AppliedPlan, applyPlan, operationsOf } from './apply-plan.ts';
+import { type AppliedPlan, applyPlan, operationsOf, warnOfNewNamespaces } from './apply-plan.ts';
 import { checkPlan } from './check-plan.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { openSource } from './open-source.ts';
@@ -89,6 +89,7 @@ async function makeValidatedPlan(
   const draft = await make(connection, async (names) => {
     listedRequests = await listOpenRequests(connection, names, saved?.seen?.until);
   });
+  await warnOfNewNamespaces(run, connection, draft);
   const plan = await checkForApply(run, connection, draft, mayPropose);
   const requests = await readOpenRequests(run, connection, [...listedRequests, ...knownRequests], draft.coverage);
   const open = requests.filter(({ request }) => request.state === 'open');

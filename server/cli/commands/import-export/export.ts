@@ -1,8 +1,10 @@
 import { existsSync, readdirSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { posix, resolve } from 'node:path';
 import { isWithin } from '../../../../lib/contract/hierarchy.ts';
+import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { flagOption, namespaceArgument, refuseOptions, textOption, namespaceOption } from '../../arguments.ts';
 import { EXIT, UsageError } from '../../exit.ts';
+import { askOrWarn } from '../../likely-mistake.ts';
 import { Progress } from '../../progress.ts';
 import { noteInherited } from './left-out.ts';
 import { readSecretTest, warnOfSecretFiles } from './secret-files.ts';
@@ -34,6 +36,7 @@ export async function exportTree(run: Run, [directory]: readonly string[]): Prom
   const connection = await run.connect();
   const namespaces = await findNamespaces(connection, namespace, prefix);
   const names = namespaces.map((one) => one.namespace);
+  await checkFolderName(run, directory, names);
   if (asDocuments) {
     const paths = names
       .filter((name) => name !== prefix)
@@ -69,6 +72,17 @@ export async function exportTree(run: Run, [directory]: readonly string[]): Prom
   await warnOfSecretFiles(run, writer.secretFiles);
   await report(connection, writer, root);
   return writer.refused.length === 0 ? EXIT.ok : EXIT.other;
+}
+
+/** Other commands take a namespace where `export` takes a folder. @param names the namespaces that are about to be exported */
+async function checkFolderName(run: Run, directory: string, names: readonly string[]): Promise<void> {
+  const path = posix.normalize(directory).replace(/\/$/, '');
+  if (run.explicit('namespace') || run.explicit('prefix') || !names.some((name) => isWithin(name, path))) return;
+  const option = names.includes(path) ? '--namespace' : '--prefix';
+  await askOrWarn(run, {
+    warning: `${path} is taken as a folder, and gets every namespace that you can read, with its secrets. For ${path} alone: ${COMMAND} export FOLDER ${option} ${path}`,
+    question: 'Export everything?',
+  });
 }
 
 function scopeOf(namespace: string | undefined, prefix: string | undefined): string {

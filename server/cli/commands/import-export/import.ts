@@ -4,7 +4,7 @@ import { flagOption, refuseOptions, textOption } from '../../arguments.ts';
 import { CommandError, EXIT, UsageError } from '../../exit.ts';
 import { confirm } from '../../confirm.ts';
 import { printable } from '../../text-table.ts';
-import { type AppliedPlan, applyPlan, operationsOf } from './apply-plan.ts';
+import { type AppliedPlan, applyPlan, operationsOf, warnOfNewNamespaces } from './apply-plan.ts';
 import { checkPlan } from './check-plan.ts';
 import { openSource } from './open-source.ts';
 import { type Change, type Plan, actionOf, keepsValue, makePlan, valueOptions } from '../../plan/plan.ts';
@@ -39,6 +39,7 @@ export async function importPath(run: Run, [path = '']: readonly string[]): Prom
     isPreview: dryRun,
     deletes: shouldDelete ? 'namespaces' : 'none',
   });
+  await warnOfNewNamespaces(run, connection, draft);
   if (dryRun && (await connection.client.signIn.whoAmI({ ...connection.read, session: false })).data.role === 'viewer') {
     draft.notes.push({ path, text: 'you may not write, so the changes were validated only against the policies' });
     return report(run, connection, await checkPlan(run, connection, draft, 'local'));

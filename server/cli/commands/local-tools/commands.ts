@@ -1,3 +1,4 @@
+import { printVersion } from '../../version.ts';
 import type { Declaration } from '../../declaration.ts';
 
 export const localToolCommands: readonly Declaration[] = [
@@ -54,5 +55,13 @@ export const localToolCommands: readonly Declaration[] = [
     kind: 'local',
     examples: ['completion bash'],
     load: async (program) => (await import('./completion.ts')).completion(program),
+  },
+  {
+    usage: 'version',
+    description: 'print the version of this program; status shows those of the nodes',
+    section: 'Local tools',
+    kind: 'local',
+    examples: ['version'],
+    load: async () => printVersion,
   },
 ];

@@ -1,0 +1,112 @@
+import { keyError } from '../../../../lib/contract/names.ts';
+import { COMMAND } from '../../../libraries/config/command-name.ts';
+import { flagOption, namespaceArgument, textOption } from '../../arguments.ts';
+import { UsageError } from '../../exit.ts';
+import { inheritedOrigins } from '../../inherited.ts';
+import { checkNewNamespaces, reportCreated } from '../../new-namespace.ts';
+import { requireOneBatch } from '../../plan/batches.ts';
+import { dryRunPreview } from '../../plan/dry-run.ts';
+import { readNamespace } from '../../plan/plan.ts';
+import { isProposing, propose } from '../change-requests/propose.ts';
+import { isPair } from './pair-as-key.ts';
+import { put } from './put.ts';
+import { warnOfAmbiguity } from './warn-of-ambiguity.ts';
+import type { EntryType } from '../../../../lib/contract/model.ts';
+import type { BatchAnswer, BatchOperation } from '../../../../lib/contract/schemas/entries.ts';
+import type { Connection } from '../../connect.ts';
+import type { Run } from '../../declaration.ts';
+
+type Changes = BatchAnswer['changes'];
+
+/** Stores pairs in one batch. As with `put`, an equal value makes no revision. */
+export async function set(run: Run, [namespaceText, ...words]: readonly string[]): Promise<void> {
+  if (isPair(namespaceText)) throw new UsageError('name the namespace before the pairs');
+  const namespace = namespaceArgument(namespaceText);
+  if (words.length === 2 && !words.some(isPair)) return put(run, [namespace, ...words]);
+  const values = parsePairs(namespace, words);
+  // The parser has checked that the option is a type.
+  const type = textOption(run, 'type') as EntryType | undefined;
+  const connection = await run.connect();
+  const current = await readNamespace(connection, namespace, 'omit');
+  if (current.size === 0) await checkNewNamespaces(run, connection, [namespace], true);
+  const unchanged: Changes = [];
+  const differing = [...values].filter(([key, value]) => {
+    const entry = current.get(key);
+    if (entry?.value !== value || (type ?? entry.type) !== entry.type) return true;
+    unchanged.push({ op: 'unchanged', key, type: entry.type, created: false, revision: entry.revision, previousRevision: entry.revision });
+    return false;
+  });
+  const operations = differing.map(([key, value]): BatchOperation => {
+    const before = current.get(key);
+    // If pairs are left out, the rest must not be mixed with a batch that was written since the read.
+    const condition = unchanged.length === 0 ? {} : before === undefined ? { ifNoneMatch: '*' as const } : { ifMatch: before.version };
+    return { op: 'put', key, value, type, ...condition };
+  });
+  if (operations.length === 0) {
+    const data = { namespace, namespaceCreated: false, changes: unchanged, unchanged: true, change: null };
+    return connection.print(data, () => unchangedText(namespace, unchanged));
+  }
+  if (isProposing(run)) return propose(run, connection, namespace, operations);
+  await requireOneBatch(connection, namespace, operations);
+  return (flagOption(run, 'dryRun') ? validate : store)(run, connection, { namespace, operations, unchanged, values });
+}
+
+/** Splits each word at its first "=". Errors name positions, because any part of a mistyped word may be a value. */
+function parsePairs(namespace: string, words: readonly string[]): ReadonlyMap<string, string> {
+  const values = new Map<string, string>();
+  for (const [at, word] of words.entries()) {
+    if (!isPair(word))
+      throw new UsageError(`pair ${at + 1} is not KEY=VALUE. Quote a value with spaces, or use: ${COMMAND} put ${namespace} KEY VALUE`);
+    const key = word.slice(0, word.indexOf('='));
+    const error = keyError(key);
+    if (error !== null) throw new UsageError(`pair ${at + 1}: ${error}`);
+    if (values.has(key)) throw new UsageError(`pairs ${[...values.keys()].indexOf(key) + 1} and ${at + 1} have the same key: give it once`);
+    values.set(key, word.slice(key.length + 1));
+  }
+  return values;
+}
+
+interface Batch {
+  readonly namespace: string;
+  readonly operations: BatchOperation[];
+  readonly unchanged: Changes;
+  readonly values: ReadonlyMap<string, string>;
+}
+
+async function validate(run: Run, connection: Connection, { namespace, operations, unchanged }: Batch): Promise<void> {
+  const { data } = await connection.client.config.dryRunBatch(
+    namespace,
+    { operations, message: textOption(run, 'message') },
+    connection.write,
+  );
+  const preview = await dryRunPreview(connection, namespace, operations);
+  const lines = operations.map(({ key }) => `${namespace} ${key}: would be stored\n`);
+  await connection.print(
+    { ...data, ...preview.data, change: null },
+    () => lines.join('') + unchangedText(namespace, unchanged) + preview.text,
+  );
+}
+
+async function store(run: Run, connection: Connection, { namespace, operations, unchanged, values }: Batch): Promise<void> {
+  const { data, meta } = await connection.client.config.batch(
+    namespace,
+    { operations, message: textOption(run, 'message') },
+    connection.write,
+  );
+  if (data.namespaceCreated) await reportCreated(run, [namespace]);
+  for (const { key, type } of data.changes)
+    if (type === 'yaml') await warnOfAmbiguity(run, connection, namespace, key, values.get(key) ?? '');
+  const added = data.namespaceCreated ? [] : data.changes.flatMap(({ key, created }) => (created ? key : []));
+  const origins = added.length === 0 ? null : await inheritedOrigins(connection, namespace, added);
+  const lines = data.changes.map(({ key, created, revision }) => {
+    const origin = created ? origins?.get(key) : undefined;
+    const note = origin === undefined ? '' : `; it overrides the value of ${origin}`;
+    return `${namespace} ${key}: ${created ? 'created' : 'changed'}, revision ${revision}, version ${data.version}${note}\n`;
+  });
+  const result = { ...data, changes: [...data.changes, ...unchanged], change: meta.change ?? null };
+  await connection.print(result, () => lines.join('') + unchangedText(namespace, unchanged));
+}
+
+function unchangedText(namespace: string, unchanged: Changes): string {
+  return unchanged.map(({ key, revision }) => `${namespace} ${key}: unchanged, still revision ${revision}\n`).join('');
+}

@@ -1,0 +1,25 @@
+/** Handles a command line that is valid, but probably not what its user means. */
+import { flagOption } from './arguments.ts';
+import { confirm } from './confirm.ts';
+import { CommandError } from './exit.ts';
+import type { Run } from './declaration.ts';
+
+export interface LikelyMistake {
+  /** What is suspect, and what may be meant. It repeats no value. */
+  readonly warning: string;
+  /** Null if the command asks a question of its own next, or has used up standard input. */
+  readonly question: string | null;
+}
+
+/**
+ * Prints the warning, and asks whether to continue if all three standard streams are terminals. `--yes` and `--dry-run` skip the question.
+ *
+ * @throws CommandError unless the answer is yes
+ */
+export async function askOrWarn(run: Run, { warning, question }: LikelyMistake): Promise<void> {
+  const { stdin, stdout, stderr } = run.io;
+  await stderr.write(`confman: warning: ${warning}\n`);
+  const isInteractive = stdin.isTerminal && stdout.isTerminal && stderr.isTerminal;
+  if (question === null || !isInteractive || flagOption(run, 'yes') || flagOption(run, 'dryRun')) return;
+  if (!(await confirm(run, question))) throw new CommandError('nothing was written');
+}
