@@ -3,7 +3,7 @@ import { namespaceError } from '../../lib/contract/names.ts';
 import { shellWord } from '../../lib/kernel/shell-word.ts';
 import { COMMAND } from '../libraries/config/command-name.ts';
 import { unescapeValue } from './hidden-values.ts';
-import type { Command } from 'commander';
+import type { Command, Option } from 'commander';
 
 /** The positions of the words of a command line, up to `--`. */
 interface Line {
@@ -38,13 +38,19 @@ function scan(root: Command, argv: readonly string[]): Line {
     const subcommand = command.commands.find((known) => known.name() === word || known.aliases().includes(word));
     if (/^(?:-n$|--namespace(?:=|$))/.test(word)) flags.push(word.includes('=') ? at : at++);
     else if (/^-./.test(word)) {
-      const option = [...root.options, ...command.options].find(({ long, short }) => long === word.split('=')[0] || short === word);
-      isPlain &&= option !== undefined;
-      if (option?.required === true && !word.includes('=')) at++;
+      const options = [...root.options, ...command.options];
+      isPlain &&= options.some(({ long, short }) => long === word.split('=')[0] || short === word);
+      if (takesNextWord(options, word)) at++;
     } else if (subcommand !== undefined && operands.length === 0) [command, start] = [subcommand, at + 1];
     else operands.push(at);
   }
   return { command, start, end: at, operands, flags, isPlain };
+}
+
+/** In short options that share a word, such as `-ym`, the first that takes a value gets the rest of the word, or else the next one. */
+function takesNextWord(options: readonly Option[], word: string): boolean {
+  const takesValue = (flag: string): boolean => options.some(({ long, short, required }) => required && [long, short].includes(flag));
+  return word.startsWith('--') ? takesValue(word) : word.split('').findIndex((letter) => takesValue(`-${letter}`)) === word.length - 1;
 }
 
 function asArgument({ command, start, operands, flags }: Line, argv: readonly string[]): readonly string[] {
