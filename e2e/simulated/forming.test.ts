@@ -88,8 +88,15 @@ describe('a list of three nodes', () => {
       const { code, err } = await status(three.adminKey, nodes);
       expect([code, err]).toEqual([5, expect.stringContaining(`It waits for n2 at ${n2.spec.peer} (no response).`)]);
     }
+    // This is what `login` asks, which is the first command after the start.
+    expect((await three.api(n1, '/session')).json['detail']).toContain('It waits for n2');
     for (const key of [null, `${three.adminKey}x`])
-      for (const path of ['/cluster', '/health/ready']) expect((await three.api(n1, path, { key })).text).not.toMatch(/\bn2\b/);
+      for (const path of ['/cluster', '/session', '/health/ready']) expect((await three.api(n1, path, { key })).text).not.toMatch(/\bn2\b/);
+    n2.start({ '--cluster-secret': 'the secret of another cluster' });
+    await until('n1 names the secret', async () =>
+      (await three.api(n1, '/cluster')).text.includes(`${n2.spec.peer} (another cluster secret)`),
+    );
+    await n2.kill();
     const list = n2.spec.flags[n2.spec.flags.indexOf('--initial-cluster') + 1] ?? '';
     n2.start({ '--initial-cluster': list.replace(/n3=[^,]+/, 'n3=127.0.0.1:9') });
     const [logLine] = await until('n1 refuses', () => {

@@ -36,6 +36,8 @@ declare module 'fastify' {
 }
 
 const MONITORING_PATHS: ReadonlySet<string> = new Set(['/metrics', '/api/v1/cluster', '/api/v1/lab']);
+/** What `status` and `login` ask, the first commands after a start. */
+const FIRST_PATHS: ReadonlySet<string> = new Set(['/api/v1/cluster', '/api/v1/session']);
 
 type Hook = (request: ApiRequest, reply: ApiReply, done: () => void) => void;
 
@@ -64,7 +66,7 @@ export function authenticateRequest(api: ApiRuntime): Hook {
 
 /** A forming node has no keys yet, and admits nobody. It only recognizes the key that its own settings name as the first one. */
 function asksWhyUnformed({ services, settings: { firstKeyHash }, authenticator }: ApiRuntime, request: ApiRequest): boolean {
-  if (request.routeOptions.url !== '/api/v1/cluster' || firstKeyHash === undefined) return false;
+  if (!FIRST_PATHS.has(request.routeOptions.url ?? '') || firstKeyHash === undefined) return false;
   if (services.engine.view(CLUSTER_GROUP).condition !== 'forming') return false;
   const { authorization, apiKey } = credentialsOf(request);
   const claim = authenticator.claimOf({ authorization, apiKey, cookie: undefined });

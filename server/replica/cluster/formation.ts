@@ -188,7 +188,7 @@ export class Formation {
   #missingText(name: string): string {
     const { list, transport } = this.#options;
     const refusal = transport.state(name)?.refused?.reason;
-    const cause = refusal === undefined ? 'no response' : `connection refused: ${refusal}`;
+    const cause = refusal === undefined ? 'no response' : refusal === 'stranger' ? 'another cluster secret' : `refused: ${refusal}`;
     return `${name} at ${list.find((member) => member.name === name)?.peer} (${cause})`;
   }
 
