@@ -4,6 +4,9 @@ import { NotationError } from './units.ts';
 /** In place of a name, it selects no context. */
 export const NO_CONTEXT = 'none';
 
+/** Words that `confman context NAME` would not take as a name. */
+export const RESERVED_CONTEXT_NAMES: ReadonlySet<string> = new Set([NO_CONTEXT, 'list', 'use', 'rm', 'help']);
+
 /** A name is also that of a file, on file systems that ignore case. */
 export const CONTEXT_NAME = /^[a-z0-9][a-z0-9._-]{0,99}$/;
 

@@ -3,7 +3,7 @@ import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Session } from '../../../../lib/contract/schemas/access.ts';
 import { must } from '../../../../lib/kernel/assert.ts';
-import { NO_CONTEXT } from '../../../libraries/config/context-name.ts';
+import { RESERVED_CONTEXT_NAMES } from '../../../libraries/config/context-name.ts';
 import { type ClientSettings, DEFAULT_ENDPOINT, type Target, givenCredential, namedTarget } from '../../choose-target.ts';
 import { resolveClientSettings } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
@@ -16,9 +16,6 @@ import { grantsText } from './access.ts';
 import { warnIfOverridden } from './contexts.ts';
 import { CURRENT_PROMPT, KEY_PROMPT, type Link, type LoginArguments, NEW_PROMPT, readSecrets } from './login-input.ts';
 
-/** Words that `confman context NAME` would not take as a name. */
-const RESERVED_NAMES = new Set([NO_CONTEXT, 'list', 'use', 'rm', 'help']);
-
 export const signedInText = ({ actor, grants, expiresAt }: Session): string =>
   `signed in as ${printable(actor.name)}${expiresAt === null ? '' : ` until ${expiresAt}`}: ${grantsText(grants)}\n`;
 
@@ -28,7 +25,7 @@ export async function loginToContext(run: Run, { url, link, username }: LoginArg
   const flags = url === null ? run.flags : { ...run.flags, endpoint: url };
   const settings = await resolveClientSettings(flags, io);
   const name = flags['context'] ?? nameOfHost(must(settings.values.endpoint[0], 'a login without a name has a URL'));
-  if (RESERVED_NAMES.has(name)) throw new UsageError(`a context cannot be named ${name}: give another name with --context`);
+  if (RESERVED_CONTEXT_NAMES.has(name)) throw new UsageError(`a context cannot be named ${name}: give another name with --context`);
   const before = findContext(io.env, name);
   const given = givenTarget(run, settings, name, before, link);
   const { endpoints } = given;

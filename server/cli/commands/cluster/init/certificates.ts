@@ -21,7 +21,16 @@ export interface KeyPair {
   readonly key: string;
 }
 
-export const expiryOf = ({ cert }: KeyPair): Date => new Date(new X509Certificate(cert).validTo);
+/** Returns the certificate that belongs to the key. During a rotation, the CA's file has two. */
+function certificateOf({ cert, key }: KeyPair): X509Certificate {
+  const privateKey = createPrivateKey(key);
+  const all = cert.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
+  const found = all.map((pem) => new X509Certificate(pem)).find((each) => each.checkPrivateKey(privateKey));
+  if (found === undefined) throw new Error('no certificate belongs to the key');
+  return found;
+}
+
+export const expiryOf = (pair: KeyPair): Date => new Date(certificateOf(pair).validTo);
 
 const newKeys = (): Promise<CryptoKeyPair> => crypto.subtle.generateKey(ALGORITHM, true, ['sign', 'verify']);
 
@@ -66,8 +75,8 @@ async function openAuthority(authority: KeyPair, wallMs: number): Promise<{ issu
   let issuer: x509.X509Certificate;
   let signingKey: CryptoKey;
   try {
-    const [certificate, key] = [new X509Certificate(authority.cert), createPrivateKey(authority.key)];
-    if (!certificate.ca || !certificate.checkPrivateKey(key)) throw new Error('they do not belong together');
+    const [certificate, key] = [certificateOf(authority), createPrivateKey(authority.key)];
+    if (!certificate.ca) throw new Error('the certificate is not that of a CA');
     issuer = new x509.X509Certificate(new Uint8Array(certificate.raw));
     const pkcs8 = new Uint8Array(key.export({ type: 'pkcs8', format: 'der' }));
     signingKey = await crypto.subtle.importKey('pkcs8', pkcs8, ALGORITHM, false, ['sign']);

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { cpSync, mkdirSync, readFileSync, readdirSync, renameSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -79,6 +80,17 @@ test('the systemd unit finds its credentials in the folder of a founder and of a
   }
 });
 
+test("the manual's steps for systemd leave a node.yaml that names the unit's data directory", async () => {
+  await init(PROD);
+  const manual = readFileSync(new URL('../../../../../docs/operating/deployment.md', import.meta.url), 'utf8');
+  const steps = /(?:^ {7}.* n1\/.*\n)+/m.exec(manual)![0];
+  // Only root can give a file away.
+  const script = steps.replaceAll('/etc/confman', 'etc').replace('-o confman', '');
+  execFileSync('sh', ['-ec', script], { cwd: path('prod/nodes'), stdio: 'pipe' });
+  expect(settingsOf('prod/nodes/etc')).toMatchObject({ id: 'n1', data: '/var/lib/confman' });
+  expect(statSync(path('prod/nodes/etc/node.yaml')).mode & 0o777).toBe(0o644);
+});
+
 test("keys and secrets are private, and the CA's key is in no node's folder", async () => {
   const { stdout } = await init(PROD);
   await init('add prod n4=node4.example.com');
@@ -147,6 +159,26 @@ test('the printed login has all endpoints, and a valid name for its context', as
   expect(stdout).toContain(
     "login --context prod-eu --endpoint https://a:8443,https://b:8443 --ca 'Prod EU/ca.pem' --key-file 'Prod EU/admin-key'",
   );
+});
+
+test.each(['None', 'list', 'use', 'rm', 'help'])('the printed login avoids the reserved context name %s', async (name) => {
+  expect((await init(`create ${name} n1=a`)).stdout).toContain(`login --context ${name.toLowerCase()}-cluster `);
+});
+
+test.each([
+  ['prod', 'next'],
+  ['next', 'prod'],
+])('during a rotation, with the CA of %s before that of %s, the one of ca.key issues and new nodes trust both', async (...order) => {
+  await init(PROD);
+  passDays(3000);
+  await init(`${PROD} --dir next`);
+  const both = order.map((folder) => read(`${folder}/ca.pem`)).join('');
+  writeFileSync(path('prod/ca.pem'), both);
+  cpSync(path('next/ca.key'), path('prod/ca.key'));
+  expect(await init('renew prod')).toMatchObject({ code: 0, stdout: expect.not.stringContaining('when the CA ends') as string });
+  await init('add prod n4=b');
+  expect(certificate('prod/nodes/n4/node.pem').verify(certificate('next/ca.pem').publicKey)).toBe(true);
+  expect(read('prod/nodes/n4/ca.pem')).toBe(both);
 });
 
 test("an added node joins the others, also after the founders' folders were moved away", async () => {

@@ -3,6 +3,7 @@ import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { shellWord } from '../../../../../lib/kernel/shell-word.ts';
 import { COMMAND } from '../../../../libraries/config/command-name.ts';
+import { RESERVED_CONTEXT_NAMES } from '../../../../libraries/config/context-name.ts';
 import { isLoopback } from '../../../../libraries/config/units.ts';
 import { type NodeAddress, peerOf, urlOf } from './addresses.ts';
 import { type KeyPair, expiryOf } from './certificates.ts';
@@ -55,9 +56,14 @@ function startSteps(folder: string, nodes: readonly NodeAddress[]): readonly Ste
   ];
 }
 
+function contextName(clusterName: string): string {
+  const name = clusterName.toLowerCase().replaceAll(' ', '-');
+  return RESERVED_CONTEXT_NAMES.has(name) ? `${name}-cluster` : name;
+}
+
 export function createdText(folder: string, cluster: Cluster, pair: KeyPair): string {
   const { name, nodes } = cluster;
-  const login = `${COMMAND} login --context ${word(name.toLowerCase().replaceAll(' ', '-'))} ${connectionFlags(folder, nodes)}`;
+  const login = `${COMMAND} login --context ${contextName(name)} ${connectionFlags(folder, nodes)}`;
   return [
     `Prepared the cluster ${name} in ${pathWord(folder)}: a CA, the secrets, and a folder for each of ${idsOf(nodes)}.`,
     `Keep ${pathWord(folder)} safe, and off the nodes: it has the only copy of the CA's key, which "init-cluster add" and "renew" need.`,
