@@ -42,7 +42,8 @@ async function tryOut(directory: InstallDirectory, confman: string, env: Record<
   const put = await directory.run(confman, ['put', 'shop', 'greeting', 'hello'], { env: own });
   const get = await directory.run(confman, ['get', 'shop', 'greeting'], { env: own });
   const page = await (await Console.signIn(up.urls[0]!, up.adminKey)).open('/namespace/shop');
-  return { complaints: put.err + get.err, read: get.out, shown: /greeting/.exec(page)?.[0], ending: await up.stop() };
+  const complaints = put.err.replace('confman: created the namespace shop\n', '') + get.err;
+  return { complaints, read: get.out, shown: /greeting/.exec(page)?.[0], ending: await up.stop() };
 }
 const WORKS = { complaints: '', read: 'hello', shown: 'greeting', ending: 0 };
 
