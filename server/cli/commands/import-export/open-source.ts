@@ -50,8 +50,7 @@ function openFile(run: Run, path: string, secrets: SecretFiles): SourceReader {
     ...(namespace === null ? [] : [['prefix', `beside --namespace: use --namespace ${prefix}/${namespace}`] as const]),
   ];
   // A deletion must not run in another namespace than the intended one.
-  if (flagOption(run, 'delete') || flagOption(run, 'prune'))
-    for (const [name, reason] of unusedOptions) refuseOptions(run, [name], `does not work ${reason}`);
+  if (flagOption(run, 'prune')) for (const [name, reason] of unusedOptions) refuseOptions(run, [name], `does not work ${reason}`);
   const shape = importShape(run, isFormat(system) ? system : null);
   const options = {
     ...shape,

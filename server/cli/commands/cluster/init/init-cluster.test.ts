@@ -128,6 +128,20 @@ test('each certificate names only its node, serves both ends of a connection, an
   expect(new Set([ca, ...nodes].map(({ serialNumber }) => serialNumber)).size).toBe(4);
 });
 
+test('only the CA can issue certificates, and it has no intermediates', async () => {
+  await init(PROD);
+  // The init above has loaded the polyfill that this library needs.
+  const x509 = await import('@peculiar/x509');
+  const rightsOf = (file: string): unknown => {
+    const parsed = new x509.X509Certificate(read(file));
+    const { ca, pathLength, critical } = parsed.getExtension(x509.BasicConstraintsExtension)!;
+    return { ca, pathLength, critical, usages: parsed.getExtension(x509.KeyUsagesExtension)?.usages };
+  };
+  const { digitalSignature, keyCertSign, cRLSign } = x509.KeyUsageFlags;
+  expect(rightsOf('prod/ca.pem')).toEqual({ ca: true, pathLength: 0, critical: true, usages: keyCertSign | cRLSign });
+  expect(rightsOf('prod/nodes/n1/node.pem')).toEqual({ ca: false, critical: true, usages: digitalSignature });
+});
+
 test('nodes on one machine get their own ports, and bind to loopback', async () => {
   await init('trial a=127.0.0.1 b=localhost c=[::1]:8445');
   expect((await init('add trial d=127.0.0.1')).stdout).toContain('node --config trial/nodes/d/node.yaml');
