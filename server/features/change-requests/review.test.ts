@@ -192,7 +192,8 @@ test('a policy counts its approvers, reports what it weakens, and keeps its acce
   const policy = { review: { approvals: 1, approvers: ['named'] } };
   const { json } = await api.put(`${n.path}/policy?dryRun=true`, policy);
   expect(json).toMatchObject({ approvers: 1, weaker: { length: 3 }, warnings: { length: 1 } });
-  expectProblem(await api.put(`${n.path}/policy`, policy), 'confirmation-needed');
+  const problem = expectProblem(await api.put(`${n.path}/policy`, policy), 'confirmation-needed');
+  expect(problem['detail']).toContain('a user counts after the first sign-in');
   expectProblem(await api.put(`${n.path}/policy`, { review: { approvals: 1, approvers: ['nobody'] } }), 'invalid-body');
   await n.setPolicy(policy);
   expect((await api.get('/api/v1/audit?limit=1')).json['items']).toMatchObject([{ action: 'policy.weakened' }]);

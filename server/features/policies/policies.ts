@@ -181,7 +181,11 @@ function validateEdit(
   if (content.review !== undefined) checkApprovers(services, content.review);
   const [oldReview, newReview] = [before, content].map(({ review }) => JSON.stringify({ ...review, except: undefined }));
   if (shortage !== null && !input.confirmed && oldReview !== newReview)
-    throw new ServiceError('confirmation-needed', `${shortage}: add users, or save it anyway with ?confirm=true`, { confirm: 'true' });
+    throw new ServiceError(
+      'confirmation-needed',
+      `${shortage}: add users (a user counts after the first sign-in), or save it anyway with ?confirm=true`,
+      { confirm: 'true' },
+    );
   requireMayChange(services, call, path, before, content);
   requireValidLinks(services, call, { path, after: content }, input.unlink);
   return { path, before, after: content };
