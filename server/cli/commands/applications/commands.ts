@@ -54,7 +54,10 @@ export const applicationCommands: readonly Declaration[] = [
       ['--keep-case', 'do not convert names to upper case'],
       repeatedOption('--allow <pattern>', 'set such variables although they change how programs are loaded: "PYTHON*"'),
       ...withAlias(['--keep-env', 'variables that the environment already has win'], '--keep'),
-      repeatedOption('--template <template:file>', 'render a file too, before each start'),
+      repeatedOption(
+        '--template <template:file>',
+        "render a Liquid template too, before each start; it reads entries as {{ config['db/host'] }}",
+      ),
       ['--signal <name>', 'when files change, send this to the program instead of restarting it'],
       ['--stop-signal <name>', "stop the program with this, and take it as a shutdown: an image's STOPSIGNAL (TERM)"],
       ['--grace <duration>', 'how long the program has after the stop signal (10s)'],
@@ -67,7 +70,7 @@ export const applicationCommands: readonly Declaration[] = [
   },
   {
     usage: 'render <template:file[:command]...>',
-    description: 'write files from templates, and run a command when one has changed; the file "-" is standard output',
+    description: 'write files from Liquid templates, and run a command when one has changed; the file "-" is standard output',
     section: 'Applications',
     kind: 'text',
     options: [

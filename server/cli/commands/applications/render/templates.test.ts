@@ -80,7 +80,9 @@ describe('templates', () => {
   test.each([
     ['a\n{{ config.absent }}', /undefined variable: config\.absent, file:.*t\.liquid, line:2/],
     ["a\n{% include 'part.liquid' %}", /undefined variable: config\.gone, file:.*part\.liquid, line:3/],
-    ["{{ config['db/pool'].maxx }}", /undefined variable/],
+    ["{{ config['db/pool'].maxx }}", /undefined variable: (?!.*an entry is read)/],
+    ['{{ DB_POOL }}', /undefined variable: DB_POOL, .*; an entry is read as config\['KEY'\]$/],
+    ['{{ db.pool }}', /undefined variable: db, .*; an entry is read as config\['KEY'\]$/],
     ['{{ config.constructor }}', /undefined variable/],
     ['{{ process.env }}', /undefined variable/],
     ['{{ config.port | nope }}', /nope.*line:1/],

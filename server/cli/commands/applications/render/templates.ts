@@ -132,9 +132,16 @@ function withTemplate<T>(file: string, work: (liquid: Liquid, parsed: Template[]
     return work(liquid, liquid.parse(text, resolve(file)));
   } catch (error) {
     const named = withFileName(error, files);
-    if (named instanceof Error && named.message.startsWith('undefined variable: env,')) named.message += `; ${unnamedVariableText('NAME')}`;
+    if (named instanceof Error) named.message += undefinedVariableHint(named.message);
     throw named;
   }
+}
+
+/** Says what to write in place of a name that templates do not know. A missing key or field gets no hint. */
+function undefinedVariableHint(message: string): string {
+  const name = /^undefined variable: ([\w-]+),/.exec(message)?.[1];
+  if (name === undefined) return '';
+  return name === 'env' ? `; ${unnamedVariableText('NAME')}` : "; an entry is read as config['KEY']";
 }
 
 /** Whether `default` replaces a value. Liquid would replace `false` too, and so switch on what an entry switches off. */
