@@ -67,7 +67,7 @@ export const entryCommands: readonly Declaration[] = [
     usage: 'set <namespace> <key=value...>',
     description: 'store several values in one atomic batch; a value is all that follows the first "="',
     section: 'Entries',
-    kind: 'update',
+    kind: 'write',
     options: [typeOption, messageOption, ['--dry-run', 'only validate'], yesOption, ...proposeOptions],
     examples: ['set shop/prod db/pool=30 db/host=db.internal', 'set shop/prod db/pool=40 db/timeout=5 --when-approved'],
     load: async () => (await import('./set.ts')).set,

@@ -32,18 +32,30 @@ test.each([
   expect(stderr).not.toContain('hunter2');
 });
 
-test('an equal value makes no revision', async () => {
-  expect((await confman('set shop pool=5 a=1')).stdout).toMatch(/a: created.*\n.*pool: unchanged/);
+test('makes no revision if all values are equal', async () => {
+  await confman('set shop a=1');
   expect(JSON.parse((await confman('set shop pool=5 a=1 -o json')).stdout)).toMatchObject({ unchanged: true, change: null });
   expect(cli.api.entries('shop').map(({ revision }) => revision)).toEqual([1, 1]);
+  expect((await confman('set shop pool=5 a=2')).stdout).toMatch(/pool: stored again, revision 2.*\n.*a: changed, revision 2/);
 });
 
-test('is not mixed with a batch that is written after it has found a value equal', async () => {
+test('finds values equal only in the latest state', async () => {
+  await confman('set shop pool=5 --consistency eventual');
+  expect(cli.api.server.requests.map(({ headers }) => headers['x-confman-consistency'])).toEqual(['linearizable']);
+});
+
+test('all pairs hold together, even if an equal value changes before the write', async () => {
   cli.api.intercept = ({ method }) => {
-    if (method === 'POST') for (const key of ['pool', 'a']) cli.api.put('shop', key, '9', 'number');
+    if (method === 'POST') cli.api.put('shop', 'pool', '9', 'number');
     return null;
   };
-  expect([(await confman('set shop pool=5 a=1')).code, cli.stored()]).toEqual([4, ['shop a=9', 'shop pool=9']]);
+  const { code, stdout } = await confman('set shop pool=5 a=1');
+  expect([code, stdout, cli.stored()]).toEqual([0, expect.stringContaining('pool: changed'), ['shop a=1', 'shop pool=5']]);
+});
+
+test('a change request has the equal pairs too', async () => {
+  await confman('set shop pool=5 a=1 --propose');
+  expect(JSON.parse((await confman('requests show shop 1 -o json')).stdout)).toMatchObject({ changes: [{ key: 'a' }, { key: 'pool' }] });
 });
 
 test.each([

@@ -11,14 +11,12 @@ import { isProposing, propose } from '../change-requests/propose.ts';
 import { isPair } from './pair-as-key.ts';
 import { put } from './put.ts';
 import { warnOfAmbiguity } from './warn-of-ambiguity.ts';
-import type { EntryType } from '../../../../lib/contract/model.ts';
-import type { BatchAnswer, BatchOperation } from '../../../../lib/contract/schemas/entries.ts';
+import type { Entry, EntryType } from '../../../../lib/contract/model.ts';
+import type { BatchChange, BatchOperation } from '../../../../lib/contract/schemas/entries.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
 
-type Changes = BatchAnswer['changes'];
-
-/** Stores pairs in one batch. As with `put`, an equal value makes no revision. */
+/** Stores pairs in one batch. Unless all values are equal, it writes every pair: one that is left out could change before the write. */
 export async function set(run: Run, [namespaceText, ...words]: readonly string[]): Promise<void> {
   if (isPair(namespaceText)) throw new UsageError('name the namespace before the pairs');
   const namespace = namespaceArgument(namespaceText);
@@ -27,28 +25,18 @@ export async function set(run: Run, [namespaceText, ...words]: readonly string[]
   // The parser has checked that the option is a type.
   const type = textOption(run, 'type') as EntryType | undefined;
   const connection = await run.connect();
-  const current = await readNamespace(connection, namespace, 'omit');
+  const latest = { ...connection, compare: { ...connection.write, consistency: 'linearizable' as const } };
+  const current = await readNamespace(latest, namespace, 'omit');
   if (current.size === 0) await checkNewNamespaces(run, connection, [namespace], true);
-  const unchanged: Changes = [];
-  const differing = [...values].filter(([key, value]) => {
+  const equal = [...values].flatMap(([key, value]) => {
     const entry = current.get(key);
-    if (entry?.value !== value || (type ?? entry.type) !== entry.type) return true;
-    unchanged.push({ op: 'unchanged', key, type: entry.type, created: false, revision: entry.revision, previousRevision: entry.revision });
-    return false;
+    return entry?.value === value && (type ?? entry.type) === entry.type ? [entry] : [];
   });
-  const operations = differing.map(([key, value]): BatchOperation => {
-    const before = current.get(key);
-    // If pairs are left out, the rest must not be mixed with a batch that was written since the read.
-    const condition = unchanged.length === 0 ? {} : before === undefined ? { ifNoneMatch: '*' as const } : { ifMatch: before.version };
-    return { op: 'put', key, value, type, ...condition };
-  });
-  if (operations.length === 0) {
-    const data = { namespace, namespaceCreated: false, changes: unchanged, unchanged: true, change: null };
-    return connection.print(data, () => unchangedText(namespace, unchanged));
-  }
+  if (equal.length === values.size) return printUnchanged(connection, namespace, equal);
+  const operations = [...values].map(([key, value]): BatchOperation => ({ op: 'put', key, value, type }));
   if (isProposing(run)) return propose(run, connection, namespace, operations);
   await requireOneBatch(connection, namespace, operations);
-  return (flagOption(run, 'dryRun') ? validate : store)(run, connection, { namespace, operations, unchanged, values });
+  return (flagOption(run, 'dryRun') ? validate : store)(run, connection, { namespace, operations, equal, values });
 }
 
 /** Splits each word at its first "=". Errors name positions, because any part of a mistyped word may be a value. */
@@ -69,11 +57,12 @@ function parsePairs(namespace: string, words: readonly string[]): ReadonlyMap<st
 interface Batch {
   readonly namespace: string;
   readonly operations: BatchOperation[];
-  readonly unchanged: Changes;
+  /** Entries that had their value already when they were read. */
+  readonly equal: readonly Entry[];
   readonly values: ReadonlyMap<string, string>;
 }
 
-async function validate(run: Run, connection: Connection, { namespace, operations, unchanged }: Batch): Promise<void> {
+async function validate(run: Run, connection: Connection, { namespace, operations }: Batch): Promise<void> {
   const { data } = await connection.client.config.dryRunBatch(
     namespace,
     { operations, message: textOption(run, 'message') },
@@ -81,13 +70,10 @@ async function validate(run: Run, connection: Connection, { namespace, operation
   );
   const preview = await dryRunPreview(connection, namespace, operations);
   const lines = operations.map(({ key }) => `${namespace} ${key}: would be stored\n`);
-  await connection.print(
-    { ...data, ...preview.data, change: null },
-    () => lines.join('') + unchangedText(namespace, unchanged) + preview.text,
-  );
+  await connection.print({ ...data, ...preview.data, change: null }, () => lines.join('') + preview.text);
 }
 
-async function store(run: Run, connection: Connection, { namespace, operations, unchanged, values }: Batch): Promise<void> {
+async function store(run: Run, connection: Connection, { namespace, operations, equal, values }: Batch): Promise<void> {
   const { data, meta } = await connection.client.config.batch(
     namespace,
     { operations, message: textOption(run, 'message') },
@@ -98,15 +84,25 @@ async function store(run: Run, connection: Connection, { namespace, operations, 
     if (type === 'yaml') await warnOfAmbiguity(run, connection, namespace, key, values.get(key) ?? '');
   const added = data.namespaceCreated ? [] : data.changes.flatMap(({ key, created }) => (created ? key : []));
   const origins = added.length === 0 ? null : await inheritedOrigins(connection, namespace, added);
-  const lines = data.changes.map(({ key, created, revision }) => {
+  const lines = data.changes.map(({ key, created, revision, previousRevision }) => {
+    const isSame = equal.some((entry) => entry.key === key && entry.revision === previousRevision);
     const origin = created ? origins?.get(key) : undefined;
     const note = origin === undefined ? '' : `; it overrides the value of ${origin}`;
-    return `${namespace} ${key}: ${created ? 'created' : 'changed'}, revision ${revision}, version ${data.version}${note}\n`;
+    return `${namespace} ${key}: ${created ? 'created' : isSame ? 'stored again' : 'changed'}, revision ${revision}, version ${data.version}${note}\n`;
   });
-  const result = { ...data, changes: [...data.changes, ...unchanged], change: meta.change ?? null };
-  await connection.print(result, () => lines.join('') + unchangedText(namespace, unchanged));
+  await connection.print({ ...data, change: meta.change ?? null }, () => lines.join(''));
 }
 
-function unchangedText(namespace: string, unchanged: Changes): string {
-  return unchanged.map(({ key, revision }) => `${namespace} ${key}: unchanged, still revision ${revision}\n`).join('');
+async function printUnchanged({ print }: Connection, namespace: string, entries: readonly Entry[]): Promise<void> {
+  const changes = entries.map(({ key, type, revision }): BatchChange => ({
+    op: 'unchanged',
+    key,
+    type,
+    created: false,
+    revision,
+    previousRevision: revision,
+  }));
+  await print({ namespace, namespaceCreated: false, changes, unchanged: true, change: null }, () =>
+    entries.map(({ key, revision }) => `${namespace} ${key}: unchanged, still revision ${revision}\n`).join(''),
+  );
 }
