@@ -12,6 +12,7 @@ import { ensureLog } from '../external-log.ts';
 import { Child, describeExit } from './child.ts';
 import { type ClusterSecrets, deleteSecrets, ensureSecrets, resolveShape, saveShape } from './cluster-file.ts';
 import { connectDemoInstances, loadDemo, loadDemoReview } from './demo.ts';
+import { firstCommand } from './first-command.ts';
 import { type LocalNode, checkPortsAreFree, layOutNodes, portStep } from './ports.ts';
 import { type UnreadyNode, waitUntilReady } from './readiness.ts';
 import type { Values } from '../../../../libraries/config/setting.ts';
@@ -221,9 +222,7 @@ async function welcomeText(
     `  ${adminKey}`,
     '',
   );
-  // Commands find a cluster in the default directory by themselves. For any other one, they need the endpoint and the key.
-  const envPrefix = directory === join(io.cwd, '.confman') ? '' : `CONFMAN_ENDPOINT=${firstUrl} CONFMAN_KEY=${adminKey} `;
-  lines.push(`Try it: ${envPrefix}${COMMAND} put demo greeting hello`, 'Ctrl-C stops the cluster; its data stays.', '');
+  lines.push(`Try it: ${firstCommand(io, directory, firstUrl, adminKey)}`, 'Ctrl-C stops the cluster; its data stays.', '');
   return lines.join('\n');
 }
 
