@@ -4,7 +4,6 @@ import { type Capabilities, capabilitiesOf } from '../../lib/changes/capabilitie
 import { type ConfmanClient, createClient } from '../../lib/client/create-client.ts';
 import { orderEndpoints } from '../../lib/client/endpoint-order.ts';
 import { ConfmanError } from '../../lib/client/errors.ts';
-import { followAuthorities } from '../../lib/client/node/certificate-authorities.ts';
 import { tokenReader } from '../../lib/client/node/token-file.ts';
 import { httpFetch } from '../../lib/client/node/http-fetch.ts';
 import { type OutputFormat, clientTable } from '../libraries/config/client-table.ts';
@@ -12,6 +11,7 @@ import { allSettingNames } from '../libraries/config/setting-names.ts';
 import { resolveSettings } from '../libraries/config/sources.ts';
 import { type ClientSettings, type Target, chooseTarget } from './choose-target.ts';
 import { forwardingReads } from './forward-reads.ts';
+import { givenAuthorities, givenText } from './given-files.ts';
 import { type Table, print } from './print.ts';
 import { recallingVersions } from './recall-versions.ts';
 import { CookieJar } from './saved-logins.ts';
@@ -67,7 +67,8 @@ export interface Connection {
 export async function resolveClientSettings(flags: Flags, io: Io): Promise<ClientSettings> {
   const hasConfigFile = flags['config'] !== undefined || (io.env['CONFMAN_CONFIG'] ?? '') !== '';
   const parseYaml = hasConfigFile ? (await import('../libraries/config/settings-yaml.ts')).parseSettingsYaml : (): unknown => ({});
-  return resolveSettings(clientTable, { flags, env: io.env, parseYaml, otherNames: allSettingNames });
+  const readText = (path: string): string => givenText(io, path);
+  return resolveSettings(clientTable, { flags, env: io.env, readText, parseYaml, otherNames: allSettingNames });
 }
 
 /** Name of a long-running subscriber in the console's list of readers. */
@@ -100,7 +101,7 @@ export async function connect(run: Caller, subscriber: Subscriber | null = null)
   let isOtherCluster = false;
   const reported = new Set<string>();
   let onKeyChange: ((key: string) => void) | null = null;
-  const { fetch: directFetch, close } = httpFetch({ ca: ca === null ? undefined : followAuthorities(ca) });
+  const { fetch: directFetch, close } = httpFetch({ ca: ca === null ? undefined : givenAuthorities(io, ca) });
   const fetch =
     keyFile === undefined
       ? onlyTo(directFetch, target)

@@ -48,14 +48,22 @@ function localKey(endpoints: readonly string[], cwd: string): string | null {
 }
 
 /**
- * Returns the variable that keeps a `confman` in a child process from a context that its parent does not use. The child sees neither the
- * flags nor, as a rule, the API key.
+ * Returns the variable that keeps a `confman` in a child process from a context, or its credential, that the parent does not use. The child
+ * does not see the flags.
+ *
+ * @param inherited the variables that the child gets, as a rule without the API key
  */
-export function contextForChild({ flags, io: { env } }: Pick<Run, 'flags' | 'io'>): { readonly CONFMAN_CONTEXT?: string } {
+export function contextForChild(
+  { flags, io: { env } }: Pick<Run, 'flags' | 'io'>,
+  inherited: Io['env'],
+): { readonly CONFMAN_CONTEXT?: string } {
   const isSet = (name: string): boolean => (env[name] ?? '') !== '';
-  if (flags['context'] !== undefined) return { CONFMAN_CONTEXT: flags['context'] };
-  if (isSet('CONFMAN_CONTEXT')) return flags['endpoint'] === undefined ? {} : { CONFMAN_CONTEXT: NO_CONTEXT };
-  const hasHiddenSetting =
-    isSet('CONFMAN_KEY') || ['endpoint', 'key', 'key-file', 'token-file', 'ca', 'config'].some((name) => flags[name] !== undefined);
-  return hasHiddenSetting && !isSet('CONFMAN_ENDPOINT') && hasCurrentContext(env) ? { CONFMAN_CONTEXT: NO_CONTEXT } : {};
+  const hasFlag = (...names: string[]): boolean => names.some((name) => flags[name] !== undefined);
+  const mayHideCredential =
+    (isSet('CONFMAN_KEY') && inherited['CONFMAN_KEY'] === undefined) || hasFlag('key', 'key-file', 'token-file', 'config');
+  const none = { CONFMAN_CONTEXT: NO_CONTEXT };
+  // With `none`, the child would use an endpoint that the flag has replaced.
+  if (flags['context'] !== undefined) return mayHideCredential && !isSet('CONFMAN_ENDPOINT') ? none : { CONFMAN_CONTEXT: flags['context'] };
+  if (isSet('CONFMAN_CONTEXT')) return mayHideCredential || hasFlag('endpoint') ? none : {};
+  return (mayHideCredential || hasFlag('endpoint', 'ca')) && !isSet('CONFMAN_ENDPOINT') && hasCurrentContext(env) ? none : {};
 }

@@ -153,8 +153,30 @@ test('a command stays on its cluster if another shell switches the context', asy
   expect((await bare('apply files', { terminal: true, typed: ['n'] })).stderr).toContain('context prod [y/N]');
 });
 
+test('a question is about the cluster of settings that can be read only once, as from a pipe', async () => {
+  await loginAs('staging', (await otherCluster()).url);
+  cli.write({ settings: `endpoint: ${cli.api.url}\nkey: ${apiKey}\n` });
+  cli.api.intercept = () => {
+    cli.write({ settings: '' });
+    return null;
+  };
+  const { stderr } = await bare(`put shop a=1 b --config ${cli.path('settings')}`, { terminal: true, typed: ['y'] });
+  expect(stderr).toContain(`(aaaaaaaa) at ${cli.api.url} [y/N]`);
+});
+
+test.each(['key-file', 'ca'])('a command with a question reads --%s once, which may be a pipe', async (option) => {
+  cli.write({ once: apiKey });
+  cli.api.intercept = () => {
+    rmSync(cli.path('once'), { force: true });
+    return null;
+  };
+  const result = await cli.confman(`put shop a=1 b --${option} ${cli.path('once')}`, { terminal: true, typed: ['y'] });
+  expect([result.code, cli.stored()], result.stderr).toEqual([0, ['shop a=1=b']]);
+});
+
 test.each([
   ['--context prod', 'prod'],
+  ['--context prod --key KEY', 'none'],
   ['--endpoint URL --key KEY', 'none'],
   ['--timeout 1m', ''],
 ])('the program of run %s gets the context "%s", and no key', async (flags, expected) => {
@@ -164,4 +186,17 @@ test.each([
   const words = flags.replace('URL', cli.api.url).replace('KEY', apiKey).split(' ');
   await cli.workspace.run(['run', ...words, '-n', 'shop', '--once', '--', '/bin/sh', '-c', script]);
   expect(readFileSync(cli.path('seen'), 'utf8')).toBe(`${expected}/\n`);
+});
+
+test.each([
+  [[], 'none'],
+  [['--hand-on-key'], 'prod'],
+])('where CONFMAN_KEY replaces the credential of a context, the program of run %j gets the context "%s"', async (flags, expected) => {
+  cli.api.put('shop', 'k', '1');
+  await loginAs('prod');
+  const program = ['/bin/sh', '-c', `echo "$CONFMAN_CONTEXT" > ${cli.path('seen')}`];
+  await cli.workspace.run(['run', ...flags, '-n', 'shop', '--once', '--', ...program], {
+    env: { CONFMAN_CONTEXT: 'prod', CONFMAN_KEY: apiKey },
+  });
+  expect(readFileSync(cli.path('seen'), 'utf8')).toBe(`${expected}\n`);
 });

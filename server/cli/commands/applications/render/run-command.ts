@@ -28,7 +28,8 @@ interface CommandOptions extends ActionContext {
 /** Returns the environment for programs and commands, which has the API key only with `--hand-on-key`. */
 export function childEnvironment(run: Run): Run['io']['env'] {
   const { CONFMAN_KEY: _key, ...others } = run.io.env;
-  return { ...(flagOption(run, 'handOnKey') ? run.io.env : others), ...contextForChild(run) };
+  const inherited = flagOption(run, 'handOnKey') ? run.io.env : others;
+  return { ...inherited, ...contextForChild(run, inherited) };
 }
 
 export function commandTimeoutMs(run: Run): number {
