@@ -1,11 +1,14 @@
 /** Valid command lines that are probably mistakes, and what a write says about a new namespace. */
 import { existsSync } from 'node:fs';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { problem } from '../../lib/client/testing/scripted-server.ts';
 import { CliFixture } from './testing/cli-fixture.ts';
 
 const cli = new CliFixture({ runsJobs: true });
 const { confman } = cli;
+const realTimeout = AbortSignal.timeout.bind(AbortSignal);
 const env = { EDITOR: 'echo 1 >' };
 const hasWritten = (): boolean => cli.stored().length > 1 || existsSync(cli.path('shop'));
 const lists = (): readonly unknown[] => cli.api.server.requests.filter(({ path }) => path.startsWith('/api/v1/namespaces?'));
@@ -93,6 +96,28 @@ test('a list that fails is not repeated, and does not stop the write', async () 
 test('a list without a response does not stop the write', async () => {
   cli.api.intercept = ({ path }) => (path.startsWith('/api/v1/namespaces?') ? { handle: () => timeLimit.abort() } : null);
   expect([(await confman('put shop/prd A 1')).code, hasWritten(), timeLimit.signal.aborted]).toEqual([0, true, true]);
+});
+
+test('the time limit of a check survives a garbage collection', async () => {
+  setFlagsFromString('--expose-gc');
+  const collect = runInNewContext('gc') as () => void;
+  let limit: WeakRef<AbortSignal> | undefined;
+  const timeout = vi.spyOn(AbortSignal, 'timeout').mockImplementation(() => {
+    const signal = realTimeout(3_600_000);
+    limit = new WeakRef(signal);
+    return signal;
+  });
+  let isAlive = false;
+  cli.api.intercept = ({ path }) => {
+    if (!path.startsWith('/api/v1/namespaces?')) return null;
+    // The mock remembers what it has returned.
+    timeout.mockClear();
+    collect();
+    isAlive = limit?.deref() !== undefined;
+    return null;
+  };
+  await confman('put shop/prd A 1');
+  expect(isAlive).toBe(true);
 });
 
 test.each([

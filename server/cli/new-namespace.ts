@@ -1,5 +1,6 @@
 /** Tells the user of a writing command about the namespaces that it creates. */
 import { isConfmanError } from '../../lib/client/errors.ts';
+import { linkedSignal } from '../../lib/kernel/on-abort.ts';
 import { joinTruncated } from '../../lib/kernel/truncate.ts';
 import { askOrWarn } from './likely-mistake.ts';
 import { areSimilar } from './similar-names.ts';
@@ -26,7 +27,8 @@ export async function reportNewInRequest({ io }: Run, { namespace, state }: Pick
 /** Options for the reads of one check. Null if the user has chosen reads that may be stale. */
 function checkReads({ io, kind }: Run, { compare }: Connection): ReadOptions | null {
   if (kind !== 'write' && compare.consistency !== 'linearizable') return null;
-  const signal = AbortSignal.any([io.interrupted, AbortSignal.timeout(CHECK_MS_MAX)]);
+  // With `AbortSignal.any`, a garbage collection would cancel the time limit. The link is released when that ends.
+  const { signal } = linkedSignal(io.interrupted, AbortSignal.timeout(CHECK_MS_MAX));
   return { ...compare, consistency: 'linearizable', retry: false, signal };
 }
 
