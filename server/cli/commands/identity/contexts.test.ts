@@ -67,7 +67,7 @@ test('a user accepts an invitation, changes her password, signs out and signs in
     chosenBy: 'current context',
   });
   await bare('users password', { stdin: `${PASSWORD}\nnew ${PASSWORD}` });
-  expect((await bare('logout')).stderr).toContain('not signed out of the context');
+  expect((await bare('logout')).stderr).toContain('not signed out of the context prod: for that, add --context prod');
   expect((await bare('whoami')).stdout).toMatch(/User: +ana.*\nGroups: +leads\nRoles: +editor in shop\n/);
   await bare('logout --context prod');
   expect(await bare('whoami')).toMatchObject({ code: 6, stderr: expect.stringContaining(cli.api.url) as string });
@@ -92,6 +92,19 @@ test('copies a key, saves the absolute path of a CA, and takes its name from the
   expect((await bare('whoami')).code).toBe(0);
   rmSync(cli.path('ca.pem'));
   expect((await bare('whoami')).stderr).toContain(cli.path('ca.pem'));
+});
+
+test('an invitation from a context names all its endpoints, and says that a CA is needed', async () => {
+  const endpoints = `${cli.api.url},${cli.api.url.replace('127.0.0.1', 'localhost')}`;
+  cli.write({ 'ca.pem': '' });
+  await bare(`login ${endpoints} --context prod --ca ca.pem`, { stdin: apiKey });
+  const { stdout, stderr } = await bare('users add ana --role editor');
+  const options = '--context prod --endpoint';
+  expect(stderr).toContain(`login 'LINK' ${options} '${endpoints}' --ca FILE\n`);
+
+  await bare('context rm prod');
+  expect((await bare(`login ${stdout.trim()} ${options} ${endpoints}`, { stdin: PASSWORD })).code).toBe(0);
+  expect(await json('whoami')).toMatchObject({ actor: { name: 'ana' }, endpoints: endpoints.split(',') });
 });
 
 test('a refused key saves nothing', async () => {

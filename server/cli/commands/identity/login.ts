@@ -4,7 +4,7 @@ import { type Connection, resolveClientSettings } from '../../connect.ts';
 import { NO_CONTEXT } from '../../../libraries/config/context-name.ts';
 import { describeOrigin } from '../../../libraries/config/sources.ts';
 import { overrideOf } from '../../choose-target.ts';
-import { findContext, hasCurrentContext, readContext, saveContext } from '../../saved-contexts.ts';
+import { currentContextName, findContext, hasCurrentContext, readContext, saveContext } from '../../saved-contexts.ts';
 import { surroundingsOf } from '../../surroundings.ts';
 import { UsageError } from '../../exit.ts';
 import type { Io } from '../../io.ts';
@@ -78,7 +78,9 @@ export async function logout(run: Run): Promise<undefined> {
   const { endpoints } = await withoutContext(run).connect();
   const text = deleteLogin(env, endpoints) ? 'deleted the saved session for' : 'no session was saved for';
   await stdout.write(`${text} ${endpoints.join(', ')}\n`);
-  if (keepsContext) await stderr.write('confman: you are not signed out of the context in use: for that, add --context NAME\n');
+  if (!keepsContext) return;
+  const kept = (await resolveClientSettings(run.flags, run.io)).values.context ?? currentContextName(env);
+  await stderr.write(`confman: you are not signed out of the context ${kept}: for that, add --context ${kept}\n`);
 }
 
 export async function changePassword(run: Run): Promise<undefined> {

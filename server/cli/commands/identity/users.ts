@@ -1,6 +1,7 @@
 import type { Role } from '../../../../lib/contract/model.ts';
 import type { Invitation, RemovedUser, ResetUserRequest } from '../../../../lib/contract/schemas/users.ts';
 import { pendingNodesText } from '../../../../lib/contract/pending-nodes.ts';
+import { shellWord } from '../../../../lib/kernel/shell-word.ts';
 import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { flagOption, textOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
@@ -23,7 +24,13 @@ async function requireConsent(run: Run, prompt: string): Promise<void> {
   if (!flagOption(run, 'yes') && run.io.stdin.isTerminal && !(await confirm(run, prompt))) throw new CommandError('nothing was changed');
 }
 
-async function printInvitation({ io }: Run, { output, print }: Connection, invitation: Invitation): Promise<void> {
+/** The link names one node and no CA, so the invited user needs the rest of the inviter's context. */
+function loginCommand({ context, endpoints, ca }: Connection['target']): string {
+  const saved = context === null ? '' : ` --context ${context} --endpoint ${shellWord(endpoints.join(','))}`;
+  return `${COMMAND} login 'LINK'${saved}${ca === null ? '' : ' --ca FILE'}`;
+}
+
+async function printInvitation({ io }: Run, { output, print, target }: Connection, invitation: Invitation): Promise<void> {
   const { url, username } = invitation;
   if (url === null)
     throw new CommandError(
@@ -33,7 +40,7 @@ async function printInvitation({ io }: Run, { output, print }: Connection, invit
   if (output !== null && output !== 'table') return;
   if (invitation.grants !== undefined) await io.stderr.write(`confman: permissions of ${username}: ${grantsText(invitation.grants)}\n`);
   await io.stderr.write(
-    `confman: send this link to ${username}; it works once, for 24 hours, in a browser or with ${COMMAND} login 'LINK'\n`,
+    `confman: send this link to ${username}; it works once, for 24 hours, in a browser or with ${loginCommand(target)}\n`,
   );
 }
 
