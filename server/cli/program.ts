@@ -52,6 +52,8 @@ export interface Outcome {
   exitCode: number;
   /** The command whose action has started. */
   command?: Command;
+  /** Its global flags. */
+  flags?: Flags;
 }
 
 export function createProgram(io: Io, outcome: Outcome): Command {
@@ -74,6 +76,7 @@ export function createProgram(io: Io, outcome: Outcome): Command {
     }
     subcommand.action(async () => {
       outcome.command = subcommand;
+      outcome.flags = flagsOf(program);
       const args = subcommand.args.map(unescapeValue);
       if (args.length > subcommand.registeredArguments.length && subcommand.registeredArguments.at(-1)?.variadic !== true)
         throw new UsageError('too many arguments');
@@ -81,7 +84,7 @@ export function createProgram(io: Io, outcome: Outcome): Command {
       const connections: Connection[] = [];
       const run: Run = {
         io,
-        flags: flagsOf(program),
+        flags: outcome.flags,
         kind,
         options: unhideOptions(subcommand.opts()),
         explicit: (option) => subcommand.getOptionValueSource(option) === 'cli',

@@ -6,12 +6,21 @@ import { examplesText } from './help/add-help.ts';
 import { escapeValues } from './hidden-values.ts';
 import { COMMANDS, createProgram, type Outcome } from './program.ts';
 import { isConfmanError } from '../../lib/client/errors.ts';
+import { watchSuggestions } from './suggested-commands.ts';
 import { printVersion } from './version.ts';
 import type { Io } from './io.ts';
 
 /** @param argv arguments without the program and the script */
 export async function runCli(argv: readonly string[], io: Io): Promise<number> {
   const outcome: Outcome = { exitCode: EXIT.ok };
+  const suggestions = watchSuggestions(io);
+  const code = await runCommand(argv, suggestions.io, outcome);
+  // An invalid command line is followed by its usage, which suggests nothing.
+  if (code !== EXIT.usage) await suggestions.warn(outcome.flags ?? {});
+  return code;
+}
+
+async function runCommand(argv: readonly string[], io: Io, outcome: Outcome): Promise<number> {
   try {
     if (argv[0] === '--version') {
       await printVersion({ io });

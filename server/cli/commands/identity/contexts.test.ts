@@ -107,6 +107,24 @@ test('an invitation from a context names all its endpoints, and says that a CA i
   expect(await json('whoami')).toMatchObject({ actor: { name: 'ana' }, endpoints: endpoints.split(',') });
 });
 
+test('a suggested command comes with a warning if it would reach another cluster', async () => {
+  await loginAs('staging');
+  await loginAs('prod', (await otherCluster()).url);
+  cli.api.put('shop', 'k', 'v');
+  const warning = 'to a command from this output, or it goes to the context prod\n';
+  const failed = await bare('revert shop 1:999 --yes --context staging');
+  expect(failed.stderr).toMatch(/confman history shop\n.*add --context staging /);
+  expect(failed).toMatchObject({ code: 3, stderr: expect.stringContaining(warning) as string });
+  const atEndpoint = `revert shop 1:999 --yes --endpoint ${cli.api.url} --key ${apiKey}`;
+  expect((await bare(atEndpoint)).stderr).toContain(`--endpoint and credential ${warning}`);
+  expect((await bare('get shop k --context staging')).stderr).toBe('');
+
+  await bare('context use staging');
+  expect((await bare('revert shop 1:999 --yes --context staging')).stderr).not.toContain('warning');
+  await bare('context use none');
+  expect((await bare(atEndpoint)).stderr).not.toContain('warning');
+});
+
 test('a refused key saves nothing', async () => {
   expect((await bare(`login ${cli.api.url} --context prod`, { terminal: true, typed: ['wrong'] })).code).toBe(6);
   expect(await json('context')).toEqual([]);
