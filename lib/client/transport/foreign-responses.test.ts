@@ -25,6 +25,7 @@ const ARGUMENTS: Readonly<Record<string, readonly unknown[]>> = {
   'config.batch': ['app', { operations: [] }],
   'config.getRevision': ['app', 'k', 1],
   'namespaces.compare': [['a', 'b']],
+  'readers.totals': [[['app']]],
   events: [{ topics: ['cluster'] }],
 };
 /** These send no request when they are called. */
