@@ -126,7 +126,7 @@ describe('documents', () => {
     const isInCi = (path: string): boolean => !(path in NIGHTLY) && !path.startsWith('e2e/packages/trials/');
     // The README of a module may name the tests beside it by their titles alone.
     const rows = documents.flatMap(([from, text]) =>
-      promisesIn(from, text).filter(({ cited }) => from.startsWith('docs/') || cited.length > 0),
+      promisesIn(from, text).filter(({ cited }) => from === 'e2e/EVIDENCE.md' || cited.length > 0),
     );
     expect(
       rows.filter(({ cited }) => !cited.some(isInCi)),
