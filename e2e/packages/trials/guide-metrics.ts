@@ -1,13 +1,15 @@
-/** The policies that the guide to rollouts prints. */
+/** The policies that the guide to rollouts prints, and then the one with three metrics from the rollout rules. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Metric } from '../../../lib/contract/rollouts.ts';
 
-const GUIDE = readFileSync(join(import.meta.dirname, '../../../docs/guides/rollouts.md'), 'utf8');
+const PAGES = ['guides/rollouts.md', 'reference/rollouts.md']
+  .map((page) => readFileSync(join(import.meta.dirname, '../../../docs', page), 'utf8'))
+  .join('\n');
 
 /** The arguments of each `policy set`, as a shell splits them. */
-export const GUIDE_COMMANDS = [...GUIDE.matchAll(/^ {4}confman (policy set .*?)\n\n/gms)].map(([, command]) =>
+export const GUIDE_COMMANDS = [...PAGES.matchAll(/^ {4}confman (policy set .*?)\n\n/gms)].map(([, command]) =>
   execFileSync('sh', ['-c', `printf '%s\\0' ${command}`], { encoding: 'utf8' })
     .split('\0')
     .slice(0, -1),
@@ -15,7 +17,7 @@ export const GUIDE_COMMANDS = [...GUIDE.matchAll(/^ {4}confman (policy set .*?)\
 
 const FIELD = 'rollout.metrics=';
 const printed = GUIDE_COMMANDS.flat()
-  .find((word) => word.startsWith(FIELD))!
+  .findLast((word) => word.startsWith(FIELD))!
   .slice(FIELD.length);
 
 /** Its metrics with windows of one minute, for scrapes every 5 s. */

@@ -218,7 +218,7 @@ describe.runIf(hasPrometheus && VICTORIA !== null).concurrent('the evidence of m
 
   test("the guide's commands work as printed, with the default scrape interval", async () => {
     await Promise.all([startService('shop/prod'), startService('shop/eu')]);
-    expect(GUIDE_COMMANDS).toHaveLength(2);
+    expect(GUIDE_COMMANDS).toHaveLength(3);
     for (const command of GUIDE_COMMANDS) expect(await cli(command)).not.toMatch(/no effect|proves nothing|no range|instead of/);
     const [bad, good] = await Promise.all([rollOut('shop/prod', 'errors'), rollOut('shop/eu', 'better')]);
     expect(bad).toContain('stage 1: rolled back: the metric error-rate is 0.');
