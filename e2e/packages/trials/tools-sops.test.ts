@@ -1,5 +1,5 @@
 /**
- * Runs the recipe for secrets in `git.md` and the migrations in `upgrades.md` as printed, with the real SOPS and a running program:
+ * Runs the recipe for secrets in `sops.md` and the migrations in `upgrades.md` as printed, with the real SOPS and a running program:
  * `npm run test:release -- tools`. The cases run side by side, each with its own name in place of `shop`.
  */
 import { spawn } from 'node:child_process';
@@ -36,10 +36,10 @@ function commandsOf(page: string, heading: string, count: number): readonly stri
   return commands.map((command) => command.trim());
 }
 
-const [RESTRICT = '', ENCRYPT = '', PLAN = '', APPLY = '', START = ''] = commandsOf('guides/git.md', 'Secrets in git (SOPS)', 5);
+const [RESTRICT = '', ENCRYPT = '', PLAN = '', APPLY = '', START = ''] = commandsOf('guides/sops.md', 'Set up the pipeline', 5);
 const [DECRYPT = ''] = commandsOf('operating/upgrades.md', 'From one encrypted file (0.6.0)', 1);
 const [RENAME = '', KEEP = '', REMOVE = ''] = commandsOf('operating/upgrades.md', 'From a namespace for secrets (0.7.0)', 3);
-const EXEMPT = /^ {4}(confman policy set shop except=.*)/m.exec(readFileSync(join(ROOT, 'docs/guides/git.md'), 'utf8'))?.[1] ?? 'false';
+const EXEMPT = /^ {4}(confman policy set shop except=.*)/m.exec(readFileSync(join(ROOT, 'docs/guides/sops.md'), 'utf8'))?.[1] ?? 'false';
 const APPLY_0_6 = 'sops decrypt config/prod.yaml | confman apply - --from yaml --flatten -n shop/prod --prune --yes';
 const APPLY_0_7 = `set -- --secrets '**/secrets.yaml'
   for file in $(grep -rlF 'ENC[AES256_GCM,' config); do
