@@ -6,7 +6,7 @@ import { expect } from 'vitest';
 const ROOT = join(import.meta.dirname, '..', '..');
 const VERSION = /(?<=[Vv]ersion:? |revert \S+ )\d+:\d+/g;
 
-function stepsOf(page: string): readonly { readonly command: string; readonly output: string }[] {
+export function stepsOf(page: string): readonly { readonly command: string; readonly output: string }[] {
   const blocks = [...readFileSync(join(ROOT, page), 'utf8').matchAll(/^```console\n(.*?)^```/gms)];
   return blocks
     .flatMap(([, block = '']) => block.replaceAll('\\\n', '').split(/^\$ /m).slice(1))
@@ -14,6 +14,14 @@ function stepsOf(page: string): readonly { readonly command: string; readonly ou
       const [command = '', ...output] = step.trimEnd().split('\n');
       return { command, output: output.join('\n') };
     });
+}
+
+export function patternOf(output: string): RegExp {
+  const pattern = output
+    .replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&')
+    .replaceAll('…', '.*')
+    .replaceAll(VERSION, '\\d+:\\d+');
+  return new RegExp(`^${pattern}$`, 's');
 }
 
 /**
@@ -27,11 +35,7 @@ export async function expectConsoleBlocks(page: string, port: number, shell: (li
   for (const { command, output } of steps) {
     const local = command.replaceAll(/(?<=127\.0\.0\.1:)\d+/g, (shown) => String(Number(shown) - 6100 + port)).replaceAll(VERSION, version);
     const printed = await shell(`exec 2>&1; ${local}`);
-    const pattern = output
-      .replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&')
-      .replaceAll('…', '.*')
-      .replaceAll(VERSION, '\\d+:\\d+');
-    expect(printed.trimEnd(), `$ ${command}`).toMatch(new RegExp(`^${pattern}$`, 's'));
+    expect(printed.trimEnd(), `$ ${command}`).toMatch(patternOf(output));
     version = printed.match(VERSION)?.[0] ?? version;
   }
 }

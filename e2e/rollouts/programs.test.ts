@@ -1,16 +1,19 @@
 /** Rollouts to real programs under `run` and `render`. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, test } from 'vitest';
 import { must } from '../../lib/kernel/assert.ts';
+import { shellWord } from '../../lib/kernel/shell-word.ts';
 import { casesOf } from '../../scripts/suites.mjs';
 import { condaForge, debian, ensureTool, onPath } from '../../scripts/tools.mjs';
 import { PRE_RELEASE, RELEASES, releaseOf } from '../cluster/builds.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { freePorts } from '../../testing/harness/ports.ts';
-import { until } from '../../testing/harness/until.ts';
+import { until, untilSettled } from '../../testing/harness/until.ts';
+import { patternOf, stepsOf } from '../packages/console-blocks.ts';
 import { Deployment } from './deployment.ts';
 import { CLI, Fleet } from './fleet.ts';
 import { Pod } from './pod.ts';
@@ -67,6 +70,37 @@ test.concurrent('nginx keeps serving through a bad value, gets a good one, and l
   await serves('better');
   // Other readers have seen only the publication.
   expect([changes, await (await blocked).text()]).toEqual([['better'], 'better']);
+});
+
+test.concurrent('the nginx example of the guide works as printed', async ({ expect, onTestFinished }) => {
+  const page = 'docs/guides/render.md';
+  const nginx = await findNginx();
+  const { folder, env: cliEnv } = await Fleet.open(cluster, onTestFinished);
+  const [port] = await freePorts(1);
+  const [, template] = /^```nginx\n(.*?)^```/ms.exec(readFileSync(join(import.meta.dirname, '..', '..', page), 'utf8')) ?? [];
+  writeFileSync(join(folder, 'nginx.conf.liquid'), must(template, 'the guide has a template'));
+  writeFileSync(join(folder, 'confman'), `#!/bin/sh\nexec ${shellWord(process.execPath)} ${shellWord(CLI)} "$@"\n`, { mode: 0o755 });
+  const env: Record<string, string> = { ...cliEnv, PATH: `${folder}:${dirname(nginx)}:${cliEnv['PATH']}` };
+  const options = { cwd: folder, env: env as NodeJS.ProcessEnv };
+  const shell = async (line: string): Promise<string> =>
+    (await text(spawn('sh', ['-c', `exec 2>&1; ${line}`], { ...options, stdio: ['ignore', 'pipe', 'ignore'] }).stdout)).trimEnd();
+
+  for (const { command, output } of stepsOf(page)) {
+    if (command.startsWith('export PORT=')) env['PORT'] = String(port);
+    else if (command.endsWith('&')) {
+      const child = spawn('sh', ['-c', `exec ${command.slice(0, -1)}`], { ...options, stdio: 'ignore' });
+      onTestFinished(async () => void (child.kill() && (await once(child, 'exit'))));
+    } else if (/^(?:grep|confman clients) /.test(command)) {
+      // These show what `render` does in the background.
+      await untilSettled(`$ ${command}`, async () => {
+        const printed = await shell(command);
+        if (!patternOf(output).test(printed)) throw new Error(printed);
+        return true;
+      });
+    } else expect(await shell(command), `$ ${command}`).toMatch(patternOf(output));
+  }
+  const [loaded] = /\/loaded\/\w+/.exec(readFileSync(join(folder, 'nginx.conf'), 'utf8')) ?? [];
+  await until('nginx serves the last valid file', async () => (await fetch(`http://127.0.0.1:${port}${loaded}`)).status === 204);
 });
 
 test.concurrent.for([
