@@ -14,18 +14,15 @@ import { rawRequest } from '../../cluster/http.ts';
 import { type NodeProcess, PROGRAM } from '../../cluster/node-process.ts';
 import { Fleet } from '../../rollouts/fleet.ts';
 
-/** Returns the cells of the rows that begin with a version. */
-function rowsOf(page: string): readonly string[][] {
-  const text = readFileSync(join(import.meta.dirname, '..', '..', '..', 'docs', page), 'utf8');
-  return (text.match(/(?<=^\| )\d+\.\d+\.\d+ .*(?= \|$)/gm) ?? []).map((row) => row.split(' | '));
-}
-
-const TABLE = rowsOf('operating/upgrades.md');
+const MANUAL = readFileSync(join(import.meta.dirname, '..', '..', '..', 'docs', 'operating', 'upgrades.md'), 'utf8');
+const [, OLDEST, OLDEST_CLIENT] = /directly from (\S+) or any later release.*clients of (\S+) or later/.exec(MANUAL) ?? [];
+/** The cells of the rows that begin with a version. */
+const TABLE = (MANUAL.match(/(?<=^\| )\d+\.\d+\.\d+ .*(?= \|$)/gm) ?? []).map((row) => row.split(' | '));
 const VERSIONS = TABLE.map(([version]) => version!);
-const LEVELS = new Map(rowsOf('reference/versions.md').map(([version, level]) => [version, Number(level)]));
-const UPGRADES = TABLE.flatMap(([to, oldest, client, rollback], at) =>
-  VERSIONS.slice(at + 1, VERSIONS.indexOf(oldest!) + 1).map(
-    (from) => [from, to!, client!, rollback!.includes(`to ${from} always`)] as const,
+const LEVELS = new Map(TABLE.map(([version, level]) => [version, Number(level)]));
+const UPGRADES = TABLE.flatMap(([to, , , rollback], at) =>
+  VERSIONS.slice(at + 1, VERSIONS.indexOf(OLDEST!) + 1).map(
+    (from) => [from, to!, OLDEST_CLIENT!, rollback!.includes(`to ${from} always`)] as const,
   ),
 );
 
