@@ -45,6 +45,13 @@ function commandText({ name, examples, details = '' }: CommandInfo): readonly st
   ];
 }
 
+/** Returns the anchor of a command, or that of its section if it has subcommands. */
+function anchorOf(usage: string): string {
+  const [name = ''] = usage.split(' ');
+  const heading = COMMANDS.find((command) => command.name.startsWith(`${name} `))?.section ?? name;
+  return heading.toLowerCase().replaceAll(' ', '-');
+}
+
 function sharedOptionsText(): readonly string[] {
   const names = COMMANDS.map(({ name }) => name);
   return [...new Set(names.flatMap(setsOf))].flatMap((title) => {
@@ -117,7 +124,7 @@ test('docs/reference/cli.md shows every command and option', () => {
   const text = readFileSync(page, 'utf8');
   const shared = ['## Shared options', '### Global options', optionTable(program.options), unusedOptionsTable(), ...sharedOptionsText()];
   const generated = [START, ...parts, ...shared].filter((part) => part !== '').join('\n\n');
-  const daily = DAILY_COMMANDS.map(([usage, purpose]) => `| [\`${usage}\`](#${usage.split(' ')[0]}) | ${purpose} |\n`).join('');
+  const daily = DAILY_COMMANDS.map(([usage, purpose]) => `| [\`${usage}\`](#${anchorOf(usage)}) | ${purpose} |\n`).join('');
   const expected = `${text.split(START)[0]?.replace(/(?<=\| Daily command .*\n.*\n)(?:\|.*\n)*/, daily)}${generated}\n`;
   if (process.env['CONFMAN_REWRITE'] === '1') writeFileSync(page, expected);
   expect(readFileSync(page, 'utf8')).toBe(expected);

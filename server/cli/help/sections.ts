@@ -26,6 +26,8 @@ export const DAILY_COMMANDS = [
   ['history <namespace> [key]', 'list what has changed'],
   ['revert <namespace> [change]', 'undo a change'],
   ['promote <from> <to> [keys...]', 'copy differences to another namespace'],
+  ['requests <command>', 'review and publish change requests'],
+  ['rollout <command>', 'start, follow or roll back a staged rollout'],
   ['plan <path>', 'show what files would change'],
   ['apply <path>', 'write those changes'],
   ['run -n <namespace> -- <program...>', 'run a program with entries as variables'],

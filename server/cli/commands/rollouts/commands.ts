@@ -86,7 +86,12 @@ export const rolloutCommands: readonly Declaration[] = [
         usage: 'rollback <namespace> [number]',
         description: 'return all instances to the published values, healthy ones in batches; cancel a rollout that waits',
         kind: 'write',
-        options: [['--immediate', 'restart at once all that await no write; also if the rollback is under way']],
+        options: [
+          [
+            '--immediate',
+            'return instances at once instead of in batches, even if the rollback has begun; an instance still waits if it would also get a direct write that is held back or paced',
+          ],
+        ],
         examples: ['rollout rollback shop/prod 1', 'rollout rollback shop/prod --immediate'],
         load: async () => (await import('./rollouts.ts')).control('rollback'),
       },
