@@ -1,0 +1,52 @@
+/** Runs the examples of docs/reference/api.md as printed. The node that serves their read is behind, so they pass only with the token. */
+import { execFile } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { expect, onTestFinished, test } from 'vitest';
+import { PARSERS } from '../../../scripts/parsers.mjs';
+import { programsOf } from '../../../scripts/tools.mjs';
+import { until } from '../../../testing/harness/until.ts';
+import { startTestApis } from '../../features/testing/test-api.ts';
+
+const page = readFileSync(new URL('../../../docs/reference/api.md', import.meta.url), 'utf8');
+const python = programsOf(PARSERS.python);
+
+/** Returns the first code block in a language, and a pattern for the output that follows it. `…` stands for any text. */
+function exampleIn(language: string): { readonly code: string; readonly output: RegExp } {
+  const [, code = '', output = ''] = new RegExp(`^\`{3}${language}\n(.*?)^\`{3}\n\n\`{3}text\n(.*?)\n\`{3}`, 'ms').exec(page) ?? [];
+  return { code, output: new RegExp(`^${output.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&').replaceAll('…', '.*')}$`) };
+}
+
+async function expectExample(language: string, program: string): Promise<void> {
+  const apis = startTestApis({ nodes: ['n1', 'n2', 'n3'] });
+  const cwd = mkdtempSync(join(tmpdir(), 'confman-api-examples-'));
+  onTestFinished(async () => {
+    await apis.close();
+    rmSync(cwd, { recursive: true });
+  });
+  mkdirSync(join(cwd, '.confman'));
+  writeFileSync(join(cwd, '.confman', 'admin-key'), `${apis.adminKey}\n`);
+  apis.cluster.raiseLevel();
+  const urls = await apis.listen();
+  const behind = apis.cluster.engine('n3');
+  behind.pauseApply(true);
+
+  const { code, output } = exampleIn(language);
+  const local = code.replaceAll(/http:\/\/127\.0\.0\.1:6(\d)00/g, (_url, node: string) => urls[Number(node) - 1] ?? '');
+  const running = promisify(execFile)(program, ['-c', local], { cwd, env: { ...process.env, no_proxy: '*' } });
+  const released = until('the read waits, or the example ends', () => behind.waiters() > 0 || running.child.exitCode !== null).then(() =>
+    behind.pauseApply(false),
+  );
+  const [{ stdout }] = await Promise.all([running, released]);
+  expect(stdout.trimEnd()).toMatch(output);
+}
+
+test('the example for curl reads its write at a node that is behind', async () => {
+  await expectExample('sh', 'sh');
+});
+
+test.runIf(python !== null)('the example for Python reads its write at a node that is behind', async () => {
+  await expectExample('python', join(python ?? '', PARSERS.python.program));
+});
