@@ -1,4 +1,4 @@
-/** Runs the commands of the README and the tutorial in a checkout. */
+/** Runs the commands of the README, the tutorial and *Protect production* in a checkout. */
 import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -33,6 +33,9 @@ afterAll(async () => {
 
 const shell = async (line: string) => text(spawn('sh', ['-c', line], { cwd, env, stdio: ['ignore', 'pipe', 'ignore'] }).stdout);
 
-test.each(['README.md', 'docs/tutorial.md'])('the commands of %s print what it shows', async (page) => {
-  await expectConsoleBlocks(page, port, shell);
-});
+test.each(['README.md', 'docs/tutorial.md', 'docs/guides/protect-production.md'])(
+  'the commands of %s print what it shows',
+  async (page) => {
+    await expectConsoleBlocks(page, port, shell);
+  },
+);
