@@ -16,10 +16,12 @@ const python = programsOf(PARSERS.python);
 /** Returns the first code block in a language, and a pattern for the output that follows it. `…` stands for any text. */
 function exampleIn(language: string): { readonly code: string; readonly output: RegExp } {
   const [, code = '', output = ''] = new RegExp(`^\`{3}${language}\n(.*?)^\`{3}\n\n\`{3}text\n(.*?)\n\`{3}`, 'ms').exec(page) ?? [];
+  if (code === '') throw new Error(`the page has no ${language} block with its output`);
   return { code, output: new RegExp(`^${output.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&').replaceAll('…', '.*')}$`) };
 }
 
-async function expectExample(language: string, program: string): Promise<void> {
+/** Returns what the code prints. Node n3 applies nothing until a read waits there. */
+async function run(program: string, code: string): Promise<string> {
   const apis = startTestApis({ nodes: ['n1', 'n2', 'n3'] });
   const cwd = mkdtempSync(join(tmpdir(), 'confman-api-examples-'));
   onTestFinished(async () => {
@@ -33,20 +35,21 @@ async function expectExample(language: string, program: string): Promise<void> {
   const behind = apis.cluster.engine('n3');
   behind.pauseApply(true);
 
-  const { code, output } = exampleIn(language);
   const local = code.replaceAll(/http:\/\/127\.0\.0\.1:6(\d)00/g, (_url, node: string) => urls[Number(node) - 1] ?? '');
   const running = promisify(execFile)(program, ['-c', local], { cwd, env: { ...process.env, no_proxy: '*' } });
   const released = until('the read waits, or the example ends', () => behind.waiters() > 0 || running.child.exitCode !== null).then(() =>
     behind.pauseApply(false),
   );
   const [{ stdout }] = await Promise.all([running, released]);
-  expect(stdout.trimEnd()).toMatch(output);
+  return stdout.trimEnd();
 }
 
 test('the example for curl reads its write at a node that is behind', async () => {
-  await expectExample('sh', 'sh');
+  const { code, output } = exampleIn('sh');
+  expect(await run('sh', code)).toMatch(output);
 });
 
 test.runIf(python !== null)('the example for Python reads its write at a node that is behind', async () => {
-  await expectExample('python', join(python ?? '', PARSERS.python.program));
+  const { code, output } = exampleIn('python');
+  expect(await run(join(python ?? '', PARSERS.python.program), code)).toMatch(output);
 });
