@@ -16,7 +16,9 @@ import { until } from '../../../testing/harness/until.ts';
 import { RealCluster } from '../../cluster/cluster.ts';
 import type { NodeProcess } from '../../cluster/node-process.ts';
 
-const MANUAL = readFileSync(new URL('../../../docs/operating/external-log.md', import.meta.url), 'utf8');
+const MANUAL = ['operating', 'reference']
+  .map((folder) => readFileSync(new URL(`../../../docs/${folder}/external-log.md`, import.meta.url), 'utf8'))
+  .join('\n');
 const LINEARIZABLE = { 'x-confman-consistency': 'linearizable' };
 const BRIEFLY = { 'x-confman-max-wait': '500ms' };
 
@@ -74,7 +76,7 @@ async function underLoad(site: Site, change: () => Promise<void>): Promise<void>
 /** Runs the numbered steps under a heading of the manual. */
 async function follow(heading: string, { old, next, cluster }: Site): Promise<void> {
   const section = must(
-    MANUAL.split('\n#### ').find((each) => each.startsWith(heading)),
+    MANUAL.split(/\n#+ /).find((each) => each.startsWith(heading)),
     `the manual has "${heading}"`,
   );
   const env = { ...process.env, PATH: `${programs.next}:${process.env['PATH']}`, OLD: old.adminConnection, NEW: next.adminConnection };
