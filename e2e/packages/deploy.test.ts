@@ -196,8 +196,8 @@ describe.each([
   ["the system's configuration", false],
   ['a configuration that adds no extensions, as on macOS', true],
 ])('openssl with %s', (_, isBare) => {
-  const blocks = ['cluster.md', 'tls.md']
-    .flatMap((page) => readFileSync(join(DEPLOY, '..', 'docs', 'operating', page), 'utf8').match(/(?:^ {4,}.*\n)+/gm) ?? [])
+  const blocks = ['operating/cluster.md', 'operating/tls.md', 'reference/network.md']
+    .flatMap((page) => readFileSync(join(DEPLOY, '..', 'docs', page), 'utf8').match(/(?:^ {4,}.*\n)+/gm) ?? [])
     .map((block) => block.replaceAll(/^ +/gm, ''));
   const blockWith = (text: string): string => blocks.find((block) => block.includes(text)) ?? 'false';
   const confman = `confman() { ${shellWord(process.execPath)} ${shellWord(join(DEPLOY, '..', 'dist', 'cli.mjs'))} "$@"; }\n`;
