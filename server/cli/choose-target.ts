@@ -65,6 +65,15 @@ export function overrideOf({ origins }: ClientSettings, around: Surroundings): s
   return around.savedLogin([DEFAULT_ENDPOINT]) === null ? null : `the login at ${DEFAULT_ENDPOINT}, which confman logout deletes,`;
 }
 
+/** Returns a warning if a setting has put the default endpoint in the place of the current context, which its user hardly expects. */
+export function fallbackWarning(settings: ClientSettings, around: Surroundings): string | null {
+  const { endpoint, context } = settings.values;
+  if (endpoint.length > 0 || context !== null || around.localEndpoints() !== null) return null;
+  const override = overrideOf(settings, around);
+  if (override === null) return null;
+  return `${override} takes precedence over the current context, so this command uses ${DEFAULT_ENDPOINT}; add --context NAME to use a context`;
+}
+
 /** Applies the settings to a context that the user has named. */
 export function namedTarget({ values, origins, files }: ClientSettings, name: string, context: Context): Target {
   const strength = STRENGTH[origins.context.kind];

@@ -9,11 +9,12 @@ import { httpFetch } from '../../lib/client/node/http-fetch.ts';
 import { type OutputFormat, clientTable } from '../libraries/config/client-table.ts';
 import { allSettingNames } from '../libraries/config/setting-names.ts';
 import { resolveSettings } from '../libraries/config/sources.ts';
-import { type ClientSettings, type Target, chooseTarget } from './choose-target.ts';
+import { type ClientSettings, type Target, chooseTarget, fallbackWarning } from './choose-target.ts';
 import { forwardingReads } from './forward-reads.ts';
 import { givenAuthorities, givenText } from './given-files.ts';
 import { type Table, print } from './print.ts';
 import { recallingVersions } from './recall-versions.ts';
+import { hasCurrentContext } from './saved-contexts.ts';
 import { CookieJar } from './saved-logins.ts';
 import { surroundingsOf } from './surroundings.ts';
 import { historyOfToken, StateFile, stateFilePath } from './state-file.ts';
@@ -81,11 +82,18 @@ const WRITING_KINDS: ReadonlySet<CommandKind> = new Set(['write', 'update', 'mem
 /** `target` replaces the one that the settings choose. */
 export type Caller = Pick<Run, 'flags' | 'io' | 'kind'> & Partial<Pick<Run, 'options'>> & { readonly target?: Target };
 
+async function targetOf(settings: ClientSettings, io: Io): Promise<Target> {
+  const around = surroundingsOf(io);
+  const warning = hasCurrentContext(io.env) ? fallbackWarning(settings, around) : null;
+  if (warning !== null) await io.stderr.write(`confman: warning: ${warning}\n`);
+  return chooseTarget(settings, around);
+}
+
 export async function connect(run: Caller, subscriber: Subscriber | null = null): Promise<Connection> {
   const { flags, io, kind } = run;
   const settings = await resolveClientSettings(flags, io);
   const { values, origins } = settings;
-  const target = run.target ?? chooseTarget(settings, surroundingsOf(io));
+  const target = run.target ?? (await targetOf(settings, io));
   const { credential, keyFile, ca } = target;
   // The client gets them in order, so that all its parts prefer the same one.
   const endpoints = orderEndpoints(target.endpoints, values['endpoint-order'], Math.random);

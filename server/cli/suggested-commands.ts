@@ -41,6 +41,8 @@ async function warnOfOtherCluster(io: Io, { context, endpoint }: Flags): Promise
   const other = chooseTarget(await resolveClientSettings({}, io), surroundingsOf(io));
   if ((other.context ?? NO_CONTEXT) === (context ?? NO_CONTEXT)) return;
   const option = context === undefined ? 'the same --endpoint and credential' : `--context ${context}`;
+  const own = context === undefined || context === NO_CONTEXT ? [] : surroundingsOf(io).context(context).endpoints;
   const where = other.context === null ? other.endpoints.join(', ') : `the context ${other.context}`;
-  await io.stderr.write(`confman: warning: add ${option} to a command from this output, or it goes to ${where}\n`);
+  const effect = own.some((one) => other.endpoints.includes(one)) ? 'may run as another user' : `goes to ${where}`;
+  await io.stderr.write(`confman: warning: add ${option} to a command from this output, or it ${effect}\n`);
 }

@@ -118,11 +118,24 @@ test('a suggested command comes with a warning if it would reach another cluster
   const atEndpoint = `revert shop 1:999 --yes --endpoint ${cli.api.url} --key ${apiKey}`;
   expect((await bare(atEndpoint)).stderr).toContain(`--endpoint and credential ${warning}`);
   expect((await bare('get shop k --context staging')).stderr).toBe('');
+  const asOtherUser = await bare('revert shop 1:999 --yes --context staging', { env: { CONFMAN_ENDPOINT: cli.api.url } });
+  expect(asOtherUser.stderr).toContain('or it may run as another user\n');
 
   await bare('context use staging');
   expect((await bare('revert shop 1:999 --yes --context staging')).stderr).not.toContain('warning');
   await bare('context use none');
   expect((await bare(atEndpoint)).stderr).not.toContain('warning');
+});
+
+test('a credential alone leads to the default endpoint, with a warning beside a current context', async () => {
+  // This command sends no request.
+  const line = `token show --key ${apiKey}`;
+  const warning = 'the flag --key takes precedence over the current context, so this command uses http://127.0.0.1:6100';
+  expect((await bare(line)).stderr).not.toContain('precedence');
+  await loginAs('prod');
+  expect((await bare(line)).stderr).toContain(warning);
+  for (const chosen of ['--context prod', '--context none', `--endpoint ${cli.api.url}`])
+    expect((await bare(`${line} ${chosen}`)).stderr).not.toContain('precedence');
 });
 
 test('a refused key saves nothing', async () => {
