@@ -1,4 +1,4 @@
-/** What a node keeps on its disk, and the ways out of a full store that the troubleshooting page gives. */
+/** What a node keeps on its disk, and the ways out of a full store that the manual gives. */
 import { createHash } from 'node:crypto';
 import { appendFileSync, readdirSync, statfsSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -38,7 +38,7 @@ async function cli(cluster: RealCluster, ...args: readonly string[]): ReturnType
   return confman(args, { CONFMAN_ENDPOINT: cluster.node('n1').url, CONFMAN_KEY: cluster.adminKey, XDG_STATE_HOME: cluster.folder });
 }
 
-/** Follows the steps under "Delete data" in the troubleshooting page. */
+/** Follows the steps under "Delete data" in the storage reference. */
 async function deleteAsDocumented(
   { expect }: TestContext,
   cluster: RealCluster,
