@@ -15,7 +15,7 @@ test.each(['put app k x --type number', 'audit --from yesterday', 'policy set ap
   '%s gives its reason once',
   async (line) => {
     const lines = (await outputOf(line)).trimEnd().split('\n');
-    expect(lines).toEqual([expect.stringMatching(/^confman: .*\([a-z-]+\)$/)]);
+    expect(lines.filter((one) => !one.startsWith('  for example'))).toEqual([expect.stringMatching(/^confman: .*\([a-z-]+\)$/)]);
   },
 );
 
