@@ -48,7 +48,7 @@ export interface CommandDeclaration extends DocumentedCommand {
 
 export interface GroupDeclaration extends DocumentedCommand {
   /** Whether a first word is meant as a subcommand, although the default command could take it as an argument. */
-  readonly isCommandName?: (word: string) => boolean;
+  readonly isCommandName?: (word: string, next: string) => boolean;
   readonly commands: readonly CommandDeclaration[];
 }
 

@@ -115,8 +115,8 @@ export function createProgram(io: Io, outcome: Outcome): Command {
 function addGroup(program: Command, { usage, description, isCommandName }: GroupDeclaration): Command {
   const group = program.command(usage).description(description);
   return group.hook('preSubcommand', (_, chosen) => {
-    const [word = ''] = group.args;
-    if (word !== chosen.name() && isCommandName?.(word) === true) refuseSubcommand(group);
+    const [word = '', next = ''] = group.args;
+    if (word !== chosen.name() && isCommandName?.(word, next) === true) refuseSubcommand(group);
   });
 }
 

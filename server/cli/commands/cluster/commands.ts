@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { Option } from 'commander';
 import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { logTable } from '../../../libraries/config/log-table.ts';
@@ -24,6 +25,8 @@ export const clusterCommands: readonly Declaration[] = [
     usage: 'init-cluster',
     description: 'prepare a production cluster: its CA, certificates, secrets and settings; offline',
     section: 'Cluster',
+    // A subcommand is followed by a folder, and a cluster's name by a node.
+    isCommandName: (_word, next) => !next.includes('=') && (next.includes('/') || existsSync(next)),
     commands: [
       {
         usage: 'create <name> <nodes...>',
