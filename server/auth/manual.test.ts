@@ -5,8 +5,8 @@ import { AccessRule } from '../../lib/contract/schemas/people.ts';
 import { matchesRule } from './access-rules.ts';
 import { parseTrustedIssuers } from './trusted-issuers.ts';
 
-const manual = ['authentication', 'workload-identity']
-  .map((page) => readFileSync(new URL(`../../docs/operating/${page}.md`, import.meta.url), 'utf8'))
+const manual = ['operating/authentication', 'operating/workload-identity', 'reference/access']
+  .map((page) => readFileSync(new URL(`../../docs/${page}.md`, import.meta.url), 'utf8'))
   .join('\n');
 
 test('the issuers of the manual can be trusted beside its settings for people, and its rules name those issuers', () => {
