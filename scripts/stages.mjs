@@ -12,7 +12,7 @@
  * @property {readonly string[]} [projects] projects of vitest.config.ts whose files share one queue; by default the one of its name
  * @property {number} [workers] files that run at once, if not one per processor
  * @property {'waits' | 'computes'} [beside] it runs concurrently with later stages: `waits` if it often leaves a processor idle, `computes`
- * if it is CPU-bound and independent of time, so it gets the lowest priority
+ * if it is CPU-bound and independent of time, so it gets a low priority
  * @property {Record<string, string>} [env] variables for the command of a check
  * @property {6} [ports] `TEST_PORTS` for its nodes, if it runs beside other stages that start some
  */

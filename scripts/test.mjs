@@ -74,9 +74,8 @@ async function run([program = '', ...args], env, stage, output) {
     throw error;
   }
   groups.add(group);
-  // CPU-bound background stages get the lowest priority.
-  if (stage.beside === 'computes' && output !== 'inherit') prioritize(group, constants.priority.PRIORITY_LOW);
-  else if (isCompiling && output === 'inherit') prioritize(group, constants.priority.PRIORITY_BELOW_NORMAL);
+  // At the lowest priority, a stage would get a hundredth of a processor, and Vitest gives up on a worker that takes a minute to start.
+  if (output === 'inherit' ? isCompiling : stage.beside === 'computes') prioritize(group, constants.priority.PRIORITY_BELOW_NORMAL);
   writeFileSync(reportOf(stage, 'nodes'), '');
   const endWatch = watchNodeStarts(group, (pid) => appendFileSync(reportOf(stage, 'nodes'), `${pid}\n`));
   try {
