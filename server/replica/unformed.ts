@@ -26,7 +26,7 @@ export function unformedStatus(node: string, clusterName: string, phase: NodePha
       ? 'This node has not joined yet.'
       : 'The cluster is not formed yet: all nodes of --initial-cluster are needed once.';
   const text = detail === '' ? defaultText : detail;
-  const help = phase === 'joining' ? 'See docs/operating/members.md.' : 'See docs/operating/cluster.md, "Forming a cluster".';
+  const help = phase === 'joining' ? 'See docs/operating/members.md.' : 'See docs/reference/network.md, "Forming a cluster".';
   const reason = { code: phase, node, text, help };
   return {
     cluster: { id: '', lineage: '', name: clusterName, level: 0, verdict: 'unavailable', reasons: [reason], canLose: 0 },

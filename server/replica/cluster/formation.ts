@@ -142,7 +142,7 @@ export class Formation {
       if (state?.refused?.reason === 'wiped-node') {
         return {
           kind: 'wiped-node',
-          detail: `${name} belongs to a cluster that knows ${this.#options.self.name} with another disk. This data directory is empty: it must not vote under the old identity. If the member was added or replaced for it, it joins now. If not, start it with its old disk; where that is lost, see docs/operating/members.md, "A wiped node".`,
+          detail: `${name} belongs to a cluster that knows ${this.#options.self.name} with another disk. This data directory is empty: it must not vote under the old identity. If the member was added or replaced for it, it joins now. If not, start it with its old disk; where that is lost, see docs/reference/network.md, "A wiped node".`,
         };
       }
       // A formed node refuses an empty disk whose name it does not know, so its hello comes with the refusal.
