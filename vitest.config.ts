@@ -1,6 +1,7 @@
 import { defineConfig, type TestProjectInlineConfiguration, type UserWorkspaceConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
+import { plainExports } from './scripts/plain-exports.ts';
 import { chosenSuite, filesOf } from './scripts/suites.mjs';
 
 /** Two cores is the size of machine that the whole suite is planned for. */
@@ -80,6 +81,7 @@ function project(name: string, include: string[], { exclude = [], ...options }: 
 }
 
 export default defineConfig({
+  plugins: [plainExports],
   resolve: { alias: { '@': import.meta.dirname } },
   // React's production build has no `jsxDEV`.
   oxc: { jsx: { development: false } },
@@ -89,6 +91,8 @@ export default defineConfig({
     server: { deps: { external: [/\/dist\/.*\.[cm]?js$/] } },
     // All stages import much the same modules: what one has compiled, the next ones take from there. Its names are hashes of the sources.
     experimental: { fsModuleCache: true, fsModuleCachePath: '.build/vitest' },
+    // Otherwise every use of a CommonJS package, such as React, goes through a proxy.
+    deps: { interopDefault: false },
     pool: 'forks',
     maxWorkers: workers,
     execArgv: V8_FLAGS,
