@@ -30,6 +30,8 @@ export interface Build {
 
 interface BundleOptions {
   readonly plugins?: Plugin[];
+  /** Whether all entry points share their chunks, which saves more time than a test's few starts lose. */
+  readonly sharesAll?: boolean;
   /** Further modules to bundle beside the program, by name. */
   readonly modules?: Readonly<Record<string, string>>;
 }
@@ -41,11 +43,11 @@ async function linkFormerDrivers(folder: string): Promise<void> {
     await symlink(join(ROOT, 'node_modules', current), join(folder, 'node_modules', former));
 }
 
-async function bundle(sources: string, source: string, suffix: string, { plugins = [], modules }: BundleOptions): Promise<Build> {
+async function bundle(sources: string, source: string, suffix: string, { modules, ...options }: BundleOptions): Promise<Build> {
   await mkdir(CACHE, { recursive: true });
   const folder = await mkdtemp(join(CACHE, 'confman-build-'));
   const entries = JSON.parse(await readFile(join(sources, 'scripts', 'entry-points.json'), 'utf8')) as Record<string, string>;
-  const result = await bundleServer({ root: sources, entries: { ...entries, ...modules }, outDir: join(folder, 'dist'), plugins });
+  const result = await bundleServer({ root: sources, entries: { ...entries, ...modules }, outDir: join(folder, 'dist'), ...options });
   await mkdir(join(folder, 'dist'));
   for (const { path, contents } of result.outputFiles) await writeFile(path, contents);
   const manifest = JSON.parse(await readFile(join(sources, 'package.json'), 'utf8')) as {
@@ -107,7 +109,7 @@ export async function releaseOf(commit: string): Promise<Release> {
     `${folder}.lock`,
     () => undefined,
     async () => {
-      if (!existsSync(folder)) await rename(dirname(dirname((await buildOfCommit(commit)).program)), folder);
+      if (!existsSync(folder)) await rename(dirname(dirname((await buildOfCommit(commit, { sharesAll: true })).program)), folder);
     },
   );
   return { program: join(folder, 'dist', 'node.mjs'), cli: join(folder, 'dist', 'cli.mjs') };
@@ -143,5 +145,5 @@ export async function nextLevelBuild(current: number): Promise<Build> {
       }));
     },
   };
-  return bundle(ROOT, `these sources at level ${next}`, `level-${next}`, { plugins: [edit] });
+  return bundle(ROOT, `these sources at level ${next}`, `level-${next}`, { plugins: [edit], sharesAll: true });
 }
