@@ -32,8 +32,10 @@ export interface RealClusterOptions {
    * external log they always do, because that log is truncated only up to states that were compared.
    */
   readonly compares?: boolean | undefined;
-  /** Whether the nodes run without `TEST_SETTINGS` and `V8_FLAGS`, as benchmarks, soaks and fault injection need. */
+  /** Whether the nodes run without `TEST_SETTINGS`, as benchmarks, soaks and fault injection need. */
   readonly productDefaults?: boolean | undefined;
+  /** Whether the nodes get `V8_FLAGS`; by default unless they have `productDefaults`. */
+  readonly isShortLived?: boolean | undefined;
   /** Whether there is a proxy in front of every peer port. See `network`. */
   readonly proxied?: boolean | undefined;
   /** Path of another build of the program (`NodeSpec.program`); that of this checkout by default. */
@@ -88,6 +90,7 @@ export class RealCluster {
     log,
     compares = log !== undefined,
     productDefaults = false,
+    isShortLived = !productDefaults,
     proxied = false,
     program,
   }: RealClusterOptions = {}): Promise<RealCluster> {
@@ -126,7 +129,7 @@ export class RealCluster {
         env: { CONFMAN_CLUSTER_SECRET: secret, ...givenKey, ...password, CONFMAN_LAB: '1', CONFMAN_WEB: 'false', ...settings, ...env },
         logFile: join(folder, `${id}.log`),
         program,
-        v8Flags: productDefaults ? [] : V8_FLAGS,
+        v8Flags: isShortLived ? V8_FLAGS : [],
       });
     });
     if (network !== null) for (const [at, id] of ids.entries()) network.serve(id, portOf(at, 2), portOf(at, 1));

@@ -2,6 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { watch } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { expect } from 'vitest';
 import { casesOf } from '../../scripts/suites.mjs';
 import { expectAllWritten } from '../cluster/convergence.ts';
@@ -33,10 +34,10 @@ function logs(message: string): Step {
     });
 }
 
-/** Polls without a pause, because these steps are short. It polls the leader, because a rewrite does not wait for a follower. */
+/** Polls several times for each page of a rewrite. It polls the leader, because a rewrite does not wait for a follower. */
 function rowsLeftBelow(rows: number): Step {
   return async (leader, { cluster }) => {
-    for (;;) {
+    for (; ; await pause(5)) {
       const { status, json, text } = await cluster.api(leader, '/cluster/encryption', { headers: LATEST });
       expect([200, 503], text).toContain(status);
       const { phase, rowsLeft } = json;
@@ -52,20 +53,29 @@ const COPYING: readonly NamedStep[] = [
   ['copying the state', fileAppears(/^side-scrub-/)],
   ['catching up the copy', fileAppears(/^state-default-\d+\.db$/)],
 ];
-const SWITCHING: readonly NamedStep[] = [
-  ['switching to the copy', fileAppears(/^state-default\.json$/)],
-  ['cleaning the log', logs('scrub-cleaning-log')],
-];
+const SWITCHING: NamedStep = ['switching to the copy', fileAppears(/^state-default\.json$/)];
+const CLEANING: NamedStep = ['cleaning the log', logs('scrub-cleaning-log')];
 const STORING: NamedStep = ['making a snapshot for the store', fileAppears(/^side-out-/)];
 const REWRITING: NamedStep = ['rewriting', rowsLeftBelow(11_000)];
 const ACTIVATING: NamedStep = ['activating', rowsLeftBelow(Infinity)];
 
-/** Copying a state and activating a key are the same on every log, so CI has each on one. */
-function stepsOn(log: LogKind): Readonly<Record<'scrub' | 'rewrite', readonly NamedStep[]>> {
-  return log === RAFT
-    ? { scrub: casesOf(SWITCHING, COPYING), rewrite: [REWRITING, ACTIVATING] }
-    : { scrub: [...COPYING, ...SWITCHING, STORING], rewrite: casesOf([REWRITING], [ACTIVATING]) };
+interface Plan extends Readonly<Record<'scrub' | 'rewrite', readonly NamedStep[]>> {
+  /** Batches of 120 entries, which make the steps last until the kill arrives. */
+  readonly batches: number;
 }
+
+/** Activating a key is the same on every log, so CI has it only on the simulated host. */
+function planOn(log: LogKind): Plan {
+  const scrub = [...COPYING, SWITCHING, CLEANING, ...(log === RAFT ? [] : [STORING])];
+  return { batches: 100, scrub, rewrite: casesOf([REWRITING], [ACTIVATING]) };
+}
+
+/** The simulated host reports no files, and its kills are never late. */
+export const SIMULATED_PLAN: Plan = {
+  batches: 10,
+  scrub: [['copying the state', logs('scrub-copying')], CLEANING],
+  rewrite: [['rewriting', rowsLeftBelow(1_000)], ACTIVATING],
+};
 
 /** Pause of the writers from the beginning of the work until the crash. */
 const BUSY_MS = 100;
@@ -82,13 +92,12 @@ async function crash(fixture: EncryptionFixture, load: Load, victims: Victims, s
   await fixture.until('all nodes are idle', ({ phase, nodes }) => phase === 'idle' && nodes.length === fixture.cluster.nodes.length);
 }
 
-export async function expectToSurviveKills(victims: Victims, log: LogKind, nodes = 3): Promise<void> {
+export async function expectToSurviveKills(victims: Victims, log: LogKind, nodes = 3, steps = planOn(log)): Promise<void> {
   const fixture = await EncryptionFixture.start(log, { nodes });
   const markers = await Markers.byEveryRoute(fixture, 'shop');
   const before = await markers.readAll();
-  await fixture.fill(100);
+  await fixture.fill(steps.batches);
   const load = fixture.load(markers.value('load'));
-  const steps = stepsOn(log);
   const keys = steps.rewrite.map(() => randomBytes(32));
   for (const node of fixture.running) fixture.writeKeys(node, keys);
 

@@ -39,10 +39,10 @@ async function expectPurgeAndActivationToRemoveTraces(fixture: EncryptionFixture
   await expectEqualContents(fixture.running);
 }
 
-const alone = [POSTGRES, ETCD].map((log) => ({ log, nodes: 1 }));
+const alone = [RAFT, POSTGRES, ETCD].map((log) => ({ log, nodes: 1 }));
 const replicated = [RAFT, POSTGRES, ETCD].map((log) => ({ log, nodes: 3 }));
 
-for (const { log, nodes } of casesOf([{ log: RAFT, nodes: 2 }, ...alone], replicated))
+for (const { log, nodes } of casesOf(alone, replicated))
   test.runIf(log.isInstalled)(`${log.title}, a purge and an activation remove every trace from ${nodes} node(s)`, async () => {
     await expectPurgeAndActivationToRemoveTraces(await EncryptionFixture.start(log, { nodes }));
   });

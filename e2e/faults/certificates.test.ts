@@ -151,7 +151,7 @@ test('an expired certificate or authority is in the status until its files are r
     node.spec = { ...node.spec, flags: [...node.spec.flags, ...peer, ...(node === n2 ? install(node, 'tls', pair(true)) : [])] };
     node.start();
   }
-  const env = { CONFMAN_ENDPOINT: n1.url, CONFMAN_KEY: cluster.adminKey, XDG_STATE_HOME: cluster.folder };
+  const env: Record<string, string> = { CONFMAN_ENDPOINT: n1.url, CONFMAN_KEY: cluster.adminKey, XDG_STATE_HOME: cluster.folder };
   const follow = async (text: string, fix: () => unknown): Promise<void> => {
     await untilStatus(cluster, `${text} has expired`);
     await until(`the CLI says: ${text}`, async () => {
@@ -171,11 +171,16 @@ test('an expired certificate or authority is in the status until its files are r
   await follow('The tls-cert of n2', () => install(n2, 'tls', pair(false)));
   await restartWith(pair(true));
   await follow('The peer-tls-cert of n1', () => install(n1, 'peer-tls', pair(false)));
+  // The next restart also enables TLS on the public port.
+  const flags = [...n1.spec.flags, ...install(n1, 'tls', pair(false))];
+  n1.spec = { ...n1.spec, flags, ca: authority.ca, url: n1.url.replace('http:', 'https:') };
+  Object.assign(env, { CONFMAN_ENDPOINT: n1.url, CONFMAN_CA: join(cluster.folder, 'n2-peer-tls-ca') });
   await restartWith({ ca: authority.reissue({ expired: true }) });
   await follow('The certificate authority behind the peer-tls-cert of n1', () => install(n1, 'peer-tls', { ca: authority.reissue() }));
   const untilReasons = async (codes: string): Promise<unknown> =>
     until(`the reasons are "${codes}"`, async () => (await cluster.status(n1)).cluster.reasons.map(({ code }) => code).join() === codes);
   await untilReasons('');
+  await until('the new URL is recorded', async () => (await cluster.status(n1)).nodes[0]?.url === n1.url);
 
   // n2 misses the first step of a rotation, while its connections stay open.
   const next = new TestAuthority({}, new TestAuthority());

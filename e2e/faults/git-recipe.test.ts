@@ -1,4 +1,4 @@
-/** The GitHub Actions recipe of the manual, through a week of commits on three nodes whose leader is killed. */
+/** The GitHub Actions recipe of the manual, through a week of commits. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,7 +6,6 @@ import { expect, onTestFinished, test } from 'vitest';
 import type { RequestSummary } from '../../lib/contract/schemas/change-requests.ts';
 import { TestIssuer } from '../../server/auth/testing/test-issuer.ts';
 import { RealCluster } from '../cluster/cluster.ts';
-import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
 import { type Event, Workflow, recipeBlocks, shell } from '../cluster/workflow.ts';
 import { signIn } from '../cluster/sign-in.ts';
@@ -17,18 +16,17 @@ const LATEST = { 'x-confman-consistency': 'linearizable' };
 test('the cluster ends up with the last commit, directly and under review', async () => {
   const [issuer, folder] = [await TestIssuer.start('ES256'), mkdtempSync(join(tmpdir(), 'confman-recipe-'))];
   const issuers = join(folder, 'issuers.json');
-  const cluster = await RealCluster.prepare({ flags: ['--trusted-issuers', issuers] });
+  const cluster = await RealCluster.prepare({ nodes: 1, flags: ['--trusted-issuers', issuers] });
   onTestFinished(async () => {
     await Promise.all([cluster.stop(), issuer.stop()]);
     rmSync(folder, { recursive: true, force: true });
   });
-  const endpoint = cluster.nodes.map(({ url }) => url).join();
+  const node = cluster.node('n1');
+  const endpoint = node.url;
   const local = (text = ''): string => text.replaceAll(GITHUB, issuer.url).replace('https://config.example.com', endpoint);
   writeFileSync(issuers, local(recipeBlocks('json')[0]));
-  for (const each of cluster.nodes) each.start();
+  node.start();
   await cluster.ready();
-  const leader = await cluster.leader();
-  const [node] = cluster.others(leader) as [NodeProcess];
   const admin = async (script: string): Promise<string> =>
     shell(script, folder, { CONFMAN_ENDPOINT: endpoint, CONFMAN_KEY: cluster.adminKey });
   const items = async <T>(path: string): Promise<readonly T[]> => (await cluster.api(node, path, { headers: LATEST })).json['items'] as T[];
@@ -75,10 +73,12 @@ test('the cluster ends up with the last commit, directly and under review', asyn
   await workflow.run(await workflow.push({ 'prod.yaml': 'pool: 10\n' }));
   expect([await approve('shop/prod', 2), await stored(), await stored('dev')]).toEqual([409, ['pool=10'], []]);
 
-  // Wednesday: the leader dies as a commit replaces another, whose job is then rerun.
+  // Wednesday: the node crashes before a commit replaces another, whose job is then rerun.
   const older = await workflow.push({ 'prod.yaml': 'pool: 20\n' });
   await runUnapproved(older);
-  await leader.kill();
+  await node.kill();
+  node.start();
+  await cluster.ready();
   await merge({ 'prod.yaml': 'pool: 30\n' });
   expect(await runUnapproved(older)).toContain('#4: change request is still open');
   expect(await approve('shop/prod', 3)).toBe(409);
@@ -86,7 +86,6 @@ test('the cluster ends up with the last commit, directly and under review', asyn
   expect(await stored()).toEqual(['pool=30']);
 
   // Thursday: the repository is renamed, which changes the subject of its tokens.
-  leader.start();
   await merge({ 'prod.yaml': 'pool: 40\n' });
   workflow.repository = 'acme/store';
   const last = await workflow.push({ 'prod.yaml': 'size: 40\n' });

@@ -84,16 +84,14 @@ test('loses and repeats nothing when all nodes are killed at once under load', a
   const load = Load.begin(cluster, WRITERS, LARGE);
   load.pauseMs = TRICKLE_MS;
   try {
-    // The second round crashes nodes that have recovered from a crash.
-    for (let round = 0; round < 2; round += 1) {
-      await load.burst(40 + seeded.below(40));
-      await Promise.all(cluster.nodes.map(async (node) => node.kill()));
-      // In any order, and while some are down still.
-      const first = seeded.pick(cluster.nodes);
-      first.start();
-      for (const node of cluster.others(first)) node.start();
-      await cluster.ready();
-    }
+    await load.burst(40 + seeded.below(40));
+    // Some of them have recovered from a crash in the test before.
+    await Promise.all(cluster.nodes.map(async (node) => node.kill()));
+    // In any order, and while some are down still.
+    const first = seeded.pick(cluster.nodes);
+    first.start();
+    for (const node of cluster.others(first)) node.start();
+    await cluster.ready();
   } finally {
     await cluster.ready();
     await load.end();

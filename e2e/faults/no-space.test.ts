@@ -123,31 +123,27 @@ test('a kill during a shrink loses nothing, and leaves no file behind', async ()
     }
   };
 
-  /** Kills the node when a shrink creates a file with such a name. */
-  const killAt = async (name: RegExp): Promise<void> => {
-    await node.terminate();
-    const [live = ''] = databases();
-    // Expired revisions would leave such free pages only after a minute.
-    const sqlite = new Database(join(folder, live));
-    sqlite.exec(`CREATE TABLE filler AS SELECT zeroblob(${20 * MIB}); DROP TABLE filler`);
-    sqlite.close();
-    const watcher = watch(folder, (_event, file) => {
-      if (file !== live && name.test(file ?? '')) void node.kill();
-    });
-    node.start(short());
-    await until('it listens', () => !node.isRunning || node.logged('listening').length > 0);
-    await deleteWhileItRuns();
-    watcher.close();
-    await once(watcher, 'close');
-    expect(await node.ended()).toMatchObject({ signal: 'SIGKILL' });
-    node.start();
-    await cluster.ready();
-    expect(databases()).toHaveLength(1);
-    for (const key of deleted) expect((await cluster.get(node, 'small', key, LINEARIZABLE)).status).toBe(404);
-    for (let number = 0; number < 30; number++) expect((await cluster.get(node, 'big', `k${number}`)).json['value'] === LARGE).toBe(true);
-  };
-  // While the state is copied, and while the copy replaces it.
-  for (const name of [/^side-scrub-/, /^state-default-\d+\.db$/]) await killAt(name);
+  await node.terminate();
+  const [live = ''] = databases();
+  // Expired revisions would leave such free pages only after a minute.
+  const sqlite = new Database(join(folder, live));
+  sqlite.exec(`CREATE TABLE filler AS SELECT zeroblob(${20 * MIB}); DROP TABLE filler`);
+  sqlite.close();
+  // The kill comes while the copy replaces the state. A scrub copies in the same way, and is killed at each step.
+  const watcher = watch(folder, (_event, file) => {
+    if (file !== live && /^state-default-\d+\.db$/.test(file ?? '')) void node.kill();
+  });
+  node.start(short());
+  await until('it listens', () => !node.isRunning || node.logged('listening').length > 0);
+  await deleteWhileItRuns();
+  watcher.close();
+  await once(watcher, 'close');
+  expect(await node.ended()).toMatchObject({ signal: 'SIGKILL' });
+  node.start();
+  await cluster.ready();
+  expect(databases()).toHaveLength(1);
+  for (const key of deleted) expect((await cluster.get(node, 'small', key, LINEARIZABLE)).status).toBe(404);
+  for (let number = 0; number < 30; number++) expect((await cluster.get(node, 'big', `k${number}`)).json['value'] === LARGE).toBe(true);
 
   await node.terminate();
   node.start(short());

@@ -1,12 +1,35 @@
 /** The core of the tests in `e2e/rollouts`. */
-import { expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import type { RealCluster } from '../cluster/cluster.ts';
 import { takeCluster } from '../cluster/cluster-pool.ts';
 import { until } from '../../testing/harness/until.ts';
+import { Deployment, trigger } from '../rollouts/deployment.ts';
 import { Fleet } from '../rollouts/fleet.ts';
 
+let cluster: RealCluster;
+
+beforeAll(async () => {
+  cluster = await takeCluster();
+});
+afterAll(async () => cluster.stop());
+
+test('a value that crashes a program while the leader or all nodes are frozen reaches no other', async () => {
+  const web = await Deployment.open(cluster, onTestFinished);
+  await web.add(2);
+  for (const frozen of [[await cluster.leader()], cluster.nodes]) {
+    const canary = await web.canaryOf('crash-later');
+    for (const node of frozen) node.pause();
+    await trigger(canary);
+    await web.serve('good');
+    for (const node of frozen) node.resume();
+    expect(await web.fleet.until()).toMatchObject({ state: 'rolled-back', cause: 'rejected' });
+    expect(web.reachedBy('crash-later')).toHaveLength(1);
+    for (const { values } of web.pods) values.length = 0;
+    await web.fleet.connected(2);
+  }
+});
+
 test('a bad value reaches one program and is rolled back, and a good one reaches all although the leader dies', async () => {
-  const cluster = await takeCluster();
-  onTestFinished(async () => cluster.stop());
   const fleet = await Fleet.open(cluster, onTestFinished);
   fleet.run(2);
   await fleet.connected();

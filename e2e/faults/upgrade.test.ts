@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { cp, rename, rm } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { COMMAND_LEVEL_MAX, INHERITANCE_LEVEL, REVIEW_LEVEL } from '../../lib/contract/command-levels.ts';
-import { casesOf } from '../../scripts/suites.mjs';
+import { casesOf, chosenSuite } from '../../scripts/suites.mjs';
 import { expectAllWritten } from '../cluster/convergence.ts';
 import { type Build, RELEASES, type Release, hasCommit, nextLevelBuild, releaseOf } from '../cluster/builds.ts';
 import { RealCluster } from '../cluster/cluster.ts';
@@ -33,7 +33,9 @@ afterAll(async () => next?.remove());
 
 async function startFrom(commit: string): Promise<void> {
   previous = await releaseOf(commit);
-  cluster = await RealCluster.prepare({ flags: ['--compare-interval', '2s'] });
+  // Two nodes make every pair of versions meet. Three also keep their quorum, which does not depend on the release.
+  const nodes = commit === FROM.at(-1) || chosenSuite() === 'all' ? 3 : 2;
+  cluster = await RealCluster.prepare({ nodes, flags: ['--compare-interval', '2s'] });
   for (const node of cluster.nodes) {
     node.program = previous.program;
     node.start();
@@ -116,7 +118,7 @@ describe.runIf(FROM.every(hasCommit)).each(FROM)('with the git history, a cluste
   afterAll(async () => cluster?.stop());
 
   test('goes to the next level, node by node under load, without a failed write', async () => {
-    const last = cluster.node('n3');
+    const last = cluster.nodes.at(-1) as NodeProcess;
     const paths = await storeSamples(await cluster.leader());
     const samples = await readSamples(last, paths);
     const load = Load.begin(cluster, WRITERS);
@@ -137,7 +139,8 @@ describe.runIf(FROM.every(hasCommit)).each(FROM)('with the git history, a cluste
         expect((await setPolicy(node, 'shared', { sharedWith: ['heir'] })).code).toBe(level < INHERITANCE_LEVEL ? 'level-too-low' : null);
         await relayToRelease(node, commit);
         await load.burst(25);
-        const agreements = (): number => node.logged('states-equal').filter((line) => String(line['nodes']) === 'n1,n2,n3').length;
+        const all = cluster.nodes.map(({ id }) => id).join();
+        const agreements = (): number => node.logged('states-equal').filter((line) => String(line['nodes']) === all).length;
         const before = agreements();
         await until('both versions compute the same state hash', () => agreements() > before);
       }

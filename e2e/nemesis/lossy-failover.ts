@@ -183,7 +183,8 @@ export async function runLoss(seed: number): Promise<LossResult> {
   const nodes = 2 + (Math.floor(seed / LOSSES.length) % 2);
   const pair = await PostgresPair.start('asynchronous', 'confman');
   // A state counts as complete only when it is durable. The short interval makes this happen during the run.
-  const cluster = await RealCluster.prepare({ productDefaults: true, nodes, log: pair.url, flags: ['--checkpoint-interval', '100ms'] });
+  const flags = ['--checkpoint-interval', '100ms'];
+  const cluster = await RealCluster.prepare({ productDefaults: true, isShortLived: true, nodes, log: pair.url, flags });
   const run = new LossRun(cluster, pair, new SeededRandom(seed));
   try {
     for (const node of cluster.nodes) node.start();

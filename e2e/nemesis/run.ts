@@ -19,6 +19,9 @@ import { Recorder } from './recorder.ts';
 import { watchStatus } from './status-watch.ts';
 import { OWN, SHARED, Workload } from './workload.ts';
 
+/** Longest run that ends before its nodes gain from V8's defaults. */
+const SHORT_RUN_SECONDS = 10;
+
 export interface RunOptions extends ProfileOptions {
   /** Path of another build of the program. */
   readonly program?: string | undefined;
@@ -90,6 +93,7 @@ class Run {
     const additional = work?.(healed.signal);
     try {
       await this.#nemesis.run();
+      workload.slowDown();
       await this.#nemesis.heal();
       healed.abort();
       await additional;
@@ -207,6 +211,7 @@ export async function runSeed(options: RunOptions): Promise<RunResult> {
   const size = { nodes: 3 + profile.readReplicas, joining: profile.readReplicas };
   const cluster = await RealCluster.prepare({
     productDefaults: true,
+    isShortLived: profile.seconds <= SHORT_RUN_SECONDS,
     ...size,
     proxied: true,
     compares: true,

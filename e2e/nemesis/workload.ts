@@ -10,7 +10,8 @@ export const SHARED = 'nemesis/shared';
 export const OWN = 'nemesis/own';
 const SHARED_KEYS = ['s0', 's1', 's2', 's3', 's4'];
 const MODES: readonly RecordedRead['mode'][] = ['eventual', 'read-your-writes', 'linearizable', 'linearizable'];
-const PAUSE_MS_MAX = 60;
+/** Longest pause of a client. The long one leaves the processors to nodes that recover. */
+const PAUSE_MS_MAX = { faults: 60, healing: 600 };
 /** What the consumers watch. Each kind starts with one consumer on each node, and equal ones share their events there. */
 const FILTERS: readonly (WatchFilter | undefined)[] = [
   undefined,
@@ -76,6 +77,7 @@ export class Workload {
   readonly #sessions: readonly Promise<void>[];
   readonly #consumers: readonly Consumer[];
   #isRunning = true;
+  #pauseMsMax = PAUSE_MS_MAX.faults;
 
   private constructor(cluster: RealCluster, recorder: Recorder, seed: number, since: string) {
     this.recorder = recorder;
@@ -92,7 +94,7 @@ export class Workload {
         const session = new Session({ ...options, seeded: new SeededRandom(seed * 1_000 + kind * 10 + at) });
         while (this.#isRunning) {
           await script(session);
-          await session.pause(session.seeded.below(PAUSE_MS_MAX));
+          await session.pause(session.seeded.below(this.#pauseMsMax));
         }
       }),
     );
@@ -112,6 +114,11 @@ export class Workload {
   /** @param since token after which the consumers start. It comes from an earlier write */
   static start(cluster: RealCluster, recorder: Recorder, seed: number, since: string): Workload {
     return new Workload(cluster, recorder, seed, since);
+  }
+
+  /** Makes the clients pause longer, once no more faults begin. */
+  slowDown(): void {
+    this.#pauseMsMax = PAUSE_MS_MAX.healing;
   }
 
   /** Lets every client finish its current operation. */

@@ -1,4 +1,4 @@
-/** Credentials rotate under `run`, `render` and an agent, while all three have the candidate of a rollout. */
+/** Credentials rotate under `run`, `render` and an agent, while all three have the candidate of a rollout. They restart no program. */
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -9,8 +9,6 @@ import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
 import { Fleet } from './fleet.ts';
 
-/** The program of `run` restarts for the candidate and for one write, but not for the credentials. */
-const STARTS = 'good before next before next after';
 const OPENED_STREAMS = 'confman_http_request_duration_seconds_count{method="GET",route="/api/v1/watch",status="200"}';
 
 function replace(file: string, text: string): void {
@@ -40,6 +38,13 @@ async function clientsOf(fleet: Fleet, node: NodeProcess, credential: Readonly<R
       return true;
     });
   };
+  /** The write reaches the clients only on new streams, and needs their permits. */
+  const follow = async (value: string): Promise<void> => {
+    await fleet.client.config.put(fleet.namespace, 'other', { value });
+    await have(`next ${value}`);
+    const rollout = await fleet.until(({ counts }) => counts.accepted === 3);
+    expect([rollout.state, rollout.instances.length]).toEqual(['running', 3]);
+  };
   await have('good before');
   return {
     async takeCandidate(): Promise<void> {
@@ -48,20 +53,17 @@ async function clientsOf(fleet: Fleet, node: NodeProcess, credential: Readonly<R
       await have('next before');
       await fleet.until(({ counts }) => counts.accepted === 3);
     },
-    /** The write reaches the clients only on new streams, and needs their permits. */
+    follow,
     async finish(): Promise<void> {
-      await fleet.client.config.put(fleet.namespace, 'other', { value: 'after' });
-      await have('next after');
-      const rollout = await fleet.until(({ counts }) => counts.accepted === 3);
-      expect([rollout.state, rollout.instances.length]).toEqual(['running', 3]);
+      await follow('after');
       await fleet.control('advance');
       expect(await fleet.until()).toMatchObject({ state: 'published', total: 3 });
     },
   };
 }
 
-async function securedCluster(nodes: number): Promise<{ readonly cluster: RealCluster; readonly caFile: string }> {
-  const cluster = await RealCluster.prepare({ nodes });
+async function securedCluster(): Promise<{ readonly cluster: RealCluster; readonly caFile: string }> {
+  const cluster = await RealCluster.prepare({ nodes: 2 });
   onTestFinished(async () => cluster.stop());
   const authority = new TestAuthority();
   const fileOf = (name: string, text: string): string => {
@@ -78,10 +80,10 @@ async function securedCluster(nodes: number): Promise<{ readonly cluster: RealCl
   return { cluster, caFile: fileOf('ca.pem', authority.ca) };
 }
 
-test.each(['current', 'lagging'])('an API key file rotates with TLS, at a %s node', async (kind) => {
-  const { cluster, caFile } = await securedCluster(kind === 'current' ? 1 : 2);
+test('an API key file rotates with TLS, at a current node and at a lagging one', async () => {
+  const { cluster, caFile } = await securedCluster();
   const leader = await cluster.leader();
-  const node = cluster.others(leader)[0] ?? leader;
+  const [node] = cluster.others(leader) as [NodeProcess];
   const fleet = await Fleet.open(cluster, onTestFinished);
   const keyFile = join(fleet.folder, 'key');
   const installKey = async (): Promise<{ readonly id: string; readonly token: string }> => {
@@ -93,21 +95,23 @@ test.each(['current', 'lagging'])('an API key file rotates with TLS, at a %s nod
   await cluster.getAt(old.token, node, fleet.namespace, 'v');
   const clients = await clientsOf(fleet, node, { CONFMAN_KEY_FILE: keyFile, CONFMAN_CA: caFile });
   await clients.takeCandidate();
+  const revoke = async (id: string): Promise<unknown> =>
+    cluster.getAt((await cluster.api(leader, `/keys/${id}`, { method: 'DELETE' })).token, node, fleet.namespace, 'v');
 
-  if (kind === 'current') await installKey();
-  const { token } = await cluster.api(leader, `/keys/${old.id}`, { method: 'DELETE' });
-  if (kind === 'lagging') {
-    // The node refuses the old key, and has not applied the new one.
-    await cluster.getAt(token, node, fleet.namespace, 'v');
-    await cluster.lab(node, { holdApply: true });
-    const streams = async (): Promise<number> => cluster.metric(node, OPENED_STREAMS);
-    const before = await streams();
-    await installKey();
-    await until('the clients have new streams', async () => (await streams()) >= before + 3);
-    await cluster.lab(node, { holdApply: false });
-  }
+  const second = await installKey();
+  await revoke(old.id);
+  await clients.follow('between');
+
+  // The node refuses the second key, and has not applied the third.
+  await revoke(second.id);
+  await cluster.lab(node, { holdApply: true });
+  const streams = async (): Promise<number> => cluster.metric(node, OPENED_STREAMS);
+  const before = await streams();
+  await installKey();
+  await until('the clients have new streams', async () => (await streams()) >= before + 3);
+  await cluster.lab(node, { holdApply: false });
   await clients.finish();
-  expect(fleet.starts[0]).toBe(STARTS);
+  expect(fleet.starts[0]).toBe('good before next before next between next after');
 });
 
 test('a workload token file rotates, and its tokens expire', async () => {
@@ -147,5 +151,5 @@ test('a workload token file rotates, and its tokens expire', async () => {
   const key = latest;
   await until('the tokens of all streams have expired', async () => (await cluster.api(node, '/session', { key })).status === 401);
   await clients.finish();
-  expect(fleet.starts[0]).toBe(STARTS);
+  expect(fleet.starts[0]).toBe('good before next before next after');
 });

@@ -1,10 +1,8 @@
 /** Rollouts while the cluster fails. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { test } from 'vitest';
-import { casesOf } from '../../scripts/suites.mjs';
 import { PostgresPair } from '../../server/external-log/testing/postgres-pair.ts';
 import { RealCluster, type RealClusterOptions } from '../cluster/cluster.ts';
-import { Deployment, trigger } from './deployment.ts';
 import { Fleet } from './fleet.ts';
 
 /** Longer than an instance may be silent, so that lost reports would roll back. */
@@ -27,8 +25,7 @@ async function baking(options: RealClusterOptions, onEnd: (stop: () => Promise<v
 
 const PUBLISHED = ['published', ['good better', 'good better']];
 
-// In CI, the simulation shows this for a cluster that has no leader for a while.
-for (const fault of casesOf([], ['the death of the leader', 'two minutes without a quorum', 'a PostgreSQL failover']))
+for (const fault of ['the death of the leader', 'two minutes without a quorum', 'a PostgreSQL failover'])
   test.concurrent(`${fault} causes no rollback, and the interrupted bake starts over`, async ({ expect, onTestFinished }) => {
     const store = fault.includes('PostgreSQL') ? await PostgresPair.start('synchronous', 'confman') : undefined;
     onTestFinished(async () => store?.remove());
@@ -42,24 +39,3 @@ for (const fault of casesOf([], ['the death of the leader', 'two minutes without
     expect((await fleet.until(({ bakeRemainingMs }) => (bakeRemainingMs ?? 0) > PART_MS)).state).toBe('running');
     expect([(await fleet.until()).status, fleet.starts]).toEqual(PUBLISHED);
   });
-
-test.concurrent('a value that crashes a program while the leader or all nodes are frozen reaches no other', async ({
-  expect,
-  onTestFinished,
-}) => {
-  const cluster = await RealCluster.start();
-  onTestFinished(async () => cluster.stop());
-  const web = await Deployment.open(cluster, onTestFinished);
-  await web.add(2);
-  for (const frozen of [[await cluster.leader()], cluster.nodes]) {
-    const canary = await web.canaryOf('crash-later');
-    for (const node of frozen) node.pause();
-    await trigger(canary);
-    await web.serve('good');
-    for (const node of frozen) node.resume();
-    expect(await web.fleet.until()).toMatchObject({ state: 'rolled-back', cause: 'rejected' });
-    expect(web.reachedBy('crash-later')).toHaveLength(1);
-    for (const { values } of web.pods) values.length = 0;
-    await web.fleet.connected(2);
-  }
-});

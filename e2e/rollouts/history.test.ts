@@ -3,13 +3,22 @@ import { test } from 'vitest';
 import { isConfmanError } from '../../lib/client/errors.ts';
 import { createNodeClient } from '../../lib/client/node/create-node-client.ts';
 import type { Snapshot } from '../../lib/client/view/state.ts';
-import { chosenSuite } from '../../scripts/suites.mjs';
+import { casesOf } from '../../scripts/suites.mjs';
 import type { RealCluster } from '../cluster/cluster.ts';
 import { until } from '../../testing/harness/until.ts';
 import { SHARED } from '../nemesis/workload.ts';
-import { runSeed } from '../nemesis/run.ts';
+import { type RunOptions, runSeed } from '../nemesis/run.ts';
 
-test('the history checker passes while candidates for a contended key come and go', async ({ expect }) => {
+/** Faults of processes, links and clocks. `e2e/faults/seeded.test.ts` has the other kinds. */
+const SHORT: RunOptions = {
+  seed: 1,
+  seconds: 6,
+  readReplicas: 1,
+  only: ['kill', 'pause', 'isolate', 'one-way', 'partial', 'delay', 'reset', 'transfer', 'hold-apply', 'clock'],
+};
+const RUNS = casesOf([SHORT], [{ seed: 1, seconds: 40 }]);
+
+test.for(RUNS)('the history checker passes while candidates for a contended key come and go for $seconds s', async (run, { expect }) => {
   const seen: Snapshot[] = [];
   const alongside = async ({ nodes, adminKey }: RealCluster) => {
     const { client, close } = createNodeClient({ endpoints: nodes.map(({ url }) => url), key: adminKey });
@@ -40,8 +49,10 @@ test('the history checker passes while candidates for a contended key come and g
       await close();
     };
   };
-  const { findings } = await runSeed({ seed: 1, seconds: chosenSuite() === 'all' ? 40 : 10, alongside });
+  const { findings, faults, counts } = await runSeed({ ...run, alongside });
   expect(findings, JSON.stringify(findings)).toEqual([]);
+  expect(faults.length).toBeGreaterThan(1);
+  expect(counts['watch change']).toBeGreaterThan(0);
   const offers = seen.flatMap(({ rollout }, at) => (rollout === undefined || rollout.id === seen[at - 1]?.rollout?.id ? [] : rollout.id));
   expect(offers.length).toBeGreaterThan(0);
   expect(offers).toEqual([...new Set(offers)]);

@@ -117,16 +117,20 @@ async function blockingQuery(bad: NodeProcess, { namespace }: Fleet): Promise<()
   return async () => expect([(await response).status, (await response).text]).toEqual([500, 'No cluster leader']);
 }
 
-/** Declares a test for each row. */
-export function badNodeTests(rows: readonly (readonly [role: 'follower' | 'leader', fault: keyof typeof FAULTS])[]): void {
+/** Declares a test for each row. They leave the cluster healthy. */
+export function badNodeTests(
+  rows: readonly (readonly [role: 'follower' | 'leader', fault: keyof typeof FAULTS])[],
+  take = async (): Promise<RealCluster> => RealCluster.start(),
+  release = async (used: RealCluster): Promise<void> => used.stop(),
+): void {
   beforeAll(async () => {
-    cluster = await RealCluster.start();
+    cluster = await take();
   });
   afterEach(() => {
     for (const { isRunning, output } of cluster.nodes) if (!isRunning) throw new Error(`a node has ended: ${output.slice(-3000)}`);
   });
   afterAll(async () => {
-    await cluster.stop();
+    await release(cluster);
   });
 
   test.each(rows)('a %s that is %s harms no caller', async (role, fault) => {

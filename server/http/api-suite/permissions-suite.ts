@@ -1,7 +1,7 @@
 /** Rights on every route of the table: a route that is not declared open needs a key. */
 import { describe, expect, test } from 'vitest';
 import { hasRight } from '../../auth/principal.ts';
-import { type SuiteApi, uniqueName } from '../testing/suite-api.ts';
+import { type SuiteApi, type SuiteTarget, uniqueName } from '../testing/suite-api.ts';
 import type { AnyRoute } from '../route.ts';
 import { routeTable } from '../../features/route-table.ts';
 
@@ -16,7 +16,7 @@ function pathOf(route: AnyRoute): string {
 }
 
 /** Routes that nobody may use without a key, whichever way leads to them. */
-export function openRoutesSuite(api: SuiteApi): void {
+export function openRoutesSuite(api: SuiteApi, { behindNext = false }: SuiteTarget): void {
   describe('rights over all routes', () => {
     test('open nothing that is not declared open, whatever the method', async () => {
       expect(OPEN.toSorted()).toEqual([
@@ -34,16 +34,18 @@ export function openRoutesSuite(api: SuiteApi): void {
       ]);
       const closed: string[] = [];
       const served: string[] = [];
-      for (const path of new Set(ROUTES.map(pathOf))) {
+      const paths = [...new Set(ROUTES.map(pathOf))];
+      for (const [at, path] of paths.entries()) {
         const open = ROUTES.filter((route) => pathOf(route) === path && route.right === 'open').map(({ method }): string => method);
-        for (const method of METHODS) {
+        // Next.js has one route for all paths, so the paths take turns with the methods.
+        for (const method of METHODS.filter((_, turn) => !behindNext || turn === at % METHODS.length)) {
           if (open.includes(method) || (open.includes('GET') && method === 'HEAD') || !path.startsWith('/api/')) continue;
           const { status, text } = await api.send(method, path, { key: null });
           (status === 401 && !text.includes('items') ? closed : served).push(`${method} ${path} ${status}`);
         }
       }
       expect(served).toEqual([]);
-      expect(closed.length).toBeGreaterThan(ROUTES.length);
+      expect(closed.length).toBeGreaterThan(behindNext ? paths.length / 2 : ROUTES.length);
       expect((await api.get('/metrics', { key: null })).status).toBe(401);
     });
 

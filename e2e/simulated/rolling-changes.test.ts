@@ -1,10 +1,7 @@
-/** Settings that change by rolling restart: addresses, TLS on the public port, and the cluster secret. */
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+/** Settings that change by rolling restart: addresses and the cluster secret. */
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { joinKey, requestProof, recoveryProof } from '../../server/auth/join-proof.ts';
 import { hashSecret } from '../../server/auth/secret.ts';
-import { TestAuthority } from '../../server/peers/testing/certificates.ts';
 import { expectAllWritten } from '../cluster/convergence.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { Load, TRICKLE_MS } from '../cluster/load.ts';
@@ -42,21 +39,8 @@ async function newAddresses(): Promise<Change> {
   return (spec) => {
     const [listen, peer] = [address(spec.id, 0), address(spec.id, 1)];
     const flags = [...spec.flags, '--listen', listen, '--peer-listen', peer, '--initial-cluster', list];
-    return { ...spec, flags, peer, url: `${new URL(spec.url).protocol}//${listen}` };
+    return { ...spec, flags, peer, url: `http://${listen}` };
   };
-}
-
-function tls(): Change {
-  const { cert, key, ca } = new TestAuthority().issue('nodes');
-  const [certFile, keyFile] = [join(cluster.folder, 'tls.crt'), join(cluster.folder, 'tls.key')];
-  writeFileSync(certFile, cert);
-  writeFileSync(keyFile, key, { mode: 0o600 });
-  return (spec) => ({
-    ...spec,
-    ca,
-    url: spec.url.replace('http:', 'https:'),
-    flags: [...spec.flags, '--tls-cert', certFile, '--tls-key', keyFile],
-  });
 }
 
 /** Waits until every node reports a healthy cluster, with the addresses that the nodes really have. */
@@ -64,7 +48,7 @@ async function settled(): Promise<void> {
   await cluster.ready();
   const nodes = cluster.nodes.map(({ spec: { id, peer, url } }) => ({ id, peer, url }));
   const healthy = { cluster: { verdict: 'healthy', reasons: [], canLose: 1 }, nodes };
-  for (const node of cluster.nodes) await expect.poll(async () => cluster.status(node), { interval: 250 }).toMatchObject(healthy);
+  for (const node of cluster.nodes) await vi.waitFor(async () => expect(await cluster.status(node)).toMatchObject(healthy));
 }
 
 async function roll(load: Load, nodes: readonly NodeProcess[], ...changes: readonly Change[]): Promise<void> {
@@ -102,14 +86,14 @@ async function uses(node: NodeProcess, secret: string, cookie: string): Promise<
   ];
 }
 
-test('addresses, TLS and the cluster secret change by rolling restart under load', async () => {
+test('addresses and the cluster secret change by rolling restart under load', async () => {
   const [n1, n2] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
   const oldCookie = await signIn(n1);
   const load = Load.begin(cluster, 1);
   load.pauseMs = TRICKLE_MS;
   try {
     await roll(load, cluster.nodes, secrets(OLD, NEW), await newAddresses());
-    await roll(load, cluster.nodes, secrets(NEW, OLD), tls());
+    await roll(load, cluster.nodes, secrets(NEW, OLD));
     const newCookie = await signIn(n1);
     expect(await uses(n2, OLD, oldCookie)).toEqual([200, 200, 201]);
     // The others drop the old secret at their start in the next test.

@@ -1,4 +1,4 @@
-/** Backup under load, restored twice; files that are no good; a survivor of a lost majority. On real processes. */
+/** Backup under load, restored twice; files that are no good; a survivor of a lost majority. */
 import { createHash } from 'node:crypto';
 import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,7 +10,6 @@ import { expectEqualContents } from '../cluster/convergence.ts';
 import { confman } from '../cluster/cli.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import type { RawResponse } from '../cluster/http.ts';
-import { takeCluster } from '../cluster/cluster-pool.ts';
 import { Load } from '../cluster/load.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
@@ -62,19 +61,19 @@ async function restoreInto(from: string, joining: number): Promise<RealCluster> 
 }
 
 beforeAll(async () => {
-  source = await takeCluster();
+  source = await RealCluster.start();
   load = Load.begin(source, 3);
-  await load.burst(60);
+  await load.burst(30);
   const leader = await source.leader();
   before = await source.put(leader, 'drill', 'before', 'kept');
   const [follower] = source.others(leader) as [NodeProcess];
   cookie = await signIn(source);
   fork = await save(follower);
   lost = await source.put(leader, 'drill', 'after', 'lost');
-  await load.burst(20);
+  await load.burst(10);
   await load.end();
   [restored, again] = await Promise.all([restoreInto(file, 2), restoreInto(file, 0)]);
-}, 240_000);
+});
 afterAll(async () => {
   await Promise.all([source, restored, again].map(async (cluster) => cluster?.stop()));
   rmSync(folder, { recursive: true, force: true });

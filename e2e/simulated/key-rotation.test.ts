@@ -3,13 +3,14 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
+import { installProgram } from '../../testing/sim/host/spawn.ts';
 import { CLI } from '../rollouts/fleet.ts';
 
-const PROGRAM = [process.execPath, '-e', 'console.log(`V=${process.env.V}`); process.stdin.on("end", process.exit).resume()'];
+beforeAll(() => installProgram('service', ({ stdout, env }) => stdout.write(`V=${env['V']}\n`)));
 
 async function service() {
   const cluster = await RealCluster.start({ nodes: 1 });
@@ -20,7 +21,7 @@ async function service() {
     (await cluster.api(node, '/keys', { method: 'POST', body: { name, role: 'viewer' } })).json as { id: string; secret: string };
   const run = (credential: Readonly<Record<string, string>>, flags: readonly string[] = []) => {
     const env = { CONFMAN_ENDPOINT: node.url, XDG_STATE_HOME: cluster.folder, ...credential } as unknown as NodeJS.ProcessEnv;
-    const child = spawn(process.execPath, [CLI, 'run', '-n', 'shop', '--min-uptime', '100ms', ...flags, '--', ...PROGRAM], { env });
+    const child = spawn(process.execPath, [CLI, 'run', '-n', 'shop', '--min-uptime', '100ms', ...flags, '--', 'service'], { env });
     const closed = once(child, 'close');
     const stop = async (): Promise<void> => {
       child.kill();
@@ -29,7 +30,7 @@ async function service() {
     onTestFinished(stop);
     let output = '';
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => (output += chunk.toString()));
-    const runsWith = async (value: string) => expect.poll(() => output).toContain(`V=${value}\n`);
+    const runsWith = async (value: string) => vi.waitFor(() => expect(output).toContain(`V=${value}\n`));
     return { stop, runsWith };
   };
   const settings = join(cluster.folder, 'confman', 'settings');
