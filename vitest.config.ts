@@ -28,12 +28,14 @@ const FIRST = [
   ['faults/one-bad-node', 'faults/leader', 'faults/backpressure', 'faults/moves', 'faults/rollout'],
   ['faults/seeded', 'faults/kill', 'crashes-of-all', 'full-batch', 'rollouts/credentials'],
   ['inheritance/model'],
-  ['lagging-follower', 'lagging-read-replica', 'simulated/inheritance', 'simulated/membership', 'simulated/encryption'],
+  ['lagging-follower', 'lagging-read-replica', 'simulated/life-cycle', 'simulated/encryption'],
 ].flatMap((names) => names.map((name) => `/${name}.test.ts`));
 
 function placeOf({ moduleId }: TestSpecification): number {
   const at = FIRST.findIndex((end) => moduleId.endsWith(end));
-  return at < 0 ? FIRST.length : at;
+  if (at >= 0) return at;
+  // A file of `sim` in between would end the workers that have warmed up the product.
+  return FIRST.length + (moduleId.includes('/e2e/simulated/') ? 0 : 1);
 }
 
 class InOrder extends BaseSequencer {
@@ -116,8 +118,9 @@ export default defineConfig({
       project('cli', ['server/cli/**/*.test.ts'], { ...shared, ...SERVER_BUILT }),
       // It runs at a low priority, beside other stages.
       project('sim', ['testing/sim/**/*.sim.test.ts'], { ...shared, testTimeout: 3_600_000 }),
-      // Each file has a simulated host of its own, which replaces globals and built-in modules.
+      // Each file has a simulated host of its own, which replaces globals and built-in modules until the file ends.
       project('simulated', ['e2e/simulated/**/*.test.ts'], {
+        ...shared,
         globalSetup: ['testing/sim/host/bundle.ts'],
         setupFiles: ['testing/sim/host/setup.ts'],
         testTimeout: 3_600_000,

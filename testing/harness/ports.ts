@@ -25,6 +25,11 @@ const ALLOCATED_MAX = 500;
 /** Offsets of the ports that `confman up` uses. Each node has a port and the peer port after it, and the nodes are a hundred apart. */
 const CLUSTER_OFFSETS = [0, 1, 100, 101, 200, 201] as const;
 
+/** For a new simulated host, whose ports must not depend on an earlier one. */
+export function forgetPorts(): void {
+  allocated.clear();
+}
+
 async function isFree(port: number): Promise<boolean> {
   if (allocated.has(port)) return false;
   const server = createServer();

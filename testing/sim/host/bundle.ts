@@ -38,7 +38,12 @@ function asFunctions(paths: readonly string[]): Plugin {
 export async function setup(project: TestProject): Promise<() => void> {
   const entries = JSON.parse(readFileSync(join(ROOT, 'scripts/entry-points.json'), 'utf8')) as Readonly<Record<string, string>>;
   const paths = NAMES.map((name) => join(ROOT, entries[name] ?? ''));
-  const contents = NAMES.map((name, at) => `export { main as '${name}' } from ${JSON.stringify(paths[at])};`).join('\n');
+  const contents = [
+    ...paths.map((path, at) => `import { main as main${at} } from ${JSON.stringify(path)};`),
+    `export const entries = { ${NAMES.map((name, at) => `'${name}': main${at}`).join(', ')} };`,
+    "export { SYSTEM_SOURCES } from './server/services/settings.ts';",
+    "export { default as undiciTimers } from 'undici/lib/util/timers.js';",
+  ].join('\n');
   const folder = mkdtempSync(join(tmpdir(), 'confman-bundle-'));
   const outfile = join(folder, 'product.cjs');
   await build({

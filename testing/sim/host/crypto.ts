@@ -7,7 +7,11 @@ import { replace } from './replace.ts';
 /** Virtual time that a password hash takes. It is computed at the lowest cost. */
 const SCRYPT_MS = 200;
 
-export function simulateCrypto(random: Random): void {
+/** That of the present host, also for modules that have kept a function of an earlier one. */
+let random: Random;
+
+export function simulateCrypto(seeded: Random): void {
+  random = seeded;
   const fill = <View extends ArrayBufferView>(view: View, offset = 0, size = view.byteLength - offset): View => {
     const bytes = new Uint8Array(view.buffer, view.byteOffset + offset, size);
     for (let at = 0; at < size; at++) bytes[at] = random.u32();

@@ -17,6 +17,8 @@ const ZEROS = Buffer.alloc(512 * 1024);
 type Call = (...args: never[]) => unknown;
 
 const failingPids = new Set<number | undefined>();
+/** For each open descriptor, a function that takes it off the cleanups of its thread. */
+const releases = new Map<number, () => void>();
 
 const ignore = (): undefined => undefined;
 
@@ -57,7 +59,6 @@ function openHandle(path: string, flags = 'r', mode?: number): object {
 
 function trackDescriptors(): void {
   const { openSync, closeSync } = fs;
-  const releases = new Map<number, () => void>();
   replace(fs, {
     openSync: (...args: Parameters<typeof openSync>) => {
       const fd = openSync(...args);
@@ -105,6 +106,7 @@ function appendHole(fd: number, bytes: unknown, offset: unknown, length: unknown
 }
 
 export function simulateFiles(): void {
+  failingPids.clear();
   trackDescriptors();
   trackDatabases();
   const { existsSync, writeSync } = fs;
@@ -128,7 +130,7 @@ export function simulateFiles(): void {
   });
   for (const name of ['open', 'close', 'read', 'write', 'writev', 'readdir'] as const)
     replace(fs, { [name]: withCallback(fs[`${name}Sync`]) });
-  for (const name of ['mkdir', 'mkdtemp', 'readdir', 'readFile', 'rename', 'rm', 'stat', 'statfs', 'writeFile'] as const)
+  for (const name of ['cp', 'mkdir', 'mkdtemp', 'readdir', 'readFile', 'rename', 'rm', 'stat', 'statfs', 'writeFile'] as const)
     replace(promises, { [name]: withPromise(fs[`${name}Sync`]) });
   replace(promises, { open: withPromise(openHandle) });
 }

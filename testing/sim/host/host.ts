@@ -1,9 +1,9 @@
-/** Puts the simulated host in the place of the real system, and takes it away again. */
+/** Puts the simulated host in the place of the real system, and takes it away again. A run must not depend on earlier hosts. */
 import { Random } from '../random.ts';
 import { simulateCrypto } from './crypto.ts';
 import { simulateFiles } from './files.ts';
 import { onUncaught, resetKernel } from './kernel.ts';
-import { running } from './process.ts';
+import { resetProcesses } from './process.ts';
 import { installProduct } from './product.ts';
 import { restoreAll } from './replace.ts';
 import { simulateSockets } from './sockets.ts';
@@ -12,8 +12,6 @@ import { simulateTime } from './time.ts';
 
 const UNCAUGHT = ['uncaughtException', 'unhandledRejection'] as const;
 
-let keepCompiled: (() => void) | undefined;
-
 /** @param bundle path of the script from `bundle.ts` */
 export function startHost(bundle: string, seed: number): void {
   simulateTime();
@@ -21,14 +19,13 @@ export function startHost(bundle: string, seed: number): void {
   simulateFiles();
   simulateSockets();
   simulateSpawn();
-  keepCompiled = installProduct(bundle);
+  installProduct(bundle);
   for (const event of UNCAUGHT) process.on(event, onUncaught);
 }
 
 export function stopHost(): void {
-  for (const left of running.values()) left.receive('SIGKILL');
+  resetProcesses();
   resetKernel();
   for (const event of UNCAUGHT) process.off(event, onUncaught);
   restoreAll();
-  keepCompiled?.();
 }

@@ -6,9 +6,16 @@ import { ProcessExit } from '../scheduler.ts';
 import { TURN_MS, Thread, after, currentThread, scheduler } from './kernel.ts';
 
 /** Above the highest id that a system gives out, so that no real process can be mistaken for a simulated one. */
-let lastPid = 2 ** 23;
+const PIDS_FROM = 2 ** 23;
+let lastPid = PIDS_FROM;
 
 export const running = new Map<number, Process>();
+
+/** Kills all processes, and gives out their ids anew. */
+export function resetProcesses(): void {
+  for (const left of running.values()) left.receive('SIGKILL');
+  lastPid = PIDS_FROM;
+}
 
 export type Sink = (bytes: Buffer) => void;
 

@@ -1,40 +1,42 @@
 /** Loads the script of `bundle.ts`, and installs its programs and threads. */
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { randomBytes } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import v8 from 'node:v8';
-import { Script } from 'node:vm';
+import { runInThisContext } from 'node:vm';
 import { currentProcess } from './process.ts';
 import { replace } from './replace.ts';
 import { installProgram } from './spawn.ts';
 import { simulateWorkers } from './workers.ts';
 
-type Entries = Readonly<Record<'node' | 'cli', () => Promise<void>>>;
-
-/** Compiles the script, with the code that an earlier test file has left beside it. `keep` leaves that code, if there was none. */
-function compile(bundle: string): { readonly run: (...args: unknown[]) => void; readonly keep: () => void } {
-  const cache = `${bundle}.cache`;
-  const source = `(function (module, require, process) {${readFileSync(bundle, 'utf8')}\n})`;
-  const script = new Script(source, { filename: bundle, cachedData: existsSync(cache) ? readFileSync(cache) : undefined });
-  const keep = (): void => {
-    if (existsSync(cache)) return;
-    writeFileSync(`${cache}.${process.pid}`, script.createCachedData());
-    renameSync(`${cache}.${process.pid}`, cache);
-  };
-  return { run: script.runInThisContext() as (...args: unknown[]) => void, keep };
+interface Product {
+  readonly entries: Readonly<Record<'node' | 'cli', () => Promise<void>>>;
+  readonly SYSTEM_SOURCES: object;
+  readonly undiciTimers: { readonly reset: () => void };
 }
 
-/** @returns a function that keeps what has been compiled by then for later test files */
-export function installProduct(bundle: string): () => void {
-  const load = createRequire(import.meta.url);
-  const loaded = { exports: {} as Entries };
-  simulateWorkers(() => loaded.exports);
+const load = createRequire(import.meta.url);
+const require = (name: string): unknown => (/^(?:node:)?process$/.test(name) ? currentProcess : load(name));
+
+/** All hosts of a process share the product's modules, because its code runs much faster once V8 has optimized it. */
+let loaded: Product | undefined;
+
+function loadProduct(bundle: string): Product {
+  const product = { exports: {} as Product };
+  const source = `(function (module, require, process) {${readFileSync(bundle, 'utf8')}\n})`;
+  (runInThisContext(source, bundle) as (...args: unknown[]) => void)(product, require, currentProcess);
+  return product.exports;
+}
+
+export function installProduct(bundle: string): void {
+  simulateWorkers(() => loaded?.entries ?? {});
   replace(v8, { setFlagsFromString: () => undefined });
   // A node writes its log to the descriptor of standard error.
   replace(load('pino') as object, { destination: () => ({ write: (line: string) => currentProcess.stderr.write(line) }) });
-  const require = (name: string): unknown => (/^(?:node:)?process$/.test(name) ? currentProcess : load(name));
-  const { run, keep } = compile(bundle);
-  run(loaded, require, currentProcess);
-  installProgram('node', loaded.exports.node);
-  installProgram('cli', async (process) => loaded.exports.cli().then(() => process.exit()));
-  return keep;
+  const product = (loaded ??= loadProduct(bundle));
+  // The pool of random bytes and the timers of undici would carry something over from an earlier host.
+  replace(product.SYSTEM_SOURCES, { randomBytes });
+  product.undiciTimers.reset();
+  installProgram('node', product.entries.node);
+  installProgram('cli', async (process) => product.entries.cli().then(() => process.exit()));
 }

@@ -10,7 +10,8 @@ const WAIT_MS_MAX = 150_000;
 
 process.env['SIMULATED_HOST'] = '1';
 
-const folder = mkdtempSync(join(tmpdir(), 'confman-host-'));
+const realTemp = tmpdir();
+const folder = mkdtempSync(join(realTemp, 'confman-host-'));
 // Ids and ports are the same in every run, so nothing may be left from another one, such as the CLI's saved tokens.
 Object.assign(process.env, { TMPDIR: folder, HOME: folder, XDG_STATE_HOME: folder, TEST_PARALLEL_INDEX: '0', TEST_PORTS: '0' });
 
@@ -32,7 +33,8 @@ function stopTimeForImports(): void {
   type Runner = Record<'cachedModule' | 'cachedRequest', (...args: unknown[]) => Promise<unknown>>;
   const { moduleRunner } = Reflect.get(globalThis, '__vitest_mocker__') as { readonly moduleRunner: Runner };
   for (const name of ['cachedModule', 'cachedRequest'] as const) {
-    const load = moduleRunner[name].bind(moduleRunner);
+    // From the prototype, because an earlier file of this process may have done the same.
+    const load = (Object.getPrototypeOf(moduleRunner) as Runner)[name].bind(moduleRunner);
     moduleRunner[name] = async (...args) => stopTimeFor(load(...args));
   }
 }
@@ -41,7 +43,9 @@ function throwUncaught(): void {
   if (uncaught.length > 0) throw new AggregateError(uncaught.splice(0), 'the test has left exceptions uncaught');
 }
 
-beforeAll(() => {
+beforeAll(async () => {
+  // Its range depends on the variables above.
+  (await import('../../harness/ports.ts')).forgetPorts();
   Object.assign(vi, { waitFor });
   Object.assign(expect, { poll: () => expect.unreachable('expect.poll waits in real time: use vi.waitFor') });
   stopTimeForImports();
@@ -52,6 +56,7 @@ afterEach(throwUncaught);
 
 afterAll(() => {
   stopHost();
+  process.env['TMPDIR'] = realTemp;
   rmSync(folder, { recursive: true, force: true });
   throwUncaught();
 });

@@ -1,5 +1,6 @@
 /** TCP on one loopback address, in memory. The real HTTP and peer protocols run on it. Buffers have no limit, so no sender ever waits. */
-import { Agent, Server as HttpServer, type ServerResponse } from 'node:http';
+import http, { Agent, Server as HttpServer, type ServerResponse } from 'node:http';
+import { createRequire } from 'node:module';
 import net, { type Server, Socket } from 'node:net';
 import { Agent as Dispatcher, fetch, setGlobalDispatcher } from 'undici';
 import { TURN_MS, type Thread, after, currentThread, scheduler } from './kernel.ts';
@@ -8,6 +9,8 @@ import { replace } from './replace.ts';
 const HOST = '127.0.0.1';
 const LATENCY_MS = 0.2;
 const EPHEMERAL_PORTS_FROM = 32_768;
+
+const undiciTimers = createRequire(import.meta.url)('undici/lib/util/timers.js') as { readonly reset: () => void };
 
 interface Listener {
   readonly server: Server;
@@ -209,6 +212,8 @@ export function simulateSockets(): void {
   });
   // The built-in copy of undici compiles its parser in real time.
   replace(globalThis, { fetch });
-  // Connections of an earlier host are gone.
+  // Connections and timers of an earlier host are gone.
   setGlobalDispatcher(new Dispatcher());
+  http.globalAgent = new Agent({ keepAlive: true, scheduling: 'lifo', timeout: 5000 });
+  undiciTimers.reset();
 }

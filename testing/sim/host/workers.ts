@@ -9,6 +9,16 @@ import { replace } from './replace.ts';
 /** Time until a new thread runs. */
 const START_MS = 20;
 
+/** Like `structuredClone`, which takes several times as long for plain data. */
+function copyOf(value: unknown): unknown {
+  if (value === null || (typeof value !== 'object' && typeof value !== 'function')) return value;
+  if (Array.isArray(value)) return value.map(copyOf);
+  if (Object.getPrototypeOf(value) !== Object.prototype) return structuredClone(value);
+  const copy: Record<string, unknown> = { ...value };
+  for (const name of Object.keys(copy)) copy[name] = copyOf(copy[name]);
+  return copy;
+}
+
 /** A port belongs to the first thread that listens to it, and keeps its messages until then. */
 class Port extends EventEmitter {
   other: Port = this;
@@ -27,7 +37,7 @@ class Port extends EventEmitter {
 
   /** A message with ports is not copied, because only real ones can be transferred. */
   postMessage(message: unknown, transferred: readonly unknown[] = []): void {
-    this.other.#receive('message', transferred.length > 0 ? message : structuredClone(message));
+    this.other.#receive('message', transferred.length > 0 ? message : copyOf(message));
   }
 
   close(): void {
