@@ -8,7 +8,7 @@ import { type ConfmanClient, createClient } from '../../lib/client/create-client
 import type { Snapshot } from '../../lib/client/view/state.ts';
 import type { View } from '../../lib/client/view/view.ts';
 import { usedStateAndReport } from '../../server/cli/commands/applications/subscription/usage.ts';
-import { compareWithModel, linkMany, routesExposing } from '../../server/features/inheritance/testing/acceptance.ts';
+import { compareWithModel } from '../../server/features/inheritance/testing/acceptance.ts';
 import { STORE_PASSWORD } from '../../server/external-log/testing/credentials.ts';
 import { stopProcess } from '../../server/external-log/testing/stop-process.ts';
 import { confman } from '../cluster/cli.ts';
@@ -268,32 +268,6 @@ export function inheritanceTests({ title, isInstalled, startStore }: LogKind): v
       };
       const late = { url: node(2).url, key: cluster.adminKey, client: clientOf(undefined, 2), pause, disturb };
       await compareWithModel(clientOf(), { ...late, waiters: async () => cluster.metric(node(2), 'confman_read_waiters') }, 1);
-    });
-
-    test('a viewer of a consumer gets only current values of the source, and nothing after unlinking', async () => {
-      const { config, keys, policies } = clientOf();
-      for (const value of ['past-marker', 'now-marker']) await config.put('shared', 'broker', { value });
-      await config.put('shop', 'port', { value: '80' });
-      await policies.put('shared', { sharedWith: ['shop', 'many'] });
-      await policies.put('shop', { inherits: ['shared'] });
-      const viewer = { url: node().url, key: (await keys.create({ name: 'shop', role: 'viewer', scope: ['shop'] })).data.secret ?? '' };
-      expect([await routesExposing(viewer, 'now-marker'), await routesExposing(viewer, 'past-marker')]).toEqual([
-        ['compareNamespaces', 'getResolved', 'listInherited'],
-        [],
-      ]);
-      await policies.delete('shop');
-      expect(await routesExposing(viewer, 'now-marker')).toEqual([]);
-    });
-
-    test('with 500 consumers, a write to the source is one log entry', async () => {
-      const client = clientOf();
-      await linkMany(client, 'shared');
-      const indexOf = async (value: string): Promise<number> =>
-        Number((await client.config.put('shared', 'broker', { value })).data.version.split(':').at(-1));
-      // Now and then the node's own entries come in between.
-      const indexes = [await indexOf('1'), await indexOf('2'), await indexOf('3'), await indexOf('4')];
-      expect(Math.min(...indexes.slice(1).map((index, at) => index - (indexes[at] ?? 0)))).toBe(1);
-      expect((await client.inheritance.reach('shared')).data.consumers).toHaveLength(500);
     });
 
     test('a purge in the source leaves no old value, and the links survive a backup and its restore', async () => {

@@ -230,3 +230,28 @@ test('the audit log distinguishes sharing from other weakenings, whatever the me
   const events = await client().audit({ action: 'policy.weakened', namespace: 'base' }).all();
   expect(events.map(({ message }) => message)).toEqual(['Policy weakened\nShared with qa', `Shared with */prod\n${long}`]);
 });
+
+test('a source has at most 500 consumers, and a write to it is one log entry that meets the schema of each', async () => {
+  const { config, inheritance } = client();
+  const { cluster } = fixture().apis;
+  const policyOf = (at: number): Policy => ({ ...LINKED, schemas: [{ keys: 'broker', schema: { maxLength: 600 - at } }] });
+  await save('shared', { sharedWith: ['many'] });
+  for (let at = 0; at <= 500; at++) await config.put(`many/${at}`, 'k', { value: 'v' });
+  // Through the API, each link would read all earlier ones.
+  for (let at = 0; at < 499; at++) {
+    const expectedEpoch = cluster.engine('n1').read('default', { type: 'guard' }).data;
+    const document = { kind: 'policy', name: `many/${at}`, content: JSON.stringify(policyOf(at)) } as const;
+    const body = { type: 'put-document', ...document, expectedEpoch, message: '', weakens: false } as const;
+    cluster.append({ level: 5, actor: { keyId: '', name: 'confman' }, requestId: '', idempotency: null, body });
+  }
+  await save('many/499', policyOf(499));
+  await expect(save('many/500', policyOf(500))).rejects.toMatchObject(refusal('link-conflict', '500 consumers'));
+  expect((await inheritance.reach('shared')).data.consumers).toHaveLength(500);
+
+  await config.put('shared', 'broker', { value: 'first' });
+  const entries = (): number => [cluster.log, ...cluster.logs.values()].flat().length;
+  const before = entries();
+  await config.put('shared', 'broker', { value: 'x'.repeat(101) });
+  expect(entries() - before).toBe(1);
+  await expect(config.put('shared', 'broker', { value: 'x'.repeat(102) })).rejects.toMatchObject({ code: 'schema-mismatch' });
+});

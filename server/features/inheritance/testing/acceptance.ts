@@ -94,13 +94,3 @@ export async function compareWithModel({ config, policies }: ConfmanClient, lagg
     view.close();
   }
 }
-
-/** Links 500 namespaces, each with a schema of its own, to a source that is shared with `many`. */
-export async function linkMany({ config, policies }: ConfmanClient, source: string): Promise<void> {
-  const link = async (at: number): Promise<unknown> => {
-    await config.put(`many/${at}`, 'k', { value: 'v' });
-    return policies.put(`many/${at}`, { inherits: [source], schemas: [{ keys: 'broker', schema: { maxLength: 100 + at } }] });
-  };
-  for (let at = 0; at < 500; at++) await link(at);
-  await expect(link(500)).rejects.toThrow('500 consumers');
-}
