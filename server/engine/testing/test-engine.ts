@@ -49,6 +49,11 @@ function replicaFrom(genesis: Genesis, keyring: Keyring): Replica {
   return { state, reader: state.reader(keyring), results: new Map(), listeners: new Set() };
 }
 
+/** `structuredClone` would copy the whole pool of which a small body is a part. */
+function copyOf<T extends RelayRequest | RelayResponse>(message: T): T {
+  return { ...message, headers: { ...message.headers }, body: message.body && new Uint8Array(message.body) };
+}
+
 export class TestEngine implements Engine {
   readonly nodeId: string;
   readonly hasOneGroup = false;
@@ -345,7 +350,7 @@ export class TestEngine implements Engine {
     const target = this.#cluster.engines.find((engine) => engine.nodeId === node);
     if (target === undefined) return { kind: 'unknown-node' };
     if (target.#handler === null || this.#cluster.partitioned.has(node)) return { kind: 'unreachable' };
-    const answer = structuredClone(await target.#handler(structuredClone(request)));
+    const answer = copyOf(await target.#handler(copyOf(request)));
     return this.#cluster.mute.has(node) ? { kind: 'timeout' } : { kind: 'answered', answer };
   }
 
