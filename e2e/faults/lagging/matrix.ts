@@ -12,9 +12,9 @@ import { OLD_KEY } from '../../encryption/fixture.ts';
 import { Fleet } from '../../rollouts/fleet.ts';
 import { NODE_ROWS } from './node-rows.ts';
 import { READ_ROWS } from './read-rows.ts';
-import { bearer, type Credential, type Row, Scene, type Stage, urlOf } from './scene.ts';
+import { bearer, type Credential, type RouteCall, type Row, Scene, type Stage, urlOf } from './scene.ts';
 import { BRIEFLY, isBehind, type Response, ROUTES, send, succeeds, Trial } from './trial.ts';
-import { WRITE_ROWS } from './write-rows.ts';
+import { NAMESPACE_WRITE_ROWS, WRITE_ROWS } from './write-rows.ts';
 
 type Role = 'follower' | 'read replica' | 'follower on PostgreSQL';
 
@@ -155,19 +155,19 @@ export function laggingMatrix(role: Role, only?: readonly string[]): void {
     expect(trial.findings).toEqual([]);
   });
 
-  test('serves every write when it stops applying before the preparation, or just before the request', async () => {
-    await trial.each(WRITE_ROWS, async (id, scene, row) => {
-      await trial.hold();
-      const call = await row.prepare(scene);
-      await trial.write(id, 'behind', scene, row, call);
-      return call;
-    });
-    await trial.each(WRITE_ROWS, async (id, scene, row) => {
-      const call = await row.prepare(scene);
-      await trial.hold();
-      await trial.write(id, 'stopping', scene, row, call);
-      return call;
-    });
+  test('serves writes when it stops applying before the preparation, or just before the request', async () => {
+    // A read replica lags in `default` as a follower does, and has served every write above. What differs is the group that it lacks.
+    const [rows, prefixes] = role === 'read replica' ? [NAMESPACE_WRITE_ROWS, ['far']] : [WRITE_ROWS];
+    for (const when of ['behind', 'stopping']) {
+      const write = async (id: string, scene: Scene, row: Row): Promise<RouteCall> => {
+        if (when === 'behind') await trial.hold();
+        const call = await row.prepare(scene);
+        if (when === 'stopping') await trial.hold();
+        await trial.write(id, when, scene, row, call);
+        return call;
+      };
+      await trial.each(rows, write, prefixes);
+    }
     expect(trial.findings).toEqual([]);
   });
 

@@ -74,10 +74,14 @@ export class Trial {
   }
 
   /** Runs each row for a namespace of `default`, and those that use it also for one of another group. */
-  async each(rows: Readonly<Record<string, Row>>, run: (id: string, scene: Scene, row: Row) => Promise<RouteCall>): Promise<void> {
+  async each(
+    rows: Readonly<Record<string, Row>>,
+    run: (id: string, scene: Scene, row: Row) => Promise<RouteCall>,
+    prefixes: readonly string[] = this.#isRaft ? ['near', 'far'] : ['near'],
+  ): Promise<void> {
     for (const [id, row] of Object.entries(rows)) {
       if (this.#only?.includes(id) === false || (row.needs === 'raft' && !this.#isRaft)) continue;
-      for (const prefix of this.#isRaft ? ['near', 'far'] : ['near']) {
+      for (const prefix of prefixes) {
         const scene = new Scene(this.stage, prefix, this.#user);
         const call = await run(id, scene, row);
         for (const cleanup of scene.cleanups) await cleanup();

@@ -49,7 +49,8 @@ const allPartitions = { partitions: Array.from({ length: 256 }, (_, at) => at), 
 const gather = async (s: Scene): Promise<unknown> =>
   s.callLeader('POST', '/cluster/partitions/move', allPartitions).then(async () => s.settle());
 
-export const WRITE_ROWS: Readonly<Record<string, Row>> = {
+/** The writes to entries, policies, requests and rollouts. */
+export const NAMESPACE_WRITE_ROWS: Readonly<Record<string, Row>> = {
   putNamespace: row((s) => ({ path: s.at, body: { description: s.mark } })),
   deleteNamespace: after(put, (s) => ({ path: s.at })),
   // The lagging node may know the policy, and not its deletion.
@@ -99,6 +100,10 @@ export const WRITE_ROWS: Readonly<Record<string, Row>> = {
     const body = { namespace: s.namespace, version: '0:0', rollout: id, status: 'rejected', reason: 'invalid' };
     return { path: '/readers', body, headers: { 'x-confman-instance': s.instance } };
   }),
+};
+
+export const WRITE_ROWS: Readonly<Record<string, Row>> = {
+  ...NAMESPACE_WRITE_ROWS,
   putWebhook: row((s) => {
     s.cleanups.push(async () => s.callLeader('DELETE', `/webhooks/${s.mark}`).catch(() => null));
     return { path: `/webhooks/${s.mark}`, body: { url: s.stage.receiver, paused: true }, shows: '"secret":"whsec_' };
