@@ -4,11 +4,13 @@ import { afterEach, beforeEach, expect, onTestFailed, test } from 'vitest';
 import { expectAllWritten } from '../cluster/convergence.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import type { RawResponse } from '../cluster/http.ts';
-import { Load } from '../cluster/load.ts';
+import { Load, TRICKLE_MS } from '../cluster/load.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
 
 const EXIT_REMOVED = 6;
+/** Writes just before a change, which then meets some in flight. */
+const BURST = 10;
 
 let cluster: RealCluster | null = null;
 
@@ -71,12 +73,14 @@ test('grows from one node to three and shrinks to one while clients write, and l
   n1.start();
   await real.ready([n1]);
   const load = Load.begin(real, 3);
+  load.pauseMs = TRICKLE_MS;
 
   // Whoever comes first waits for the other: the node, or the administrator.
   n2.start();
   await waitsFor(n2, /n2 is not a member of this cluster yet/);
   await n2.listening();
   expect((await real.api(n2, '/cluster', {})).status).toBe(503);
+  await load.burst(BURST);
   await retryChange('n2 is added', async () => real.addMember(n1, n2));
   n3.start({ '--cluster-secret': 'a-secret-of-somewhere-else' });
   await waitsFor(n3, /n3 does not know the secret of this cluster/);
@@ -90,6 +94,7 @@ test('grows from one node to three and shrinks to one while clients write, and l
   );
   expect([taken.status, taken.code]).toEqual([409, 'member-exists']);
   await until('n3 is awaited', async () => (await real.status(n1)).nodes.some(({ id, state }) => id === 'n3' && state === 'joining'));
+  await load.burst(BURST);
   n3.start();
   await expectVoters(real, n1, ['n1', 'n2', 'n3']);
   await real.ready();
@@ -99,12 +104,14 @@ test('grows from one node to three and shrinks to one while clients write, and l
   const leader = await real.leader();
   const [cut, last] = real.others(leader) as [NodeProcess, NodeProcess];
   await real.lab(cut, { dropPeers: [leader.id, last.id] });
+  await load.burst(BURST);
   await retryChange('the one that is cut off is removed', async () => real.removeMember(leader, cut.id));
   await expectVoters(real, leader, [leader.id, last.id]);
   await real.lab(cut, { dropPeers: [] });
   await expectRemoved(cut);
 
   // The request goes to another node, because the removed one may exit before it responds.
+  await load.burst(BURST);
   await retryChange('the leader is removed', async () => real.removeMember(last, leader.id));
   await expectRemoved(leader);
   await expectVoters(real, last, [last.id]);
@@ -120,11 +127,13 @@ test('replaces a killed and wiped node in one change, and lets its old disk neve
   const real = await RealCluster.start();
   cluster = real;
   const load = Load.begin(real, 3);
+  load.pauseMs = TRICKLE_MS;
   const leader = await real.leader();
   const [lost, other] = real.others(leader) as [NodeProcess, NodeProcess];
   const alive = await leaderResponse('it is alive', async () => real.addMember(leader, lost, lost.id));
   expect([alive.status, alive.code]).toEqual([409, 'member-alive']);
 
+  await load.burst(BURST);
   await lost.kill();
   const oldData = `${lost.spec.data}-old`;
   await cp(lost.spec.data, oldData, { recursive: true });
@@ -134,6 +143,7 @@ test('replaces a killed and wiped node in one change, and lets its old disk neve
   // Started with its usual flags, it may not return under the old identity. Once it is replaced, it joins by itself.
   lost.start();
   await until('it is refused', () => lost.logged('wiped-node').length > 0);
+  await load.burst(BURST);
   await retryChange('it is replaced', async () => real.addMember(leader, lost, lost.id));
   await expectVoters(real, leader, ['n1', 'n2', 'n3']);
   await real.ready();
@@ -147,6 +157,7 @@ test('replaces a killed and wiped node in one change, and lets its old disk neve
   await expectRemoved(lost);
 
   // The replacement is lost with the second disk, and is abandoned.
+  await load.burst(BURST);
   await retryChange('the lost one is removed', async () => real.removeMember(leader, lost.id));
   await load.end();
   await expectAllWritten(real, load, [leader, other]);
