@@ -9,7 +9,7 @@ import { clusterRoutes, probeRoutes } from './cluster/routes.ts';
 import { compareRoutes } from './entries/compare-routes.ts';
 import { entryRoutes } from './entries/routes.ts';
 import { waitingCheck } from './change-requests/queue.ts';
-import { undoRoute } from './history/routes.ts';
+import { undoRoute } from './undo/routes.ts';
 import { inheritanceRoutes } from './inheritance/routes.ts';
 import { memberRoutes } from './cluster/member-routes.ts';
 import { namespaceRoutes } from './entries/namespace-routes.ts';

@@ -20,7 +20,7 @@ import {
   withApprovals,
 } from './change-requests/validate.ts';
 import { withoutValue } from './entries/validate-put.ts';
-import { requireKeptResolved } from './history/keep-resolved.ts';
+import { requireKeptResolved } from './undo/keep-resolved.ts';
 import { requireUnlinked } from './inheritance/link-rules.ts';
 import { withInheritedTypes } from './inheritance/override-types.ts';
 import { requireTestedResets } from './inheritance/resets.ts';

@@ -8,7 +8,7 @@ import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { versionPosition } from '../../services/routing/version-position.ts';
-import { requireKeptResolved } from '../history/keep-resolved.ts';
+import { requireKeptResolved } from '../undo/keep-resolved.ts';
 import { dryRunEntries } from './dry-run.ts';
 import { type OperationInput, writeEntries } from './write-entries.ts';
 import { RefusalCollector } from '../../services/write/check-runner.ts';
