@@ -28,6 +28,7 @@ import {
   type WaitOptions,
   type WaitOutcome,
 } from '../types.ts';
+import { copyOf } from './copy-of.ts';
 import type { ProposalFate, TestCluster } from './test-cluster.ts';
 import { isLongStale, isStale } from '../staleness.ts';
 import { Gate } from './gate.ts';
@@ -47,11 +48,6 @@ interface Replica {
 function replicaFrom(genesis: Genesis, keyring: Keyring): Replica {
   const state = newState(genesis);
   return { state, reader: state.reader(keyring), results: new Map(), listeners: new Set() };
-}
-
-/** `structuredClone` would copy the whole pool of which a small body is a part. */
-function copyOf<T extends RelayRequest | RelayResponse>(message: T): T {
-  return { ...message, headers: { ...message.headers }, body: message.body && new Uint8Array(message.body) };
 }
 
 export class TestEngine implements Engine {
