@@ -2,6 +2,7 @@ import { defineConfig, devices } from '@playwright/test';
 
 import { systemChromium } from './scripts/browser.mjs';
 import { chosenSuite, filesOf } from './scripts/suites.mjs';
+import { V8_FLAGS } from './scripts/v8-flags.ts';
 
 const executablePath = systemChromium();
 
@@ -14,6 +15,19 @@ const QUIET = [
   '--disable-sync',
   '--no-first-run',
 ];
+
+/** Saves CPU time. A page lives for seconds, which does not repay an optimizer, and no processor is idle to help with its garbage or its messages. */
+const THRIFTY = [
+  '--js-flags=--no-turbofan --no-maglev --no-flush-bytecode --single-threaded-gc --min-semi-space-size=32 --max-semi-space-size=64 --initial-old-space-size=256',
+  '--disable-gpu',
+  '--in-process-gpu',
+  '--num-raster-threads=1',
+  // This replaces Playwright's list, which is the last two.
+  '--enable-features=NetworkServiceInProcess2,CDPScreenshotNewSurface,SkipListAccountsWithoutGaiaCookies',
+];
+
+// Playwright has no option for the flags of its workers, which inherit these.
+process.execArgv.push(...V8_FLAGS.filter((flag) => !process.execArgv.includes(flag)));
 
 const QUICK = /@quick/;
 const { include, exclude } = filesOf({ name: 'browser', include: ['**/*.spec.ts'], exclude: [] }, chosenSuite());
@@ -35,7 +49,7 @@ export default defineConfig<object, { readonly setup: object }>({
     ...devices['Desktop Chrome'],
     // Below the test's timeout, so that a failure names the action that hangs.
     actionTimeout: 90_000,
-    launchOptions: { args: QUIET, ...(executablePath === null ? {} : { executablePath }) },
+    launchOptions: { args: [...QUIET, ...THRIFTY], ...(executablePath === null ? {} : { executablePath }) },
     // Recording every test to keep that of a failed one takes a good part of two cores.
     trace: process.env['CONFMAN_TRACE'] === '1' ? 'retain-on-failure' : 'off',
     screenshot: 'only-on-failure',

@@ -3,6 +3,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 import { plainExports } from './scripts/plain-exports.ts';
 import { chosenSuite, filesOf } from './scripts/suites.mjs';
+import { V8_FLAGS } from './scripts/v8-flags.ts';
 
 /** Two cores is the size of machine that the whole suite is planned for. */
 const workers = 2;
@@ -44,18 +45,6 @@ class InOrder extends BaseSequencer {
     return sorted.toSorted((a, b) => placeOf(a) - placeOf(b));
   }
 }
-
-/** V8's defaults suit a long-lived process with idle cores. These save CPU time in test processes. */
-const V8_FLAGS = [
-  // Nearly all objects of a test are dead when it ends. A small heap copies and marks them before that.
-  '--min-semi-space-size=64',
-  '--max-semi-space-size=64',
-  '--initial-old-space-size=512',
-  '--single-threaded-gc',
-  '--no-flush-bytecode',
-  // Most functions are not called often enough to repay their optimization. Later versions of V8 lack this flag.
-  ...(process.versions.node.startsWith('20.') ? ['--interrupt-budget=1000000'] : []),
-];
 
 const SOURCE_ONLY = ['**/node_modules/**', '**/dist/**', '**/.next/**'];
 /** Setups that build what is stale: everything, or only the server, for tests that need no pages. */
