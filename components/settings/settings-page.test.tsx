@@ -108,6 +108,14 @@ test('four clicks require approval and rollouts for prod only, with the plan of 
   ]);
 });
 
+test('approval is required in all environments but the exempt paths', async ({ as, api, namespace }) => {
+  await as('admin', paths.settings(namespace));
+  await click(field('Approval in all environments'));
+  await fillSetting('Exempt paths', 'dev');
+  await confirm('could approve');
+  expect((await api.client.policies.get(namespace)).data.own?.policy).toEqual({ review: { approvals: 1 }, except: [`${namespace}/dev`] });
+});
+
 test('required keys are set in the settings, marked where they are missing, and kept', async ({ as, api, namespace }) => {
   await api.fill(`${namespace}/dev`, { PORT: '80' });
   await as('admin', paths.namespace(namespace));

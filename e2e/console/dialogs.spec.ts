@@ -3,9 +3,9 @@ import { paths } from '../../components/shell/paths.ts';
 import { ConfigPages } from '../pages/config-pages.ts';
 import { RequestPage } from '../pages/request-page.ts';
 import { Shell } from '../pages/shell.ts';
-import { expectDialogFits, fitsAndCloses, MODAL } from '../support/dialog-fit.ts';
+import { expectDialogFits, fitsAndCloses } from '../support/dialog-fit.ts';
 import { expect, REFUSED_DRY_RUN, test } from '../support/fixtures.ts';
-import { acceptInvitation } from '../support/invitation.ts';
+import { acceptInvitation, signUp } from '../support/invitation.ts';
 import { uniqueName } from '../support/names.ts';
 
 test.use({ tolerated: REFUSED_DRY_RUN });
@@ -78,25 +78,19 @@ test('the dialog that proposes a request again fits small screens', async ({ as,
   const { data } = await api.client.changeRequests.create(namespace, { title: 'Larger pool', operations });
   const usernames = [`a${uniqueName()}`, `b${uniqueName()}`];
   const review = { approvals: 1, approvers: usernames.map((name) => `user-${name}`), trustedProposers: ['admin'] };
+  const page = await as('viewer');
   const editors = [];
-  for (const username of usernames) {
-    const page = await as('viewer');
-    await acceptInvitation(api, page.request, { username, role: 'editor', namespaces: [namespace] });
-    editors.push(new RequestPage(page));
-  }
+  for (const username of usernames) editors.push(await signUp(api, page.request, { username, role: 'editor', namespaces: [namespace] }));
   await api.client.policies.put(namespace, { review }, { confirm: true });
   // Once every approver has edited the request, nobody can approve it.
-  for (const { page } of editors) {
-    await page.goto(paths.request(data));
-    await page.getByRole('button', { name: 'Edit title and description' }).click();
-    await page.locator(MODAL).getByLabel('Description').fill(uniqueName());
-    await page.locator(MODAL).getByRole('button', { name: 'Save', exact: true }).click();
-    await expect(page.locator(MODAL)).toHaveCount(0);
-  }
-  const last = editors.at(-1)!;
-  await last.button('Propose again').click();
-  await expect(last.button('Close and propose a copy')).toBeVisible();
-  await expectDialogFits(last.page);
+  let { iteration } = data;
+  for (const { changeRequests } of editors)
+    ({ iteration } = (await changeRequests.edit(data, { iteration, description: uniqueName() })).data);
+  await page.goto(paths.request(data));
+  const request = new RequestPage(page);
+  await request.button('Propose again').click();
+  await expect(request.button('Close and propose a copy')).toBeVisible();
+  await expectDialogFits(page);
   await api.client.changeRequests.close(data, {});
 });
 

@@ -16,8 +16,14 @@ const TABS_MAX = 200;
 async function tabTo(control: Locator, key = 'Enter'): Promise<void> {
   await expect(control).toBeEnabled();
   const { keyboard } = control.page();
-  for (let tabs = 0; tabs < TABS_MAX && !(await control.evaluate((one) => one === document.activeElement)); tabs++)
-    await keyboard.press('Tab');
+  // Finding a control by its role takes longer than a key press, so it is repeated only if a render has replaced the control.
+  let element = await control.elementHandle();
+  for (let tabs = 0; tabs < TABS_MAX; tabs++) {
+    const isFocused = await element.evaluate((one) => (one.isConnected ? one === document.activeElement : null));
+    if (isFocused === true) break;
+    if (isFocused === null) element = await control.elementHandle();
+    else await keyboard.press('Tab');
+  }
   await expect(control).toBeFocused();
   await keyboard.press(key);
 }

@@ -1,7 +1,6 @@
 import type { Page } from '@playwright/test';
 import { createClient } from '../../lib/client/create-client.ts';
 import { expect, expectAccessible, test } from '../support/fixtures.ts';
-import { awaitingHydration } from '../support/hydration.ts';
 import { Shell } from '../pages/shell.ts';
 import { expectDialogFits } from '../support/dialog-fit.ts';
 
@@ -9,14 +8,14 @@ const PASSWORD = ' correct horse battery ';
 
 const click = async (page: Page, name: string): Promise<void> => page.getByRole('button', { name, exact: true }).click();
 
-test('an administrator signs in by link, invites a user, ends their session and removes them', async ({ page, browser, cluster }) => {
+test('an administrator signs in by link, invites a user, ends their session and removes them', async ({ guest, cluster }) => {
   test.slow();
+  const [page, ana, late] = [await guest(), await guest(), await guest()];
   const { url } = cluster.nodes[0]!;
   const issued = await fetch(`${url}/api/v1/session/links`, { method: 'POST', headers: { authorization: `Bearer ${cluster.adminKey}` } });
   const { url: link } = (await issued.json()) as { url: string };
   await page.goto(link);
   await expect(page.getByRole('button', { name: 'Account: admin' })).toBeVisible();
-  const ana = awaitingHydration(await (await browser.newContext()).newPage());
   await ana.goto(link);
   await expect(ana.getByText('already used')).toBeVisible();
 
@@ -46,11 +45,10 @@ test('an administrator signs in by link, invites a user, ends their session and 
   await click(ana, 'Set password and sign in');
   await expect(new Shell(ana).strip).toContainText('live');
   await click(ana, 'Account: ana');
-  const late = await (await browser.newContext()).newPage();
   await late.goto(invitation);
   await expect(late.getByText('was already used or has expired')).toBeVisible();
   await expect(late.getByLabel('Repeat password')).toHaveCount(0);
-  await late.close();
+  await late.goto('about:blank');
   await expect(ana.getByText('Editor in */prod')).toBeVisible();
   await ana.getByRole('menuitem', { name: 'Change password' }).click();
   await ana.getByLabel('Current password').fill('wrong');

@@ -38,7 +38,7 @@ test('the defaults of New service and Connect start a program with its password,
 }) => {
   const settings = { MAX_TOKENS: '4096', PASSWORD_LOGIN_ENABLED: 'false', OAUTH_TOKEN_URL: 'https://id.example.com/token' };
   const file = Object.entries({ ...settings, DB_PASSWORD: PASSWORD }).map(([key, value]) => `${key}=${value}\n`);
-  const page = await as('admin', { at: paths.home, closed: true });
+  const page = await as('admin', { at: paths.home });
   const { dialog } = new ServicePage(page);
   await page.getByRole('button', { name: 'New service' }).click();
   await dialog.getByLabel('Name', { exact: true }).fill(namespace);
@@ -58,7 +58,7 @@ test('the warning about a secret that is not restricted needs no scrolling', asy
   const prod = `${namespace}/prod`;
   await api.client.policies.put(prod, { restricted: ['DB_PASSWORD'], label: 'production' });
   for (const name of ['dev', 'prod']) await api.fill(`${namespace}/${name}`, { DB_PASSWORD: `${name}-${PASSWORD}` });
-  const page = await as('editor', { at: paths.service(namespace), closed: true });
+  const page = await as('editor', { at: paths.service(namespace) });
   const { dialog } = new ServicePage(page);
   await page.getByRole('button', { name: 'New key' }).click();
   await dialog.getByLabel('Key', { exact: true }).fill('STRIPE_SECRET');

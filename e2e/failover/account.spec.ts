@@ -2,8 +2,9 @@ import type { Page } from '@playwright/test';
 import { ProviderProcess } from '../../server/auth/testing/provider-process.ts';
 import { publishAndRevert, RequestPage } from '../pages/request-page.ts';
 import { SignInPage } from '../pages/sign-in-page.ts';
+import { expectUsableEverywhere } from '../support/appearance.ts';
 import { expect, expectAccessible, test } from '../support/fixtures.ts';
-import { awaitingHydration, untilHydrated } from '../support/hydration.ts';
+import { untilHydrated } from '../support/hydration.ts';
 import { expectDialogFits } from '../support/dialog-fit.ts';
 
 const BUTTON = 'Sign in with SSO';
@@ -31,9 +32,9 @@ async function passProvider(page: Page, login: string): Promise<void> {
   await page.getByRole('button', { name: 'Continue' }).click();
 }
 
-test('an administrator sees why somebody has no access', async ({ page, browser, cluster }) => {
+test('an administrator sees why somebody has no access', async ({ guest, cluster }) => {
   const url = cluster.nodes[0]!.url;
-  const bob = await (await browser.newContext()).newPage();
+  const [page, bob] = [await guest(), await guest()];
   await bob.goto(`${url}/audit`);
   await bob.getByRole('link', { name: BUTTON }).click();
   await passProvider(bob, 'bob');
@@ -58,7 +59,7 @@ test('an administrator sees why somebody has no access', async ({ page, browser,
   await expectDialogFits(page);
 });
 
-test('SSO users propose, approve, publish and revert a change request', async ({ browser, cluster, api: { client } }) => {
+test('SSO users propose, approve, publish and revert a change request', async ({ guest, cluster, api: { client } }) => {
   const url = cluster.nodes[0]!.url;
   await client.config.put('shop/prod', 'pool', { value: '20' });
   await client.accessRules.put('shop', {
@@ -69,7 +70,7 @@ test('SSO users propose, approve, publish and revert a change request', async ({
   });
   await client.policies.put('shop', { review: { approvals: 1, approvers: ['shop'] } }, { confirm: true });
   const signIn = async (login: string): Promise<RequestPage> => {
-    const page = await browser.newPage();
+    const page = await guest();
     await page.goto(`${url}/sign-in?next=/service/shop`);
     await page.getByRole('link', { name: BUTTON }).click();
     await passProvider(page, login);
@@ -78,10 +79,10 @@ test('SSO users propose, approve, publish and revert a change request', async ({
   };
   const [cy, di] = [await signIn('cy'), await signIn('di')];
   await publishAndRevert(cy, di, async () => (await client.config.get('shop/prod', 'pool', { consistency: 'linearizable' })).data.value);
-  await Promise.all([cy.page.close(), di.page.close()]);
+  await expectUsableEverywhere(di.page);
 });
 
-test('people sign in with their account, and stay while their provider is down', async ({ page, browser, cluster }) => {
+test('people sign in with their account, and stay while their provider is down', async ({ page, guest, cluster }) => {
   const [first, second] = cluster.nodes.map(({ url }) => url) as [string, string];
   // Signs in with an API key, as on a new cluster.
   await page.goto(`${first}/sign-in?next=/access/rules`);
@@ -107,8 +108,7 @@ test('people sign in with their account, and stay while their provider is down',
   await expectDialogFits(page);
   await page.getByRole('button', { name: 'Cancel' }).click();
 
-  const people = await browser.newContext();
-  const ann = awaitingHydration(await people.newPage());
+  const ann = await guest();
   await ann.goto(`${first}/access/mine`);
   await ann.getByRole('link', { name: BUTTON }).click();
   await passProvider(ann, 'ann');
@@ -128,7 +128,7 @@ test('people sign in with their account, and stay while their provider is down',
   await provider.stop();
   await ann.reload();
   await expect(ann.getByRole('button', { name: 'Account: Ann' })).toBeVisible();
-  const bob = await (await browser.newContext()).newPage();
+  const bob = await guest();
   await bob.goto(`${second}/sign-in`);
   await bob.getByRole('link', { name: BUTTON }).click();
   await expect(bob.getByRole('alert').filter({ hasText: 'provider' })).toContainText('The identity provider is not responding');

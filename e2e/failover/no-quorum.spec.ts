@@ -9,7 +9,7 @@ test('reports the outcome of a save without a quorum, keeps the text, and saves 
   as,
   api,
   namespace,
-  browser,
+  guest,
 }) => {
   test.slow();
   await api.client.config.put(namespace, 'limit', { value: 'old' });
@@ -29,7 +29,7 @@ test('reports the outcome of a save without a quorum, keeps the text, and saves 
   await expect(invite.getByLabel('Username')).toBeVisible();
   const audit = await as('admin', { at: '/audit' });
   await audit.getByRole('button', { name: /^Redact/ }).click();
-  const signIn = await (await browser.newContext()).newPage();
+  const signIn = await guest();
   await signIn.goto(`${api.cluster.node('n1').url}${paths.signIn()}`);
   await api.cutAll(true);
   try {
@@ -64,7 +64,7 @@ test('reports the outcome of a save without a quorum, keeps the text, and saves 
   await expect(new EntryPage(invite).freshness).toHaveText(/served by n1 \((?:leader|follower)\)/);
   await expect(signIn.getByText('n1 has no leader')).toBeHidden();
   await expect(request.getByRole('main').getByRole('alert')).toHaveCount(0);
-  await signIn.context().close();
+  await signIn.goto('about:blank');
   await entry.settle();
   const data = await api.entry(namespace, 'limit');
   expect(data).toMatchObject({ value: 'new', revision: 2 });

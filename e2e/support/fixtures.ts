@@ -55,6 +55,8 @@ interface TestFixtures {
   readonly tolerated: RegExp | null;
   /** A page of somebody who is signed in with that role; empty until a path is named, here or by the test. */
   readonly as: (role: Role, options?: SignedInOptions) => Promise<Page>;
+  /** An empty page of somebody who is not signed in. Unlike `page`, it has no animations, and its browser has loaded the scripts before. */
+  readonly guest: () => Promise<Page>;
   /** A namespace that no other test uses. */
   readonly namespace: string;
 }
@@ -152,6 +154,18 @@ export const test = base.extend<TestFixtures, WorkerFixtures>({
     expect(consoleErrors, 'nothing is wrong on the console').toEqual([]);
   },
 
+  guest: async ({ cluster, pagePool }, provide) => {
+    const { url } = cluster.node('n1');
+    const taken: Page[] = [];
+    await provide(async () => {
+      const page = await pagePool.take(url);
+      taken.push(page);
+      return page;
+    });
+    const origins = cluster.nodes.map((node) => node.url);
+    for (const page of taken) await pagePool.release(page, url, origins);
+  },
+
   // oxlint-disable-next-line no-empty-pattern -- Playwright reads the names of what a fixture needs from its first argument
   namespace: async ({}, provide) => {
     await provide(`e2e/${uniqueName()}`);
@@ -198,6 +212,9 @@ const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.mi
 /** The rules of axe that depend on colours. */
 const COLOUR_RULES = ['color-contrast', 'link-in-text-block'];
 
+/** The tree fills up with the namespaces of other tests. Its first rows and the selected one stand for the others. */
+const REPEATED_ROWS = 'nav[aria-label=Namespaces] li:nth-child(n+5):not(:has([aria-current]))';
+
 const RULES = {
   all: {},
   colours: { runOnly: COLOUR_RULES },
@@ -217,11 +234,11 @@ export async function expectAccessible(page: Page, within?: 'dialog' | 'menu', r
   // Toasts have the role of a dialog too, and may fade out during the check.
   const part = within === 'dialog' && (await page.locator(MODAL).count()) > 0 ? MODAL : `[role=${within}]`;
   const violations = await page.evaluate(
-    async ([selector, options]) => {
+    async ([context, options]) => {
       const { run } = (globalThis as unknown as { readonly axe: typeof axe }).axe;
-      return (await run(selector, { resultTypes: ['violations'], ...options })).violations;
+      return (await run(context, { resultTypes: ['violations'], ...options })).violations;
     },
-    [within === undefined ? ':root' : part, RULES[rules]] as const,
+    [within === undefined ? { exclude: REPEATED_ROWS } : part, RULES[rules]] as const,
   );
   const messages = violations.map(
     ({ id, help, nodes }) =>

@@ -1,4 +1,5 @@
 import type { APIRequestContext } from '@playwright/test';
+import { type ConfmanClient, createClient } from '../../lib/client/create-client.ts';
 import type { InviteUserRequest } from '../../lib/contract/schemas/users.ts';
 import type { Api } from './api.ts';
 
@@ -12,4 +13,12 @@ export async function acceptInvitation(api: Api, browser: APIRequestContext, use
     headers: { origin: url },
     failOnStatusCode: true,
   });
+}
+
+/** Invites a user, signs the browser in, and returns a client with the same session. */
+export async function signUp(api: Api, browser: APIRequestContext, user: InviteUserRequest): Promise<ConfmanClient> {
+  await acceptInvitation(api, browser, user);
+  const { url } = api.cluster.node('n1');
+  const cookie = (await browser.storageState()).cookies.map(({ name, value }) => `${name}=${value}`).join('; ');
+  return createClient({ endpoints: [url], headers: { cookie, origin: url } });
 }

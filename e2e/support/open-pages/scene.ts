@@ -1,9 +1,8 @@
 /** The namespaces and users that the open pages show, and that the writes change. */
-import { type APIRequestContext, type Page, request } from '@playwright/test';
-import { type ConfmanClient, createClient } from '../../../lib/client/create-client.ts';
-import type { InviteUserRequest } from '../../../lib/contract/schemas/users.ts';
+import { type Page, request } from '@playwright/test';
+import type { ConfmanClient } from '../../../lib/client/create-client.ts';
 import type { Api } from '../api.ts';
-import { acceptInvitation } from '../invitation.ts';
+import { signUp } from '../invitation.ts';
 
 export const [DEV, PROD, SOURCE, OLD, UNRELATED] = ['shop/dev', 'shop/prod', 'common', 'old/prod', 'other/prod'];
 /** The first request exists from the start, and a write opens the second. */
@@ -22,14 +21,6 @@ export interface Scene {
   readonly eve: ConfmanClient;
   /** Instances that follow `PROD`. */
   readonly instances: { readonly close: () => void }[];
-}
-
-/** Invites a user, signs the browser in, and returns a client with the same session. */
-export async function signUp(api: Api, browser: APIRequestContext, user: InviteUserRequest): Promise<ConfmanClient> {
-  await acceptInvitation(api, browser, user);
-  const { url } = api.cluster.node('n1');
-  const cookie = (await browser.storageState()).cookies.map(({ name, value }) => `${name}=${value}`).join('; ');
-  return createClient({ endpoints: [url], headers: { cookie, origin: url } });
 }
 
 export async function createScene(api: Api, pages: Readonly<Record<'ada' | 'max', Page>>): Promise<Scene> {

@@ -5,7 +5,8 @@ import type { Snapshot } from '../../../lib/client/view/state.ts';
 import type { AuditAction } from '../../../lib/contract/model.ts';
 import type { PutPolicyRequest } from '../../../lib/contract/schemas/policies.ts';
 import type { RolloutControl } from '../../../lib/contract/schemas/rollouts.ts';
-import { DEV, OLD, PROD, REVIEWED, ROLLED_OUT, type Scene, SOURCE, signUp } from './scene.ts';
+import { signUp } from '../invitation.ts';
+import { DEV, OLD, PROD, REVIEWED, ROLLED_OUT, type Scene, SOURCE } from './scene.ts';
 
 export interface Write {
   readonly title: string;
