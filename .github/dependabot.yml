@@ -8,13 +8,12 @@ updates:
     groups:
       compatible:
         update-types: [minor, patch]
+    # `heldBack` in package.json has the reasons.
     ignore:
-      # Its next major versions are for newer lines of Node.js than the oldest supported one.
       - dependency-name: '@types/node'
         update-types: ['version-update:semver-major']
-      # It refuses values that stored schemas accept, such as the host name db--replica.example.com.
       - dependency-name: '@cfworker/json-schema'
-        versions: ['4.6.0']
+        versions: ['>= 4.6.0']
   - package-ecosystem: github-actions
     directory: /
     schedule:

@@ -56,7 +56,7 @@ test.each([
   expect(errorsOf({ format: 'url' }, 'text', url).length === 0).toBe(isValid);
 });
 
-// Version 4.6.0 of the validator refuses these values, which stored schemas accept.
+// From version 4.6.0 on, the validator refuses these values, which stored schemas accept.
 test.each([
   ['hostname', 'db--replica.example.com'],
   ['idn-hostname', 'my_db'],
