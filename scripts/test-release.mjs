@@ -5,6 +5,7 @@ import { ensureNode, OTHER_LINES } from './nodes.mjs';
 import { PARSERS } from './parsers.mjs';
 import { runRelease } from './release-runner.mjs';
 import { ETCD, POSTGRES } from './stores.mjs';
+import { ACTIONLINT, SHELLCHECK } from './test-workflows.mjs';
 import { ensureTool, hasCommands, succeeds } from './tools.mjs';
 
 /** @typedef {import('./release-runner.mjs').Prerequisite} Prerequisite */
@@ -76,6 +77,7 @@ const CHECKS = [
   { name: 'opentofu', command: `${TRIALS} opentofu`, needs: commands('micromamba') },
   { name: 'sso', command: `${TRIALS} sso`, needs: commands('apt-get', 'dpkg-deb') },
   { name: 'proxies', command: `${TRIALS} proxies`, needs: commands('apt-get', 'dpkg-deb') },
+  { name: 'workflows', command: 'node scripts/test-workflows.mjs', needs: [tool(ACTIONLINT), tool(SHELLCHECK)] },
   { name: 'soak-raft', command: 'npm run soak -- raft', needs: [linux] },
   { name: 'soak-postgres', command: 'npm run soak -- postgres', needs: [linux, postgres] },
   { name: 'soak-etcd', command: 'npm run soak -- etcd', needs: [linux, etcd] },

@@ -20,10 +20,10 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 5
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v7
         with:
           node-version: 20
       - run: node scripts/audit.mjs
@@ -36,18 +36,12 @@ jobs:
       COMPOSE_FILE: deploy/compose.yaml
       CONFMAN_KEY: confman_only-to-try-it-out
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - run: docker build -f deploy/Dockerfile -t confman .
       - run: docker compose up --no-build --wait --wait-timeout 120
-      - run: |
-          for url in http://127.0.0.1:{6100/health/ready,6200/health/ready,6100/sign-in}; do
-            curl -fsS --retry 30 --retry-delay 1 -o /dev/null "$url"
-          done
-          confman() { docker run --rm --network host -e CONFMAN_KEY confman "$@"; }
-          confman put shop greeting hello --endpoint http://127.0.0.1:6100
-          test "$(confman get shop greeting --consistency linearizable --endpoint http://127.0.0.1:6200)" = hello
+      - run: .github/smoke-test.sh docker run --rm --network host -e CONFMAN_KEY confman
       - if: failure()
         run: docker compose logs
 
@@ -62,7 +56,7 @@ jobs:
     # Above the runner's own deadlines, at which it prints its results.
     timeout-minutes: ${{ github.event_name == 'schedule' && 250 || 85 }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # The upgrade tests build earlier releases.
           fetch-depth: 0
@@ -71,11 +65,11 @@ jobs:
         run: |
           version=$(grep -m 1 -oP '^FROM node:\K[0-9.]+' deploy/Dockerfile)
           echo "node=$version" >> "$GITHUB_OUTPUT"
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v7
         with:
           node-version: ${{ matrix.node == 'image' && steps.image.outputs.node || 20 }}
       # The tests install PostgreSQL, etcd and other versions of Node.js from conda-forge.
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       # A test mounts a small volume in a user namespace.
@@ -86,7 +80,7 @@ jobs:
         run: npm test -- --suite all --strict
       # The duration of each test and file. `node scripts/timings.mjs FOLDER` summarizes them.
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: reports-${{ matrix.node }}
           path: .build/${{ github.event_name == 'schedule' && 'reports' || 'ci-reports' }}
