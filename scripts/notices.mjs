@@ -23,17 +23,23 @@ function packageFolder(path) {
 }
 
 /**
+ * Returns a module that imports files. Its bundle has the inputs of all their bundles, and each is read and linked only once.
+ * @param {readonly string[]} files
+ */
+function importing(files) {
+  return { contents: files.map((file) => `import ${JSON.stringify(join(ROOT, file))};`).join('\n'), resolveDir: ROOT };
+}
+
+/**
  * Returns the files that the pages contain. They are bundled like in the build of the web part, without the packages that are installed
  * beside it.
  */
 async function filesOfPages() {
   const { metafile } = await build({
     absWorkingDir: ROOT,
-    entryPoints: routeAndPublicFiles().filter((file) => /\.tsx?$/.test(file)),
+    stdin: importing(routeAndPublicFiles().filter((file) => /\.tsx?$/.test(file))),
     outdir: 'nowhere',
     bundle: true,
-    // With splitting, code that several pages share is read and linked only once.
-    splitting: true,
     write: false,
     metafile: true,
     platform: 'browser',
@@ -44,6 +50,20 @@ async function filesOfPages() {
     loader: Object.fromEntries(['.css', '.svg', '.woff2'].map((extension) => [extension, 'empty'])),
     logLevel: 'error',
   });
+  return Object.keys(metafile.inputs);
+}
+
+/** Returns the files that the server's programs contain. */
+async function filesOfServer() {
+  /** @type {import('esbuild').Plugin} */
+  const all = {
+    name: 'all',
+    setup(bundler) {
+      bundler.onResolve({ filter: /^all-programs$/ }, ({ path }) => ({ path, namespace: 'all' }));
+      bundler.onLoad({ filter: /./, namespace: 'all' }, () => importing(Object.values(entryPoints())));
+    },
+  };
+  const { metafile } = await bundleServer({ root: ROOT, entries: { all: 'all-programs' }, outDir: 'nowhere', plugins: [all] });
   return Object.keys(metafile.inputs);
 }
 
@@ -66,8 +86,7 @@ function noticeOf(folder) {
 
 /** @returns {Promise<string>} the text of THIRD-PARTY-NOTICES */
 export async function notices() {
-  const server = await bundleServer({ root: ROOT, entries: entryPoints(), outDir: 'nowhere' });
-  const bundled = [...(await filesOfPages()), ...Object.keys(server.metafile.inputs)];
+  const bundled = [...(await filesOfPages()), ...(await filesOfServer())];
   const copied = Object.keys(COPIED).map((name) => `node_modules/${name}`);
   const folders = new Set([...bundled.map(packageFolder), ...copied, ...NOT_IMPORTED].filter((folder) => folder !== null));
   const found = [...folders].filter((folder) => existsSync(join(ROOT, folder, 'package.json'))).map(noticeOf);
