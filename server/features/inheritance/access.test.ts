@@ -4,7 +4,7 @@ import { readPreview } from '../../cli/plan/preview.ts';
 import { previewLines } from '../../cli/plan/show-preview.ts';
 import { readPolicies } from '../../cli/read-policies.ts';
 import { EventReader } from '../../http/testing/sse.ts';
-import { fetchText, routesExposing } from './testing/acceptance.ts';
+import { fetchText, readAllRoutes } from './testing/acceptance.ts';
 import { linksFixture } from './testing/links-fixture.ts';
 
 const { fixture, client, createKey } = linksFixture(1);
@@ -29,14 +29,12 @@ beforeEach(async () => {
 });
 
 test('gets current values on three routes, the past on none, and nothing after unlinking', async () => {
-  expect([await routesExposing(caller(), NOW), await routesExposing(caller(), PAST)]).toEqual([
-    ['compareNamespaces', 'getResolved', 'listInherited'],
-    [],
-  ]);
+  const routesExposing = await readAllRoutes(caller());
+  expect([routesExposing(NOW), routesExposing(PAST)]).toEqual([['compareNamespaces', 'getResolved', 'listInherited'], []]);
   expect(await fetchText(caller(), '/api/v1/namespaces/shop/resolved')).toContain('"origin":"shared"');
   await expect(client(viewer).config.put('shared', 'broker', { value: 'x' })).rejects.toMatchObject({ code: 'forbidden' });
   await client().policies.delete('shop');
-  expect(await routesExposing(caller(), NOW)).toEqual([]);
+  expect((await readAllRoutes(caller()))(NOW)).toEqual([]);
   expect(await fetchText(caller(), '/api/v1/namespaces/shop/inherited?from=shared')).toMatch(/^403 .*not-linked/);
   expect(await fetchText(caller(), '/api/v1/watch?namespace=shared&subtree=false&via=shop', { accept: 'text/event-stream' })).toMatch(
     /^403/,
@@ -96,7 +94,7 @@ test.each(['shared', 'shop'])('a key that %s restricts needs the reveal permissi
   await expect.poll(() => plain.error?.code).toBe('reveal-required');
   expect([plain, skipping, direct].map((view) => view.entry('pin')?.value)).toEqual([undefined, undefined, 'pin-marker']);
   await config.list('shared', { limit: 1000 }).page();
-  expect(await routesExposing(caller(), 'pin-marker')).toEqual([]);
+  expect((await readAllRoutes(caller()))('pin-marker')).toEqual([]);
   expect(await fetchText(caller(), '/api/v1/namespaces/shop/resolved', { 'x-confman-restricted': 'omit' })).toMatch(
     /^200 (?!.*pin-marker).*"restricted":true/,
   );

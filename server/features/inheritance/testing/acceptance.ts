@@ -28,19 +28,22 @@ export async function fetchText(
   return `${response.status} ${await response.text()}`;
 }
 
-/** The ids of the routes whose response has a text, with `shop` or `shared` in every place that takes a namespace, and `broker` as the key. */
-export async function routesExposing(caller: Caller, text: string): Promise<readonly string[]> {
-  const found = new Set<string>();
+/**
+ * Calls every route that reads, with `shop` or `shared` in every place that takes a namespace, and `broker` as the key.
+ * @returns a function for the ids of the routes whose response had a text
+ */
+export async function readAllRoutes(caller: Caller): Promise<(text: string) => readonly string[]> {
+  const responses: [id: string, text: string][] = [];
   for (const { id, method, path } of routeTable(false).filter(({ kind }) => kind !== 'stream' && kind !== 'write')) {
-    for (const namespace of ['shop', 'shared']) {
+    const urls = ['shop', 'shared'].flatMap((namespace) => {
       const url = path.replace(':namespace', namespace).replace(':key', 'broker').replaceAll(/:\w+/g, '1');
-      for (const query of ['', `?namespace=${namespace}`, '?namespace=shop&previews=true&inherited=true', '?search=marker', '?revision=2'])
-        if ((await fetchText(caller, url + query, {}, method)).includes(text)) found.add(id);
-    }
+      const queries = ['', `?namespace=${namespace}`, '?namespace=shop&previews=true&inherited=true', '?search=marker', '?revision=2'];
+      return queries.map((query) => url + query);
+    });
+    for (const url of new Set(urls)) responses.push([id, await fetchText(caller, url, {}, method)]);
   }
-  for (const path of ['/v1/kv/shop/broker?raw', '/v1/kv/shared/broker?raw'])
-    if ((await fetchText(caller, path)).includes(text)) found.add('consul');
-  return [...found].toSorted();
+  for (const path of ['/v1/kv/shop/broker?raw', '/v1/kv/shared/broker?raw']) responses.push(['consul', await fetchText(caller, path)]);
+  return (text) => [...new Set(responses.flatMap(([id, response]) => (response.includes(text) ? id : [])))].toSorted();
 }
 
 export interface LaggingNode extends Caller {
