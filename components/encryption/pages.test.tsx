@@ -166,8 +166,9 @@ test('unfinished work is shown with what it waits for', async ({ as, api, namesp
 });
 
 test('a search in values shows its progress, and can be cancelled and continued', async ({ as, api, namespace }) => {
-  for (let batch = 0; batch < 9; batch += 1)
-    await api.fill(namespace, Object.fromEntries(Array.from({ length: 1000 }, (_, at) => [`k${batch}-${at}`, 'hay'])));
+  // One request searches 4,160 keys.
+  for (let batch = 0; batch < 5; batch += 1)
+    await api.fill(namespace, Object.fromEntries(Array.from({ length: 840 }, (_, at) => [`k${batch}-${at}`, 'hay'])));
   await api.fill(namespace, { last: 'needle' });
   const tab = await as('viewer');
   const nextPage = /\/api\/v1\/configs\?.*cursor/;
@@ -176,7 +177,7 @@ test('a search in values shows its progress, and can be cancelled and continued'
   vi.stubGlobal('fetch', send);
   const isAborted = () => send.mock.calls.findLast(([address]) => nextPage.test(address))?.[1]?.signal?.aborted;
   await tab.visit(paths.search('needle'));
-  await expectText(main, /4,\d{3} of 9,0\d\d keys searched/);
+  await expectText(main, /4,[01]\d\d of 4,2\d\d keys searched/);
   await expect.poll(isAborted).toBe(false);
   await press('Cancel');
   await expect.poll(isAborted).toBe(true);

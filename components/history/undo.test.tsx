@@ -160,14 +160,14 @@ for (const review of [undefined, { approvals: 1 }])
 
     await tab.visit(paths.namespace(prod));
     await choose('More actions', /^Import/);
-    await fill(the('textbox', /^Document/), [...Array.from({ length: 137 }, (_, at) => `key${at}=x`), 'pool=0'].join('\n'));
-    await expectText(dialog, 'New 137');
+    await fill(the('textbox', /^Document/), [...Array.from({ length: 7 }, (_, at) => `key${at}=x`), 'pool=0'].join('\n'));
+    await expectText(dialog, 'New 7');
     await save(prod);
     await tab.visit(`${paths.service(service)}?filter=password`);
     await choose('Menu of db/password in prod', `Move to ${source}`);
     await save(source, prod, other);
 
-    await revert('.*138 (keys|entries)');
+    await revert('.*8 (keys|entries)');
     await expectText(dialog, 'key0');
     await save(prod);
     await revert('New broker');

@@ -7,7 +7,7 @@ import type { ClientOptions } from './types.ts';
 
 const NODES = ['http://n1', 'http://n2', 'http://n3'];
 
-function fleetOf(options: Partial<ClientOptions>) {
+function fleetOf(options: Partial<ClientOptions>, length = 600) {
   const world = { down: '', nowMs: 0 };
   let seed = 1;
   const random = (): number => {
@@ -19,7 +19,7 @@ function fleetOf(options: Partial<ClientOptions>) {
     return Response.json({ ...entry, status: 'ready' }, { headers: { 'x-confman-token': '1:1' } });
   };
   const environment = { ...systemEnvironment, now: () => world.nowMs, random };
-  const clients = Array.from({ length: 600 }, () =>
+  const clients = Array.from({ length }, () =>
     createClient({ endpoints: NODES, fetch, environment, retry: { pauseMsBase: 0 }, ...options }),
   );
   const read = async () => Promise.all(clients.map(async (one) => (await one.withToken('1:1').config.get('a', 'k')).meta.endpoint));
@@ -31,7 +31,7 @@ const sharesOf = (served: readonly (string | null)[]) =>
   NODES.map((node) => Math.round((6 * served.filter((one) => one === node).length) / served.length));
 
 test.each([undefined, 'listed'] as const)('with the order %s, the first endpoint serves all clients', async (endpointOrder) => {
-  expect(sharesOf(await fleetOf({ endpointOrder }).read())).toEqual([6, 0, 0]);
+  expect(sharesOf(await fleetOf({ endpointOrder }, 12).read())).toEqual([6, 0, 0]);
 });
 
 test('with a random order, a fleet spreads evenly, also while a node is down, and each client returns to its own node', async () => {

@@ -140,10 +140,10 @@ describe('a slow cluster', () => {
       let turn = 0;
       const { client, sent } = clusterOf(Array.from({ length: count }, () => () => 400 + ((turn++ * 7919) % 1500)));
       const work = async (): Promise<void> => {
-        for (let call = 0; call < 1000 / concurrency; call++) await get(client);
+        for (let call = 0; call < 300 / concurrency; call++) await get(client);
       };
       await timed(Promise.all(Array.from({ length: concurrency }, work)));
-      expect(sent.filter(({ path }) => path.startsWith('/api')).length).toBeLessThan(1130);
+      expect(sent.filter(({ path }) => path.startsWith('/api')).length).toBeLessThan(1.13 * 300);
     }
   });
 

@@ -58,6 +58,11 @@ const OPTIONS: Readonly<Record<string, readonly [value: string, effect: Effect]>
   timeout: ['1ms', (_, { stderr }) => /deadline|unreachable|no node/.test(stderr) && !/within \d{4}/.test(stderr)],
 };
 
+/** Each of these has its own header and lets a command go on, so one run shows the effects of all. */
+const TOGETHER = ['consistency', 'on-timeout', 'min-version', 'max-wait'];
+/** The options of each run. */
+const RUNS = Object.keys(OPTIONS).flatMap((option) => (option === TOGETHER[0] ? [TOGETHER] : TOGETHER.includes(option) ? [] : [[option]]));
+
 test('the table has every global option', () => {
   const { options } = createProgram(captureIo('.', {}).io, { exitCode: 0 });
   expect(Object.keys(OPTIONS).toSorted()).toEqual(options.map((option) => option.name()).toSorted());
@@ -77,7 +82,8 @@ test.each(COMMANDS.filter(({ kind }) => kind !== 'settings'))(
     });
     if (kind === 'file') await cli.confman('backup saved');
     const silent: string[] = [];
-    for (const [option, [value, hasEffect]] of Object.entries(OPTIONS)) {
+    for (const options of RUNS) {
+      const [option] = options;
       for (const path of ['state', 'out', 'confman.backup']) rmSync(cli.path(path), { recursive: true, force: true });
 
       const stop = new AbortController();
@@ -92,15 +98,19 @@ test.each(COMMANDS.filter(({ kind }) => kind !== 'settings'))(
       onTestFinished(() => proxy.stop());
       // These commands retry until --wait is over.
       const wait = option === 'timeout' && ['run', 'render', 'agent'].includes(name) ? ' --wait 200ms' : '';
-      const line = `${name}${wait} --${option} ${value.replace('FILE', cli.path('credential'))}${(INVOCATIONS[name] ?? examples[0]).slice(name.length)}`;
+      const flags = options.map((each) => `--${each} ${OPTIONS[each]![0].replace('FILE', cli.path('credential'))}`).join(' ');
+      const line = `${name}${wait} ${flags}${(INVOCATIONS[name] ?? examples[0]).slice(name.length)}`;
       const env = { CONFMAN_ENDPOINT: proxy.url, EDITOR: 'echo 50 >', ...(option === 'token-file' ? { CONFMAN_KEY: '' } : {}) };
       const ended = await cli.confman(line, {
         env,
         interrupted: stop.signal,
         ...(/login|password/.test(name) ? { stdin: 'current\nnew' } : {}),
       });
-      const reported = new RegExp(`--${option} has no effect on ${name}`).test(ended.stderr);
-      if (!reported && !hasEffect(proxy.requests, ended)) silent.push(`--${option}: ${ended.stderr}${JSON.stringify(proxy.requests)}`);
+      for (const each of options) {
+        const reported = ended.stderr.includes(`--${each} has no effect on ${name}`);
+        if (!reported && !OPTIONS[each]![1](proxy.requests, ended))
+          silent.push(`--${each}: ${ended.stderr}${JSON.stringify(proxy.requests)}`);
+      }
     }
     expect(silent).toEqual([]);
   },

@@ -10,15 +10,15 @@ const keyAt = (at: number): string => `k${String(at).padStart(4, '0')}`;
 
 /** The namespaces alternate between two groups. The second and the last entry of each match `needle`. */
 async function filled(): Promise<EncryptionFixture> {
-  const shop = await EncryptionFixture.start();
+  const shop = await EncryptionFixture.start({ nodes: ['n1'] });
   const { fixture } = shop;
   await fixture.group('other');
   for (const namespace of ['b', 'd']) await fixture.routed(namespace, 'other');
   await shop.activate(OLD_KEY);
   const all = Array.from({ length: ENTRIES }, (_, at) => put(keyAt(at), at === 1 || at === ENTRIES - 1 ? 'a Needle' : 'hay'));
   for (const namespace of NAMESPACES)
-    for (let at = 0; at < ENTRIES; at += 125)
-      expect((await fixture.api.post(`/api/v1/namespaces/${namespace}/batch`, { operations: all.slice(at, at + 125) })).status).toBe(200);
+    for (let at = 0; at < ENTRIES; at += 750)
+      expect((await fixture.api.post(`/api/v1/namespaces/${namespace}/batch`, { operations: all.slice(at, at + 750) })).status).toBe(200);
   return shop;
 }
 

@@ -3,7 +3,6 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { createClient } from '../../../lib/client/create-client.ts';
 import { byPath } from '../../../lib/contract/name-order.ts';
 import { covers } from '../../../lib/contract/scope.ts';
-import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
 import { Reads } from '../../services/routing/read.ts';
 import { shardsFixture } from '../shards/testing/shards-fixture.ts';
 
@@ -48,7 +47,11 @@ test('beside nodes of 0.6.0, lists each namespace once if a group needs several 
   const { namespaces } = clientOf();
   // In byte order, `svc999` is beyond the first 1,000 rows. Both reads return the row of the other group.
   const names = [...Array.from({ length: 1002 }, (_, at) => `svc${at}`), 'z/svc999'];
-  await mapConcurrently(names, 16, async (name) => namespaces.put(name));
+  for (const namespace of names) {
+    const body = { type: 'put-namespace', namespace, description: null, owner: null } as const;
+    const command = { level: 1, actor: { name: 'test', keyId: '' }, requestId: '', idempotency: null, body };
+    fixture().apis.cluster.append(command, null, namespace.startsWith('z/') ? 'g' : 'default');
+  }
   const readGroup = vi.spyOn(Reads.prototype, 'readGroup');
   onTestFinished(() => readGroup.mockRestore());
   const listed = await namespaces.list({ order: 'natural', limit: 500 }).all();

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import type { CachedResponse } from '../../../lib/client/cache.ts';
 import { includesVersion } from '../../../lib/client/view/freshness.ts';
 import type { Resolved } from '../../../lib/contract/schemas/entries.ts';
+import { modelSeeds } from '../../../testing/harness/seeds.ts';
 import { compareWithModel, valuesOf } from './testing/acceptance.ts';
 import { linksFixture } from './testing/links-fixture.ts';
 
@@ -141,7 +142,7 @@ test('a view recovers if a restore makes the token of a change of its links unus
   expect(refused).toBeDefined();
 });
 
-test.each([1, 2, 3])('with the token of each change, views and reads equal a plain merge (seed %i)', async (seed) => {
+test.each(modelSeeds(1, 3))('with the token of each change, views and reads equal a plain merge (seed %i)', async (seed) => {
   expect.hasAssertions();
   const moves = [
     ['shop', 'g'],

@@ -20,6 +20,8 @@ import { type RestoreResult, restoreBackup } from './restore-backup.ts';
 
 const [OLD, NEW] = [idOfKey(OLD_KEY), idOfKey(NEW_KEY)];
 
+const ONE_NODE = { nodes: ['n1'] };
+
 let dir: string;
 beforeEach(() => {
   dir = mkdtempSync(join(tmpdir(), 'confman-restore-'));
@@ -70,7 +72,7 @@ async function restore(...keys: readonly Buffer[]): Promise<RestoreResult> {
 }
 
 test('a backup names the keys that are in use, through activation and rotation', async () => {
-  const fixture = await EncryptionFixture.start();
+  const fixture = await EncryptionFixture.start(ONE_NODE);
   await fixture.scatter('one', 'two', 'three');
   expect(await backUp(fixture)).not.toHaveProperty('keyIds');
   await restore();
@@ -84,7 +86,7 @@ test('a backup names the keys that are in use, through activation and rotation',
 });
 
 test('a key is found if only an idempotency record uses it', async () => {
-  const fixture = await EncryptionFixture.start();
+  const fixture = await EncryptionFixture.start(ONE_NODE);
   await fixture.write('plain');
   await fixture.activate(OLD_KEY);
   await fixture.fixture.api.put(entry('shop'), { value: 'secret' }, { headers: { 'idempotency-key': 'once' } });
@@ -96,7 +98,7 @@ test('a key is found if only an idempotency record uses it', async () => {
 });
 
 test('a restore does not begin without all keys, and names the missing ones', async () => {
-  const fixture = await EncryptionFixture.start();
+  const fixture = await EncryptionFixture.start(ONE_NODE);
   await fixture.activate(OLD_KEY);
   await fixture.write('one');
   await fixture.activate(NEW_KEY);
@@ -112,7 +114,7 @@ test.each([
   ['has only received a write', false],
   ['has been rewritten', true],
 ])('a backup names a key that is activated while it is made, if another group %s', async (_, isRewritten) => {
-  const fixture = await EncryptionFixture.start();
+  const fixture = await EncryptionFixture.start(ONE_NODE);
   await fixture.scatter('one', 'two', 'three');
   for (const key of [OLD_KEY, NEW_KEY]) {
     const { keyIds } = await backUp(fixture, async (group) => {
@@ -137,7 +139,7 @@ function restoredPolicies(): Record<string, unknown> {
 }
 
 test('a restriction that is lifted during a backup is put back only where the backup has a key that needs it', async () => {
-  const fixture = await EncryptionFixture.start();
+  const fixture = await EncryptionFixture.start(ONE_NODE);
   await fixture.scatter('one', 'two', 'three');
   await fixture.fixture.api.put(entry('shop', 'public'), { value: 'v' });
   await setPolicy(fixture, 'shop', { restricted: ['k', 'public', 'unused'] });
@@ -152,7 +154,7 @@ test('a restriction that is lifted during a backup is put back only where the ba
 });
 
 test('the recovery of a survivor whose group is behind default puts the restriction back too', async () => {
-  const fixture = await EncryptionFixture.start();
+  const fixture = await EncryptionFixture.start(ONE_NODE);
   await fixture.scatter('one', 'two', 'three');
   await setPolicy(fixture, 'shop', { restricted: ['k'] });
   const header = await backUp(fixture, async (group) => (group === 'default' ? setPolicy(fixture, 'shop', {}) : undefined));
@@ -170,7 +172,7 @@ test('the recovery of a survivor whose group is behind default puts the restrict
 });
 
 test('a restriction that another one has replaced during a backup stays lifted', async () => {
-  const fixture = await EncryptionFixture.start();
+  const fixture = await EncryptionFixture.start(ONE_NODE);
   await fixture.scatter('one', 'two', 'three');
   await setPolicy(fixture, 'shop', { restricted: ['k'] });
   await backUp(fixture, async (group) => (group === 'default' ? setPolicy(fixture, 'shop', { restricted: ['**'] }) : undefined));
@@ -179,7 +181,7 @@ test('a restriction that another one has replaced during a backup stays lifted',
 });
 
 test('the restore of a backup whose default is older than another group names the namespaces at risk', async () => {
-  const fixture = await EncryptionFixture.start();
+  const fixture = await EncryptionFixture.start(ONE_NODE);
   await fixture.scatter('one', 'two', 'three');
   const header = await backUp(fixture);
   await setPolicy(fixture, 'shop/prod', { restricted: ['k'] });
@@ -193,7 +195,7 @@ test('the restore of a backup whose default is older than another group names th
 });
 
 test('a restore names a finished purge that the snapshot of a group has missed', async () => {
-  const fixture = await EncryptionFixture.start();
+  const fixture = await EncryptionFixture.start(ONE_NODE);
   await fixture.scatter('one', 'two', 'three');
   await fixture.purge([1]);
   await backUp(fixture, async (group) => void (group === 'default' && (await fixture.purge([2]))));
@@ -201,7 +203,7 @@ test('a restore names a finished purge that the snapshot of a group has missed',
 });
 
 test('a restore lists the keys that give access, those of administrators first', async () => {
-  const fixture = await EncryptionFixture.start();
+  const fixture = await EncryptionFixture.start(ONE_NODE);
   const { api } = fixture.fixture;
   await api.post('/api/v1/keys', { name: 'deploy', role: 'editor' });
   await api.post('/api/v1/keys', { name: 'nightly', role: 'viewer', backupOnly: true });

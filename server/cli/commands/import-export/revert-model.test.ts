@@ -9,10 +9,9 @@ const SEEDS = modelSeeds(1, 1);
 const KEYS = Array.from({ length: 12 }, (_, at) => `k${at}`);
 const UNTYPED = ['a1b2', '8O', '80', '4815162', '1.10', 'true', 'false', '[1]'];
 const TYPED = ['"a1b2"', '"8O"', '"80"', '80', '4815162', '1.10', '"true"', '"false"', 'false', '[1]'];
+/** Properties and INI yield the same entries as `env`, so they have only rows in the table below. */
 const VALUES = {
   env: UNTYPED,
-  properties: UNTYPED,
-  ini: UNTYPED,
   toml: TYPED,
   json: [...TYPED, 'null'],
   yaml: [...TYPED, 'null', '9f8e'],
@@ -95,6 +94,10 @@ test.each<[string, readonly string[], string]>([
   ['env', ['a=1', `${AS_NUMBER}a=2`, 'a=1'], 'text 1'],
   ['env', [`${AS_NUMBER}a=1`, '# none', 'a=2'], 'number 2'],
   ['env', [`${AS_NUMBER}a=1`, '# none', 'a=x'], 'text x'],
+  ['properties', ['a=x', `${AS_NUMBER}a=1`, 'a=2'], 'number 2'],
+  ['properties', ['a=1', `${AS_NUMBER}a=2`, 'a=1'], 'text 1'],
+  ['ini', ['a=x', `${AS_NUMBER}a=1`, 'a=2'], 'number 2'],
+  ['ini', ['a=1', `${AS_NUMBER}a=2`, 'a=1'], 'text 1'],
 ])('the commits in %s %j end as %s, also for a restricted key', async (format, commits, expected) => {
   await cli.confman('policy set app restricted=a');
   let outcome = '';
