@@ -103,7 +103,8 @@ export class Consumer {
       signal,
     });
     if (response.status !== 200 || response.body === null) {
-      if (response.status !== 503)
+      // 408 means that this process has stalled between connecting and sending, as it does while it starts a store.
+      if (response.status !== 503 && response.status !== 408)
         recorder.reportUnexpected(
           `${this.#watched.consumer} at ${node.id} was answered with ${response.status}: ${(await response.text()).slice(0, 300)}`,
         );

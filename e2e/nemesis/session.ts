@@ -303,6 +303,8 @@ export class Session {
     const isRead = method === 'GET';
     if (status === 200 || (status === 404 && code === 'entry-not-found')) return { kind: 'answer', response };
     if (!isRead && (status === 201 || status === 412)) return { kind: 'answer', response };
+    // This process has stalled between connecting and sending.
+    if (status === 408) return { kind: 'unknown' };
     if (status === 503 || status === 507) {
       if (code !== null) this.#recorder.count(`code ${code}`);
       return { kind: isRead || NOT_PROPOSED.has(code ?? '') ? 'refused' : 'unknown' };
