@@ -201,7 +201,8 @@ test("an added node joins the others, also after the founders' folders were move
   rmSync(path('prod/nodes'), { recursive: true });
   const before = tree();
   const { stdout } = await init('add prod n4=node4.example.com');
-  expect(stdout).toContain('members add n4 --peer node4.example.com:8444 --url https://node4.example.com:8443 ');
+  for (const verb of ['add', 'replace'])
+    expect(stdout).toContain(`members ${verb} n4 --peer node4.example.com:8444 --url https://node4.example.com:8443 `);
   expect(settingsOf('prod/nodes/n4')).toMatchObject({
     clusterName: 'prod',
     clusterSecret,

@@ -79,15 +79,18 @@ export function createdText(folder: string, cluster: Cluster, pair: KeyPair): st
 }
 
 export function addedText(folder: string, cluster: Cluster, node: NodeAddress, pair: KeyPair): string {
-  const flags = connectionFlags(folder, cluster.nodes);
+  const member = `${node.id} --peer ${word(peerOf(node))} --url ${word(urlOf(node))} ${connectionFlags(folder, cluster.nodes)}`;
   return [
     `Prepared ${node.id} in ${pathWord(folder, nodeFolder(node.id))}, with a certificate that is ${validityText(cluster, pair)}.`,
     'Add the settings that you gave the other nodes since, such as encryption-key-file, to its node.yaml.',
     '',
     stepsText([
       [
-        `Make it a member of ${cluster.name}. Its node.yaml replaces the flags that this prints:`,
-        `${COMMAND} members add ${node.id} --peer ${word(peerOf(node))} --url ${word(urlOf(node))} ${flags}`,
+        `Make it a member of ${cluster.name} with one of these commands. Its node.yaml replaces the flags that the command prints:`,
+        '# a further node',
+        `${COMMAND} members add ${member}`,
+        `# in place of a dead ${node.id}`,
+        `${COMMAND} members replace ${member}`,
       ],
       ...startSteps(folder, [node]),
     ]),
