@@ -70,40 +70,43 @@ test('the table has an upgrade to every release but the first', () => {
   expect(new Set(UPGRADES.map(([, to]) => to))).toEqual(new Set(VERSIONS.slice(0, -1)));
 });
 
-test.each(['0.5.0', '0.6.0'])('a rollout of %s continues through a rolling upgrade, and restarts each instance once', async (from) => {
-  const cluster = await RealCluster.start({ program: programOf(from) });
-  onTestFinished(async () => cluster.stop());
-  await untilLevel(cluster, LEVELS.get(from));
-  const fleet = await Fleet.open(cluster, onTestFinished);
-  fleet.run(4, ['--min-uptime', '1s'], cliOf(from));
-  await fleet.confirmed(4);
-  await fleet.start('better', { stages: [25, 50, 100], bake: 'manual' });
-  const expectAccepted = async (count: number): Promise<void> => {
-    await fleet.connected();
-    expect(await fleet.until(({ counts }) => counts.accepted === count)).toMatchObject({ state: 'running' });
-    expect(fleet.starts.filter((starts) => starts !== 'good')).toEqual(Array.from({ length: count }, () => 'good better'));
-    expect(await fleet.revision()).toBe(1);
-  };
-  await expectAccepted(1);
+test.each(['0.5.0', '0.6.0', '0.7.0'])(
+  'a rollout of %s continues through a rolling upgrade, and restarts each instance once',
+  async (from) => {
+    const cluster = await RealCluster.start({ program: programOf(from) });
+    onTestFinished(async () => cluster.stop());
+    await untilLevel(cluster, LEVELS.get(from));
+    const fleet = await Fleet.open(cluster, onTestFinished);
+    fleet.run(4, ['--min-uptime', '1s'], cliOf(from));
+    await fleet.confirmed(4);
+    await fleet.start('better', { stages: [25, 50, 100], bake: 'manual' });
+    const expectAccepted = async (count: number): Promise<void> => {
+      await fleet.connected();
+      expect(await fleet.until(({ counts }) => counts.accepted === count)).toMatchObject({ state: 'running' });
+      expect(fleet.starts.filter((starts) => starts !== 'good')).toEqual(Array.from({ length: count }, () => 'good better'));
+      expect(await fleet.revision()).toBe(1);
+    };
+    await expectAccepted(1);
 
-  for (const node of cluster.nodes) {
-    await restart(node, PROGRAM);
-    await cluster.ready();
-    if (node.id === 'n1') {
-      // A new leader drives the second stage on old followers.
-      await cluster.makeLeader(node);
-      await expectAccepted(1);
-      await fleet.control('advance');
+    for (const node of cluster.nodes) {
+      await restart(node, PROGRAM);
+      await cluster.ready();
+      if (node.id === 'n1') {
+        // A new leader drives the second stage on old followers.
+        await cluster.makeLeader(node);
+        await expectAccepted(1);
+        await fleet.control('advance');
+      }
+      await expectAccepted(2);
     }
-    await expectAccepted(2);
-  }
-  await untilLevel(cluster, COMMAND_LEVEL_MAX);
-  await fleet.control('advance');
-  await expectAccepted(4);
-  await fleet.control('advance');
-  expect(await fleet.until()).toMatchObject({ state: 'published' });
-  expect(await fleet.revision()).toBe(2);
-});
+    await untilLevel(cluster, COMMAND_LEVEL_MAX);
+    await fleet.control('advance');
+    await expectAccepted(4);
+    await fleet.control('advance');
+    expect(await fleet.until()).toMatchObject({ state: 'published' });
+    expect(await fleet.revision()).toBe(2);
+  },
+);
 
 test.each(UPGRADES)(
   'data, backups and clients of %s work with %s, as do clients of %s; rollback afterwards: %s',
