@@ -23,6 +23,7 @@ import { ReachNotice } from '../../inheritance/reach.tsx';
 import { type Resolution, guardsDeletions } from '../../inheritance/use-resolution.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import { SkeletonLines } from '../../ui/skeleton.tsx';
+import { readinessOf } from './readiness.ts';
 import { type SaveOrder, useSaveOrder } from './use-save-order.ts';
 import { useCapabilities } from './use-capabilities.ts';
 import { useMinWidth } from '../../ui/use-min-width.ts';
@@ -94,11 +95,10 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
   });
   const rolledOut = rolledOutIn(requiredIn, plan, gradualIn);
   const label = submitLabel(rolledOut.length === 0 ? props.submit : 'Roll out gradually', proposed.length, groups.length);
-  // The policies of a typed name are part of its check, for which an early Enter waits.
-  const mayQueue = [!resolution.isLoading, props.isChecking].includes(true);
-  const isValid = [props.ready, mayQueue, obstacle === null, unconfirmed === -1, !saving, plan !== null].every(Boolean);
-  const isWaiting = [isLoading, props.isChecking].includes(true);
-  const ready = isValid && !isWaiting;
+  const reads = { isChecking: props.isChecking === true, isResolving: resolution.isLoading, isLoadingInstances: isLoading === true };
+  const input = { areFieldsReady: props.ready, isConfirmed: unconfirmed === -1, isPlanValid: plan !== null };
+  const { onEnter, isWaiting } = readinessOf({ ...reads, ...input, hasObstacle: obstacle !== null, isSaving: saving });
+  const ready = onEnter === 'save';
   // The label's count follows the user's typing, and changes no meaning.
   const isSettled = useSettled(submitLabel(rolledOut.length === 0 ? 'Save' : 'Roll out', proposed.length, groups.length));
   const steps = useSteps(props, form);
@@ -110,7 +110,7 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
   const submit = (event: SyntheticEvent): void => {
     event.preventDefault();
     if (steps.needsReview) return edits.length === 0 ? undefined : steps.show('diff');
-    setQueued(isValid && !ready);
+    setQueued(onEnter === 'queue');
     if (!ready) return form.current?.querySelectorAll<HTMLElement>('[data-confirms]')[unconfirmed]?.focus();
     setSentPlan(plan ?? undefined);
     props.onSubmit({ confirmed: guarded, proposed, draft: isDraft, rollout: plan ?? undefined, gradualIn });
@@ -150,7 +150,7 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
           {props.notices}
           <OutageNotice namespaces={namespaces} />
           {obstacle === null ? null : <Notice variant="bad" live="polite" title={obstacle} />}
-          <OtherRollouts previews={rollouts} order={order} rolledOut={rolledOut} startsNone={[locked, isDraft].includes(true)} />
+          <OtherRollouts previews={rollouts} order={order} rolledOut={rolledOut} startsNone={locked || isDraft} />
         </DialogNotices>
         {/* The message is outside the scrolling part, so that focusing it never hides the first changes. */}
         <div className="border-t px-4 py-3 group-data-[step=fields]/review:hidden">
