@@ -19,7 +19,7 @@ import { Panel } from '../ui/page.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import type { ClusterStatus, GroupStatus } from '../../lib/contract/cluster.ts';
 import { useConsole } from '../shell/console-provider.tsx';
-import type { LiveState } from '../shell/live/live-stream.ts';
+import type { LiveState } from '../shell/live/live-state.ts';
 import { useLive } from '../shell/live/live-provider.tsx';
 import { isSilent } from '../shell/live/staleness.ts';
 import { useVisible } from '../ui/use-visible.ts';

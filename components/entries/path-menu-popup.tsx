@@ -7,7 +7,7 @@ import { leafOf } from '../../lib/contract/stages.ts';
 import type { Namespace } from '../../lib/contract/model.ts';
 import { useRoleCheck } from '../shell/permissions.ts';
 import { Popup as MenuPopup } from '../ui/menu-popup.tsx';
-import type { MenuPart } from '../ui/menu.tsx';
+import type { MenuPart } from '../ui/menu-parts.ts';
 import type { PopupProps } from '../ui/on-demand.tsx';
 import { useMinWidth } from '../ui/use-min-width.ts';
 import type { EntryAction } from './actions/action-dialog.tsx';

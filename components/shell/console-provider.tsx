@@ -133,7 +133,7 @@ export function ConsoleProvider({
 
   return (
     <Context value={value}>
-      <SignInWhenEnded hasEnded={hasEnded} onDone={() => setEnded(false)}>
+      <SignInWhenEnded client={client} issuer={session.issuer} hasEnded={hasEnded} onDone={() => setEnded(false)}>
         {children}
       </SignInWhenEnded>
     </Context>

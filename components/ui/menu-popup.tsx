@@ -5,7 +5,7 @@ import { Menu as Base } from '@base-ui/react/menu';
 import { Check } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { cx } from './cx.ts';
-import type { MenuChoice, MenuPart } from './menu.tsx';
+import type { MenuChoice, MenuPart } from './menu-parts.ts';
 import { useNonce } from './nonce.tsx';
 import type { PopupProps } from './on-demand.tsx';
 

@@ -63,9 +63,16 @@ function* cycles(subject: Subject): Iterable<Violation> {
   }
 }
 
-function* stateFileCycles({ graph }: Subject): Iterable<Violation> {
-  const edges = graph.edges.filter(
-    ({ from, to }) => !isTest(from) && [from, to].every((path) => path?.startsWith('server/state/') === true),
+/** Leaves the imports that lead to a cycle. That is much faster than a search from every import. */
+function withoutDeadEnds(edges: readonly ImportEdge[]): readonly ImportEdge[] {
+  const importers = new Set<string | null>(edges.map(({ from }) => from));
+  const rest = edges.filter(({ to }) => importers.has(to));
+  return rest.length === edges.length ? edges : withoutDeadEnds(rest);
+}
+
+function* fileCycles(folder: string, { graph }: Subject): Iterable<Violation> {
+  const edges = withoutDeadEnds(
+    graph.edges.filter(({ from, to }) => !isTest(from) && [from, to].every((path) => path?.startsWith(folder) === true)),
   );
   for (const edge of edges) {
     const cycle = shortestCycle(edge, edges);
@@ -104,7 +111,12 @@ export const FEATURE_RULES: readonly Rule[] = [
   {
     name: 'state-files-form-no-cycle',
     instead: "Keep a feature's types, schema and statements apart from the code that applies its commands (server/state/README.md).",
-    check: stateFileCycles,
+    check: (subject) => fileCycles('server/state/', subject),
+  },
+  {
+    name: 'console-files-form-no-cycle',
+    instead: 'A part declares its own props, and gets what it needs through them. Move what both files need into a third.',
+    check: (subject) => fileCycles('components/', subject),
   },
   {
     name: 'features-are-not-imported-from-below',

@@ -122,6 +122,15 @@ const PLANTED: Record<string, readonly (readonly [where: string, files: Record<s
     'server/state/a.ts:1',
     importing(form, ['server/state/a.ts', 'server/state/b.ts', 'server/state/a.ts']),
   ]),
+  'console-files-form-no-cycle': FORMS.map((form) => [
+    'components/ui/menu.tsx:1',
+    {
+      ...importing(STATIC, ['components/a.tsx', 'components/ui/menu.tsx']),
+      ...importing('await import(%)', ['components/ui/menu.tsx', 'components/ui/popup.tsx']),
+      ...importing(form, ['components/ui/popup.tsx', 'components/ui/item.tsx']),
+      'components/ui/item.tsx': `${form.replace('%', "'./menu.tsx'")};\n`,
+    },
+  ]),
   'features-are-not-imported-from-below': UPWARDS.flatMap((chain) => FORMS.map((form) => [`${chain[0]}:1`, importing(form, chain)])),
   'features-have-common-names': FEATURE_ROOTS.map((root) => [`${root}/hooks:0`, { [`${root}/hooks/a.ts`]: X }]),
   'deterministic-modules': [
@@ -193,6 +202,11 @@ const ALLOWED: Record<string, Record<string, string>> = {
     ['components/audit/a.ts', 'components/entries/a.ts'],
     ['components/lab/a.test.ts', 'components/lab/testing/a.ts', 'components/audit/a.ts'],
     ['server/features/lab/a.ts', 'server/features/audit/a.ts'],
+  ),
+  'console-files-form-no-cycle': importing(
+    STATIC,
+    ['components/ui/menu.tsx', 'components/ui/popup.tsx', 'components/ui/parts.ts'],
+    ['components/ui/menu.tsx', 'components/ui/parts.ts'],
   ),
   'features-are-not-imported-from-below': importing(
     STATIC,

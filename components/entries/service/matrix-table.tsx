@@ -8,7 +8,8 @@ import { EnvironmentBadge, useNeedsApproval } from '../../policies/environment.t
 import { leafOf, promotionTarget } from '../../../lib/contract/stages.ts';
 import { TYPE_LABELS } from '../labels.ts';
 import { SecretsAmong } from '../../policies/secret-masking.tsx';
-import { type CellEditing, type CellValue, ValueCell, type ValueCellProps } from '../table/value-cell.tsx';
+import type { CellEditing, CellValue, ValueCellProps } from '../table/cell.ts';
+import { ValueCell } from '../table/value-cell.tsx';
 import { PendingChange, type Proposals, useProposals } from '../table/proposals.tsx';
 import { paths } from '../../shell/paths.ts';
 import { buttonStyle } from '../../ui/button.tsx';

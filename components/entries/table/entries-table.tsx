@@ -17,7 +17,8 @@ import { TypeTag } from '../type-tag.tsx';
 import { COLUMN_LABELS, type OptionalColumn } from './table-view.ts';
 import { PendingChange, useProposals } from './proposals.tsx';
 import type { RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
-import { type CellEditing, type CellValue, ValueCell } from './value-cell.tsx';
+import type { CellEditing, CellValue } from './cell.ts';
+import { ValueCell } from './value-cell.tsx';
 import { LongName } from '../../ui/long-name.tsx';
 
 const ROW_PX = 36;

@@ -13,7 +13,7 @@ import { EntriesTable, type EntriesTableProps, EntriesTableSkeleton } from './en
 import type { Selection } from '../../ui/row-keys.ts';
 import type { NoEntriesProps } from './no-entries.tsx';
 import { COLUMN_LABELS, OPTIONAL_COLUMNS, type TableView, viewFrom, viewQuery } from './table-view.ts';
-import type { CellValue } from './value-cell.tsx';
+import type { CellValue } from './cell.ts';
 import { Button } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';
 import { Menu } from '../../ui/menu.tsx';

@@ -19,7 +19,7 @@ import { leafOf } from '../../../lib/contract/stages.ts';
 import { paths } from '../../shell/paths.ts';
 import { copyText } from '../../ui/copy-text.ts';
 import { Popup as MenuPopup } from '../../ui/menu-popup.tsx';
-import type { MenuPart } from '../../ui/menu.tsx';
+import type { MenuPart } from '../../ui/menu-parts.ts';
 import type { PopupProps } from '../../ui/on-demand.tsx';
 import { toast } from '../../ui/toast.ts';
 import { isWithin } from '../../../lib/contract/hierarchy.ts';
@@ -29,10 +29,24 @@ import { isSecretKey } from '../../../lib/contract/secrets.ts';
 import { currentEntries } from '../queries/change.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import { moveToSource } from './move-to-source.ts';
-import type { CellValue } from './value-cell.tsx';
-import type { RowMenuProps } from './row-menu.tsx';
+import type { CellValue } from './cell.ts';
+import type { EntryAction } from '../actions/action-dialog.tsx';
 import { useInherited } from '../../inheritance/inherited.tsx';
 import { useCopyValue } from './value-actions.tsx';
+
+export interface RowMenuProps {
+  /** Namespace or service that the table shows. */
+  readonly path: string;
+  readonly entryKey: string;
+  readonly cells: readonly CellValue[];
+  /** All environments of a service, also those without a column. */
+  readonly environments?: readonly string[];
+  /** Set for the menu of one cell, which has only the actions on its value. */
+  readonly cellName?: string;
+  readonly tabIndex: number;
+  /** Opens the dialog that renames the key or, in a single namespace, duplicates it. */
+  readonly onAction?: ((action: EntryAction) => void) | undefined;
+}
 
 async function attempt(run: () => Promise<void> | void): Promise<void> {
   try {

@@ -6,7 +6,7 @@ import { usePendingEdits } from './pending-edits.ts';
 import { openReview } from '../review/proposal.ts';
 import { HostedReview } from '../review/review-host.tsx';
 import { type Edit, editId } from '../../../lib/changes/edit.ts';
-import type { CellEditing, CellValue } from './value-cell.tsx';
+import type { CellEditing, CellValue } from './cell.ts';
 import { Button } from '../../ui/button.tsx';
 import { Kbd } from '../../ui/kbd.tsx';
 import { lazyPart, optionalPart } from '../../ui/lazy-part.ts';

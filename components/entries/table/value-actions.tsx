@@ -7,7 +7,7 @@ import { useConsole } from '../../shell/console-provider.tsx';
 import { copyText } from '../../ui/copy-text.ts';
 import { toast } from '../../ui/toast.ts';
 import { usePendingEdits } from './pending-edits.ts';
-import type { CellValue, ValueCellProps } from './value-cell.tsx';
+import type { CellValue, ValueCellProps } from './cell.ts';
 import { Button } from '../../ui/button.tsx';
 
 /** Returns a function that copies the whole value of a cell: unsaved, own or inherited. */

@@ -2,17 +2,16 @@
 
 import { type ComponentProps, type ReactElement, Suspense, useRef, useState } from 'react';
 import { flushSync } from 'react-dom';
-import type { EntryType } from '../../../lib/contract/model.ts';
 import type { InheritedEntry } from '../../../lib/contract/schemas/entries.ts';
 import { isSecretKey } from '../../../lib/contract/secrets.ts';
 import { previewOf } from '../../../lib/contract/preview.ts';
-import { type Edit, type StoredContent, editId } from '../../../lib/changes/edit.ts';
+import { editId } from '../../../lib/changes/edit.ts';
 import { AllowedSelect, useAllowedValues } from '../editor/allowed-values.tsx';
 import { Badge } from '../../ui/badge.tsx';
 import { cx } from '../../ui/cx.ts';
 import { Switch } from '../../ui/switch.tsx';
 import { MissingValue, useMissingText } from '../missing-value.tsx';
-import { PlainValue, type PlainValueProps } from '../plain-value.tsx';
+import { PlainValue } from '../plain-value.tsx';
 import { MASK, SecretLine, useMasks } from '../../policies/secret-masking.tsx';
 import { RestrictedTag } from '../../restricted/restricted-tag.tsx';
 import { paths } from '../../shell/paths.ts';
@@ -20,6 +19,7 @@ import { Link } from '../../ui/link.tsx';
 import { useInherited } from '../../inheritance/inherited.tsx';
 import { lazyPart, optionalPart } from '../../ui/lazy-part.ts';
 import { useHydrated } from '../../ui/use-hydrated.ts';
+import type { CellEditing, CellValue, ValueCellProps } from './cell.ts';
 
 const Origin = lazyPart(async () => (await import('../../inheritance/origin.tsx')).Origin);
 const CopyValueButton = optionalPart(async () => (await import('./value-actions.tsx')).CopyValueButton);
@@ -27,49 +27,6 @@ const ReplaceButton = optionalPart(async () => (await import('./value-actions.ts
 const SchemaMark = optionalPart(async () => (await import('../editor/schema-hint.tsx')).SchemaMark);
 
 const NUMBER = /^-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?(?:[eE][+-]?[0-9]+)?$/;
-
-/** A key in one namespace, as a table shows it. */
-export interface CellValue {
-  readonly namespace: string;
-  readonly key: string;
-  /** null if the key is missing. */
-  readonly stored: StoredContent | null;
-  /** Whether `stored` has only the start of the value. */
-  readonly truncated: boolean;
-  /** Type of the value, or the type that a missing one would get. */
-  readonly type: EntryType;
-  /** Whether the key is missing although a policy requires it. */
-  readonly required?: boolean | undefined;
-  /** Whether the table knows that a source has the key. */
-  readonly isOffered?: boolean | undefined;
-  /** What an override starts from: the inherited value, unless that would copy a secret. */
-  readonly start?: string | undefined;
-  /** Whether the editor starts empty, so that a secret is replaced without being shown. */
-  readonly replaces?: boolean;
-}
-
-/** Collects the edits of a table for one review. */
-export interface CellEditing {
-  /** Unsaved edits, by `editId`. */
-  readonly pending: ReadonlyMap<string, Edit>;
-  /** Sets the unsaved value of a cell; undefined drops it. */
-  readonly onChange: (cell: CellValue, value: string | undefined) => void;
-  /** Opens an editor for a value that does not fit on one line. */
-  readonly onOpen: (cell: CellValue) => void;
-}
-
-export interface ValueCellProps extends Pick<PlainValueProps, 'shorten'> {
-  readonly cell: CellValue;
-  /** Name of the cell for screen readers. */
-  readonly name: string;
-  readonly tabIndex: number;
-  /** undefined if the user may not write. */
-  readonly editing: CellEditing | undefined;
-  /** Buttons that appear over the end of the value while the pointer is in the cell. */
-  readonly actions?: ReactElement;
-  /** Whether the value has so little room that the buttons would hide it. */
-  readonly isCrowded?: boolean;
-}
 
 /** A value on one line that is edited in place. Secrets are shown on request. */
 export function ValueCell(props: ValueCellProps): ReactElement {

@@ -6,7 +6,7 @@ import { useSnapshot } from '../../shell/queries/use-snapshot.tsx';
 import { editId, storedContentOf } from '../../../lib/changes/edit.ts';
 import { Secret } from '../../policies/secret.tsx';
 import { problemAtLine } from '../review/edit-messages.ts';
-import type { CellEditing, CellValue } from './value-cell.tsx';
+import type { CellEditing, CellValue } from './cell.ts';
 import { CodeEditor } from '../../ui/editor/code-editor.tsx';
 import { Button } from '../../ui/button.tsx';
 import { Dialog, DialogBody, DialogFooter } from '../../ui/dialog.tsx';

@@ -15,7 +15,8 @@ import {
 import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
 import { catchUp } from './catch-up.ts';
 import { useConsole } from '../console-provider.tsx';
-import { type LiveState, LiveStream } from './live-stream.ts';
+import type { LiveState } from './live-state.ts';
+import { LiveStream } from './live-stream.ts';
 import { allowsLeader } from '../queries/console-api.ts';
 import { keys } from '../queries/keys.ts';
 import { useNow } from '../../ui/time.tsx';

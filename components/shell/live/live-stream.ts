@@ -1,8 +1,9 @@
-import { type Sample, sampleOf, withSample } from './lag-samples.ts';
+import { sampleOf, withSample } from './lag-samples.ts';
 import type { ConsoleEvent } from '../../../lib/client/console-events.ts';
 import type { CoreClient } from '../../../lib/client/core-client.ts';
 import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
 import type { AccessEvent } from '../../../lib/contract/schemas/access.ts';
+import type { LiveState } from './live-state.ts';
 import { SILENT_MS } from './staleness.ts';
 import { TICK_MS, type TabElection } from './tab-election.ts';
 import { joinElection } from './tab-turn.ts';
@@ -20,21 +21,6 @@ export type LiveMessage =
   /** The last status again, for tabs that have none from the stream. */
   | { readonly type: 'status'; readonly status: ClusterStatus }
   | { readonly type: 'event'; readonly event: string; readonly data: unknown };
-
-export interface LiveState {
-  readonly connection: 'connecting' | 'live' | 'lost';
-  /** Whether the stream contains only the status. Changes and audit events are missing while some group cannot be reached. */
-  readonly partial: boolean;
-  readonly status: ClusterStatus | null;
-  /** Time when the status arrived; null if there is none. */
-  readonly statusAtMs: number | null;
-  /** Time of the last status on the stream, or else when this tab began to listen; null before that. It is always of the browser's clock. */
-  readonly heardAtMs: number | null;
-  /** Whether the status is overdue although the tab that holds the stream responds. */
-  readonly isNodeSilent: boolean;
-  /** Lag of the replicas in the last minutes. */
-  readonly samples: readonly Sample[];
-}
 
 export interface LiveHooks {
   /** Called once per connection, when this tab starts to receive every change after the state in the token. */

@@ -1,4 +1,4 @@
-import type { LiveState } from './live-stream.ts';
+import type { LiveState } from './live-state.ts';
 
 /** Time without a status after which a page warns. A node sends one every second. */
 export const SILENT_MS = 5000;

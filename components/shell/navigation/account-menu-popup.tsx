@@ -4,7 +4,7 @@ import { KeyRound, LogOut } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { useTheme } from 'next-themes';
 import { useZoneChoice } from '../../ui/time.tsx';
-import { choiceOf } from '../../ui/menu.tsx';
+import { choiceOf } from '../../ui/menu-parts.ts';
 import { Popup as MenuPopup } from '../../ui/menu-popup.tsx';
 import type { PopupProps } from '../../ui/on-demand.tsx';
 import { grantLines } from '../grant-lines.ts';

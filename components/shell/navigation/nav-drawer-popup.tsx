@@ -3,7 +3,7 @@
 import { CSPProvider } from '@base-ui/react/csp-provider';
 import { Dialog as Base } from '@base-ui/react/dialog';
 import { X } from 'lucide-react';
-import { type ReactElement, useState } from 'react';
+import { type ReactElement, type ReactNode, useState } from 'react';
 import { usePathname } from 'next/navigation';
 import { paths } from '../paths.ts';
 import { buttonStyle } from '../../ui/button.tsx';
@@ -11,11 +11,15 @@ import { cx } from '../../ui/cx.ts';
 import { Link } from '../../ui/link.tsx';
 import { useNonce } from '../../ui/nonce.tsx';
 import type { PopupProps } from '../../ui/on-demand.tsx';
-import type { NavDrawerProps } from './nav-drawer.tsx';
 import { iconOf } from './nav-icons.ts';
 import { covers, MAIN_PAGES } from './nav.ts';
 import { useConsole } from '../console-provider.tsx';
 import { morePages } from './more-pages.ts';
+
+export interface NavDrawerProps {
+  /** Number of change requests that wait for the user. */
+  readonly inbox: ReactNode;
+}
 
 export function Popup({ trigger, inbox }: NavDrawerProps & PopupProps): ReactElement {
   const { clusterName, session } = useConsole();

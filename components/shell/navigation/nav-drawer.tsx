@@ -1,14 +1,10 @@
 'use client';
 
 import { Menu } from 'lucide-react';
-import type { ReactElement, ReactNode } from 'react';
+import type { ReactElement } from 'react';
 import { Button } from '../../ui/button.tsx';
 import { OnDemand } from '../../ui/on-demand.tsx';
-
-export interface NavDrawerProps {
-  /** Number of change requests that wait for the user. */
-  readonly inbox: ReactNode;
-}
+import type { NavDrawerProps } from './nav-drawer-popup.tsx';
 
 const load = () => import('./nav-drawer-popup.tsx');
 
