@@ -7,6 +7,7 @@ import type { WallMs } from '../clock/clock.ts';
 import type { NodeSettings } from '../libraries/config/node-settings.ts';
 import { SettingsError } from '../libraries/config/sources.ts';
 import { handshakeError } from '../peers/own-certificate.ts';
+import { authorityKeyId } from './authority-key-id.ts';
 import { certificatesIn } from './certificate-watch.ts';
 
 export interface PublicTls {
@@ -42,9 +43,9 @@ function lostNames(before: X509Certificate, after: X509Certificate, advertiseUrl
 const isValid = (certificate: X509Certificate): boolean => validityError(certificate, Date.now()) === null;
 const isIssuedBy = (child: X509Certificate, ca: X509Certificate): boolean => child.issuer === ca.subject && child.verify(ca.publicKey);
 
-/** Compares the issuers' names, and the authority key identifiers (OID 2.5.29.35) if both certificates have one. */
+/** Compares the issuers' names, and the authority key identifiers if both certificates have one. */
 function haveSameIssuer(a: X509Certificate, b: X509Certificate): boolean {
-  const keyIds = [a, b].flatMap(({ raw }) => /0603551d2304(?:81)?..30(?:81)?..8014(.{40})/.exec(raw.toString('hex'))?.[1] ?? []);
+  const keyIds = [a, b].flatMap(({ raw }) => authorityKeyId(raw) ?? []);
   return a.issuer === b.issuer && new Set(keyIds).size < 2;
 }
 
@@ -57,7 +58,20 @@ async function clientError(tls: PublicTls, anchors: readonly X509Certificate[]):
 /** Parsed at the first renewal, because that blocks the thread of the public port. */
 let systemCertificates: readonly X509Certificate[] | undefined;
 
-/** Returns why the next chain leads neither to the root of the current one, nor to a CA that this node trusts. */
+/**
+ * Returns why the next chain leads neither to the root of the current one, nor to a CA that this node trusts. A CA is known if it is in
+ * peer-tls-ca or the system's list, or is a root in the current file. The first row that applies decides.
+ *
+ * | The next chain leads to                        | The current chain                                 | Result   |
+ * |------------------------------------------------|---------------------------------------------------|----------|
+ * | a known root                                   | any                                               | accepted |
+ * | a known intermediate that it includes, valid   | any                                               | accepted |
+ * | a known intermediate that it leaves out        | ends just below that intermediate                 | accepted |
+ * | a known intermediate that it leaves out        | is only a leaf, below any known intermediate      | accepted |
+ * | anything else                                  | leads to a known CA                               | refused  |
+ * | the issuer that the current chain names last   | leads to no known CA                              | accepted |
+ * | anything else                                  | leads to no known CA                              | refused  |
+ */
 async function chainError(current: PublicTls, next: PublicTls, peerCa: string): Promise<string | null> {
   const before = certificatesIn(current.cert.toString());
   const after = certificatesIn(next.cert.toString());
