@@ -141,6 +141,12 @@ export class Rules {
     return this.#restrictions;
   }
 
+  /** `restrictions`, as this node has applied them by now. */
+  currentRestrictions(): readonly Restriction[] {
+    this.epoch();
+    return this.#restrictions;
+  }
+
   /** The active encryption key as of the last call of `epoch`; null if values are not encrypted. */
   get encryptionKeyId(): string | null {
     return this.#encryptionKeyId;

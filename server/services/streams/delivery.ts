@@ -1,4 +1,11 @@
-/** What one audience gets of a batch of commands. It is encoded once; only the gate for restricted values looks at each caller. */
+/**
+ * Turns a batch of commands into the bytes for one audience, which is all streams with the same filter.
+ *
+ * The bytes are encoded once and shared, with two exceptions:
+ * - Restricted values. The gate (`ReadGate`) leaves them out for a caller who may not see them, and audits those who do. Callers for whom it
+ *   leaves out the same values share their bytes.
+ * - A stream that is ahead. It has caught up through its own feed and read some of the batch already, so it gets only the rest.
+ */
 import type { Query } from '../../state/types.ts';
 import type { WatchCommand } from '../../state/watch-types.ts';
 import type { Call } from '../call.ts';
@@ -60,9 +67,10 @@ export class Delivery {
     if (this.#commands === null) return null;
     if (aheadFeed !== null) return this.#unseenFrames(aheadFeed, this.#commands, call);
     const { rules } = this.#routing;
-    rules.epoch();
-    if (this.#unrestricted?.restrictions === rules.restrictions && (call.via === undefined || rules.restrictions.length === 0))
-      return this.#unrestricted.frames;
+    const restrictions = rules.currentRestrictions();
+    // A read through a link is also bound by the restrictions of the namespaces above the source.
+    const mayShare = call.via === undefined || restrictions.length === 0;
+    if (mayShare && this.#unrestricted?.restrictions === restrictions) return this.#unrestricted.frames;
     const passed = this.#passGate(this.#commands, call);
     if (passed === null) return null;
     const hidden = passed.flatMap(({ command }) => command.changes.map(({ restricted }) => (restricted === true ? 1 : 0))).join('');
