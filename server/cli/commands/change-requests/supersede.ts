@@ -6,7 +6,6 @@
  */
 import { isConfmanError } from '../../../../lib/client/errors.ts';
 import type { ListRequestsOptions, RequestName } from '../../../../lib/client/resources/change-requests.ts';
-import { hasChangesOf } from '../../../../lib/contract/change-requests.ts';
 import { phaseOf } from '../../../../lib/contract/life-cycle.ts';
 import type { ChangeRequest, RequestReceipt, RequestSummary } from '../../../../lib/contract/schemas/change-requests.ts';
 import type { BatchOperation } from '../../../../lib/contract/schemas/entries.ts';
@@ -23,6 +22,7 @@ import { joinTruncated } from '../../../../lib/kernel/truncate.ts';
 import { NAMESPACES_AT_ONCE, planReads } from '../../plan/plan.ts';
 import { type Attempt, nameOf, nextAttempt } from '../rollouts/attempt.ts';
 import type { Note } from '../../plan/source.ts';
+import { type KeptRequest, batchToReuse } from './reuse.ts';
 
 const KEYS_NAMED_MAX = 5;
 
@@ -145,12 +145,6 @@ export function noteOf({ request, covered, uncovered, isReplaced, stop }: OpenRe
   return { path, text: `${subject} ${state} for ${joinTruncated(covered, KEYS_NAMED_MAX)}: ${fate}` };
 }
 
-/** Whether a request could stand for the next batch: it has as many parts after it, and waits for the right one. */
-function fitsNextBatch({ part }: RequestSummary, previous: RequestSummary | undefined, batchesAfter: number): boolean {
-  const follows = previous === undefined ? (part?.waitsFor ?? null) === null : part?.follows === previous.number;
-  return follows && (part === undefined ? 0 : part.count - part.index) === batchesAfter;
-}
-
 /** @returns null if the request was published or edited meanwhile */
 async function supersedeOne(
   run: Run,
@@ -190,21 +184,16 @@ export async function supersede(
   const result = { superseded: [] as RequestReceipt[], kept: [] as ReusedRequest[], overtaken: undefined as RequestSummary | undefined };
   const requestsIn = groupBy(replaced, ({ request }) => request.namespace);
   /** The last request of each namespace whose requests are all kept. */
-  const lastReused = new Map<string, OpenRequest['request']>();
-  const hasRightDependencies = ({ namespace, waitsFor = [] }: RequestSummary): boolean =>
-    waitsFor.length === (order?.get(namespace)?.size ?? 0) &&
-    waitsFor.every((one) => {
-      const first = order?.get(namespace)?.has(one.namespace) === true ? lastReused.get(one.namespace) : undefined;
-      return first?.number === one.number && hasChangesOf(first, one.iteration);
-    });
+  const lastReused = new Map<string, KeptRequest>();
   const supersedeIn = async (namespace: string): Promise<void> => {
-    const plannedBatches = batches.get(namespace) ?? [];
+    const series = {
+      batches: batches.get(namespace) ?? [],
+      dependencies: new Map([...(order?.get(namespace) ?? [])].map((first) => [first, lastReused.get(first)])),
+    };
     const reused: ReusedRequest[] = [];
     for (const { request, attempt, stop } of requestsIn.get(namespace) ?? []) {
-      const fits =
-        fitsNextBatch(request, reused.at(-1)?.request, plannedBatches.length - reused.length - 1) &&
-        (reused.length > 0 || hasRightDependencies(request));
-      const response = await supersedeOne(run, connection, request, fits ? plannedBatches[reused.length] : undefined);
+      const kept = reused.map((one) => one.request);
+      const response = await supersedeOne(run, connection, request, batchToReuse(request, kept, series));
       if (response === null) {
         result.overtaken = request;
         return;
@@ -216,7 +205,7 @@ export async function supersede(
       }
     }
     result.kept.push(...reused);
-    const last = reused[plannedBatches.length - 1];
+    const last = reused[series.batches.length - 1];
     if (last !== undefined) lastReused.set(namespace, last.request);
   };
   // After a publication the run plans again, and may then keep the requests that have waited for it.
