@@ -119,7 +119,10 @@ function exposedReason(edit: Edit, facts: Facts): string | undefined {
   return movedReason(edit, facts) ?? fieldReason(edit, facts) ?? copiedReason(edit, facts) ?? droppedReason(edit, facts);
 }
 
-/** The same key is restricted in a linked namespace. */
+/**
+ * The same key is restricted in a linked namespace. Example: `db/password` moves from `shop`, which restricts it, to its source `shared`,
+ * which does not.
+ */
 function movedReason({ namespace, key, before, after }: Edit, { links, policyOf, stored, deleted, restricts }: Facts): string | undefined {
   const consumers = consumersOf(links, namespace);
   const origin = [...new Set([...consumers, ...[namespace, ...consumers].flatMap((one) => links.get(one) ?? [])])].find((layer) => {
@@ -136,7 +139,7 @@ function movedReason({ namespace, key, before, after }: Edit, { links, policyOf,
   return origin && `${key} is restricted in ${origin}, but not in ${namespace}, whose readers would see it: restrict it there first`;
 }
 
-/** A field of the document has the path of a restricted key. */
+/** A field of the document has the path of a restricted key. Example: `db/password` is restricted, and `db` gets `{"password": "…"}`. */
 function fieldReason(edit: Edit, facts: Facts): string | undefined {
   const { leavesOf, links, restricts } = facts;
   if (leavesOf === undefined || !mayHaveRestrictedFields(edit, facts)) return undefined;
@@ -149,7 +152,7 @@ function fieldReason(edit: Edit, facts: Facts): string | undefined {
   return field && `${field} is restricted as a key, but every viewer could read it as a field of ${edit.key}: ${advice}`;
 }
 
-/** The value is, contains or is a part of a restricted one. */
+/** The value is, contains or is a part of a restricted one. Example: `db/url` gets a URL with the value of the restricted `db/password`. */
 function copiedReason({ namespace, key, before, after, restrictedOrigin, separator }: Edit, facts: Facts): string | undefined {
   const { planned, restricts, traced, containsTraced, deletedByValue } = facts;
   const text = valueOf(after) ?? '';
@@ -164,7 +167,10 @@ function copiedReason({ namespace, key, before, after, restrictedOrigin, separat
   return origin && `${key} would show the restricted value of ${origin.key} in ${origin.namespace} to every viewer: ${advice}`;
 }
 
-/** A new key ends like an unreadable one that has left the files. */
+/**
+ * A new key ends like an unreadable one that has left the files. Example: `database/password` appears, and the restricted `db/password`,
+ * which the pipeline cannot read, is gone.
+ */
 function droppedReason({ namespace, key, before, after }: Edit, { dropped = [] }: Facts): string | undefined {
   const word = lastWordOf(key) ?? '';
   const origin = before === null ? dropped.find((one) => one.namespace === namespace && lastWordOf(one.key) === word) : undefined;
@@ -172,6 +178,7 @@ function droppedReason({ namespace, key, before, after }: Edit, { dropped = [] }
   return `${key} may be the restricted ${origin.key} under another name: restrict ${key} in ${namespace} first`;
 }
 
+/** The value is a ciphertext, and replaces none of the same tool. Example: `db/password` gets `ENC[AES256_GCM,data:…]` from a SOPS file. */
 function encryptedReason({ namespace, key, before, after }: Edit, { links, storedByKey, deleted }: Facts): string | undefined {
   const tool = encryptionOf(valueOf(after) ?? '');
   if (tool === null) return undefined;
