@@ -8,6 +8,7 @@ import type { NodeProcess } from '../cluster/node-process.ts';
 import type { SeededRandom } from '../cluster/seeded-random.ts';
 import { until } from '../../testing/harness/until.ts';
 import { type Recorder, type WatchFilter, type Watched, keyName } from './recorder.ts';
+import { isOwnTimeout } from './stalls.ts';
 
 /** Range of the time after which the consumer ends a stream. It is short, so that consumers continue often. */
 const STREAM_MS = { min: 300, max: 3_000 };
@@ -103,8 +104,7 @@ export class Consumer {
       signal,
     });
     if (response.status !== 200 || response.body === null) {
-      // 408 means that this process has stalled between connecting and sending, as it does while it starts a store.
-      if (response.status !== 503 && response.status !== 408)
+      if (response.status !== 503 && !isOwnTimeout(response.status))
         recorder.reportUnexpected(
           `${this.#watched.consumer} at ${node.id} was answered with ${response.status}: ${(await response.text()).slice(0, 300)}`,
         );

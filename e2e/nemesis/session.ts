@@ -7,6 +7,7 @@ import type { RawResponse } from '../cluster/http.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import type { SeededRandom } from '../cluster/seeded-random.ts';
 import { type Recorder, keyName } from './recorder.ts';
+import { isOwnTimeout } from './stalls.ts';
 
 const REQUEST_MS_MAX = 4_000;
 const WAIT = '1500ms';
@@ -303,8 +304,7 @@ export class Session {
     const isRead = method === 'GET';
     if (status === 200 || (status === 404 && code === 'entry-not-found')) return { kind: 'answer', response };
     if (!isRead && (status === 201 || status === 412)) return { kind: 'answer', response };
-    // This process has stalled between connecting and sending.
-    if (status === 408) return { kind: 'unknown' };
+    if (isOwnTimeout(status)) return { kind: 'unknown' };
     if (status === 503 || status === 507) {
       if (code !== null) this.#recorder.count(`code ${code}`);
       return { kind: isRead || NOT_PROPOSED.has(code ?? '') ? 'refused' : 'unknown' };
