@@ -21,7 +21,15 @@ interface Revision {
 
 /** Capital letters of the Deseret alphabet. They take four bytes each, and only the search index has them in lower case. */
 const LETTERS = { first: 0x1_04_00, count: 40 } as const;
-let lettersUsed = 0;
+/** By test file, so that a simulated run does not depend on the files before it. */
+const lettersUsed = new Map<string | undefined, number>();
+
+function nextLetter(): string {
+  const { testPath } = expect.getState();
+  const used = lettersUsed.get(testPath) ?? 0;
+  lettersUsed.set(testPath, used + 1);
+  return String.fromCodePoint(LETTERS.first + (used % LETTERS.count));
+}
 
 /** The four bytes of a CRC would also occur by chance, so the two columns before it in SQLite's record are included. */
 function storedCrc(namespace: string, key: string, { revision, value, type, version, author, message }: Revision): Buffer {
@@ -52,7 +60,7 @@ export class Markers {
     const known = this.#values.get(name);
     if (known !== undefined) return known;
     const text = `marker-${randomBytes(8).toString('hex')}`;
-    const letter = String.fromCodePoint(LETTERS.first + (lettersUsed++ % LETTERS.count));
+    const letter = nextLetter();
     this.traces.push(
       { kind: 'value', of: name, bytes: Buffer.from(text) },
       // The index leaves out the prefix that a trigram shares with the one before it.

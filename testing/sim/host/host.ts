@@ -7,7 +7,7 @@ import { resetProcesses } from './process.ts';
 import { installProduct } from './product.ts';
 import { restoreAll } from './replace.ts';
 import { simulateSockets } from './sockets.ts';
-import { simulateSpawn } from './spawn.ts';
+import { simulateSpawn, uninstallPrograms } from './spawn.ts';
 import { simulateTime } from './time.ts';
 
 const UNCAUGHT = ['uncaughtException', 'unhandledRejection'] as const;
@@ -26,6 +26,7 @@ export function startHost(bundle: string, seed: number): void {
 export function stopHost(): void {
   resetProcesses();
   resetKernel();
+  uninstallPrograms();
   for (const event of UNCAUGHT) process.off(event, onUncaught);
   restoreAll();
 }

@@ -21,6 +21,10 @@ export function installProgram(name: string, program: Program): void {
   programs.set(name, program);
 }
 
+export function uninstallPrograms(): void {
+  programs.clear();
+}
+
 class Child extends EventEmitter {
   readonly stdin: Writable;
   readonly stdout = new Readable({ read: () => undefined });
