@@ -16,6 +16,7 @@ import { type Evidence, type Finding, checkEvidence } from './checker.ts';
 import { type Fault, Nemesis } from './nemesis.ts';
 import { type Profile, type ProfileOptions, drawProfile } from './profile.ts';
 import { Recorder } from './recorder.ts';
+import { forgetStalls } from './stalls.ts';
 import { watchStatus } from './status-watch.ts';
 import { OWN, SHARED, Workload } from './workload.ts';
 
@@ -219,6 +220,7 @@ export async function runSeed(options: RunOptions): Promise<RunResult> {
     program,
     log: store?.url,
   });
+  forgetStalls();
   try {
     const run = new Run(profile, cluster, store);
     const findings = await execute(run, cluster, options);
