@@ -14,7 +14,7 @@
  * @property {'waits' | 'computes'} [beside] it runs concurrently with later stages: `waits` if it often leaves a processor idle, `computes`
  * if it is CPU-bound and independent of time, so it gets a low priority
  * @property {Record<string, string>} [env] variables for the command of a check
- * @property {6} [ports] `TEST_PORTS` for its nodes, if it runs beside other stages that start some
+ * @property {3 | 6} [ports] `TEST_PORTS` for its nodes, if it runs beside other stages that start some
  */
 
 /** @type {(name: string, title: string, needs: Stage['needs']) => Stage} */
@@ -67,12 +67,15 @@ const BROWSER = {
   ports: 6,
 };
 
+/** Three nodes, and the commands of README and tutorial. @type {Stage} */
+const QUICK_PROCESSES = { ...PROCESSES, projects: ['faults', 'packages'], workers: 1, beside: 'waits', ports: 3 };
+
 /** The browser begins early, so that most of it runs beside tests that a busy machine cannot disturb. */
 const LONG = [PACKAGES, BROWSER, UNIT, COMPONENTS, CLI, PROCESSES];
 
 /** @type {Readonly<Record<import('./suites.mjs').Suite, readonly Stage[]>>} */
 export const STAGES = {
-  quick: [...CHECKS, SIM, UNIT, CLI, BROWSER, { ...PROCESSES, projects: ['faults', 'packages'] }],
+  quick: [...CHECKS, SIM, BROWSER, QUICK_PROCESSES, { ...UNIT, workers: 3 }, CLI],
   long: [LONG_SIM, BUILD, ...ANALYSIS, ...LONG],
   all: [LONG_SIM, ...ANALYSIS, ...CHECKS, ...LONG],
 };

@@ -14,7 +14,7 @@ export const QUICK = {
     'server/libraries/config/settings-doc.test.ts',
   ],
   cli: ['server/cli/commands/applications/applications.test.ts', 'server/cli/help/reference.test.ts'],
-  sim: ['testing/sim/determinism.sim.test.ts', 'testing/sim/quick-seeds.sim.test.ts'],
+  sim: ['testing/sim/quick-seeds.sim.test.ts'],
   faults: ['e2e/faults/tokens.test.ts'],
   packages: ['e2e/packages/manual.test.ts'],
 };
@@ -24,7 +24,7 @@ export const NIGHTLY = {
   'testing/sim/mutations.sim.test.ts': 'it tests the checkers, not the product',
   'testing/sim/rollouts/mutants.sim.test.ts': 'it tests the checkers, not the product',
   'e2e/encryption/stores.test.ts': 'it repeats e2e/simulated/encryption.test.ts on PostgreSQL and etcd',
-  'e2e/encryption/crashes-of-leader.test.ts': 'CI kills a simulated leader, and a real node on PostgreSQL at each step',
+  'e2e/encryption/crashes-of-leader.test.ts': 'CI kills a simulated leader, and a single real node at each step',
   'e2e/rollouts/failures.test.ts': 'the simulation shows its cases for a cluster that has no leader for a while',
   'e2e/rollouts/upgrade.test.ts': 'it builds and upgrades a release; the API tests of permits and of the queue cover its cases',
   'e2e/faults/external-log-inheritance.test.ts': 'it repeats e2e/simulated/inheritance.test.ts on PostgreSQL',
