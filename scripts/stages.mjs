@@ -73,9 +73,12 @@ const QUICK_PROCESSES = { ...PROCESSES, projects: ['faults', 'packages'], worker
 /** The browser begins early, so that most of it runs beside tests that a busy machine cannot disturb. */
 const LONG = [PACKAGES, BROWSER, UNIT, COMPONENTS, CLI, PROCESSES];
 
+/** Three workers let waits overlap. A fourth would use the ports of `QUICK_PROCESSES`. @type {Stage} */
+const QUICK_UNIT = { ...UNIT, workers: 3 };
+
 /** @type {Readonly<Record<import('./suites.mjs').Suite, readonly Stage[]>>} */
 export const STAGES = {
-  quick: [...CHECKS, SIM, BROWSER, QUICK_PROCESSES, { ...UNIT, workers: 3 }, CLI],
+  quick: [...CHECKS, SIM, BROWSER, QUICK_PROCESSES, QUICK_UNIT, CLI],
   long: [LONG_SIM, BUILD, ...ANALYSIS, ...LONG],
   all: [LONG_SIM, ...ANALYSIS, ...CHECKS, ...LONG],
 };

@@ -29,9 +29,9 @@ test('TLS is enabled by a rolling restart under load', async () => {
       };
       node.start();
       await cluster.ready();
-      const healthy = { cluster: { verdict: 'healthy', canLose: 1 }, nodes: cluster.nodes.map((each) => ({ url: each.url })) };
+      const nodes = cluster.nodes.map((each) => ({ url: each.url }));
+      const healthy = { cluster: { verdict: 'healthy', reasons: [], canLose: 1 }, nodes };
       for (const each of cluster.nodes) await expect.poll(async () => cluster.status(each), { interval: 250 }).toMatchObject(healthy);
-      // The writer takes the nodes in turn, so this reaches each of them.
       await load.burst(3);
     }
   } finally {

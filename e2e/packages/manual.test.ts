@@ -7,13 +7,15 @@ import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, test } from 'vitest';
 import { launchUp } from '../../testing/harness/confman-up.ts';
 import { freeClusterPort } from '../../testing/harness/ports.ts';
+import { TEST_SETTINGS } from '../cluster/cluster.ts';
 import { expectConsoleBlocks } from './console-blocks.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 /** Just below the time limit of a hook, so that a cluster that hangs is stopped. */
 const START_MS = 590_000;
 const cwd = mkdtempSync(join(tmpdir(), 'confman-manual-'));
-const env = { PATH: process.env['PATH'], HOME: cwd, NODE_ENV: 'production' } as const;
+const { CONFMAN_ELECTION_TIMEOUT } = TEST_SETTINGS;
+const env = { PATH: process.env['PATH'], HOME: cwd, NODE_ENV: 'production', CONFMAN_ELECTION_TIMEOUT } as const;
 const port = await freeClusterPort();
 let stop = async (): Promise<unknown> => null;
 
