@@ -203,7 +203,7 @@ test("the manual's steps restore a backup after all volumes are lost", async () 
   };
   for (const words of restoreCommands()) await follow(words);
 
-  await until('the cluster is healthy', () => confman('status', '--check').status === 0);
+  await until('the third node votes', () => confman('status').stdout.includes('is healthy; tolerates 1 node failure'));
   await stopPod('confman-1');
   expect(confman('get', 'load', 'counter')).toMatchObject({ status: 0, stdout: counter });
   expect(confman('get', 'load', 'later').status).not.toBe(0);
