@@ -33,9 +33,7 @@ test.each(CHANGES)('nothing is published when %s, even through a node that has n
   behind.pauseApply(true);
   await change(n);
   const response = n.fixture.api.post(`${n.path}/change-requests/1/publish`, { iteration: 1 }, { ...n.as('ann'), url: n.fixture.urls[1] });
-  await expect.poll(() => behind.waiters(), { timeout: 20_000 }).toBeGreaterThan(0);
-  behind.pauseApply(false);
-  expectProblem(await response, code);
+  expectProblem(await behind.resumeWhenWaiting(1, response), code);
   expect(await n.entries()).toEqual([]);
 });
 

@@ -42,9 +42,7 @@ async function whileBehind(
   late().pauseApply(true);
   expect((await change()).status).toBeLessThan(300);
   const pending = requests();
-  await expect.poll(() => late().waiters()).toBe(pending.length);
-  late().pauseApply(false);
-  return Promise.all(pending);
+  return late().resumeWhenWaiting(pending.length, Promise.all(pending));
 }
 
 function writesBy(key: string, value: string): readonly Promise<SuiteResponse>[] {
