@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { afterEach, expect, test } from 'vitest';
+import { mapConcurrently } from '../../lib/kernel/concurrently.ts';
 import { until } from '../../testing/harness/until.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
@@ -57,7 +58,8 @@ async function open({ url, spec: { ca } }: NodeProcess): Promise<Socket> {
 }
 
 async function peakMiBUnder(node: NodeProcess, { heads, connections, bodyBytes }: Load, chunkBytes: number): Promise<number> {
-  const sockets = await Promise.all(Array.from({ length: connections }, () => open(node)));
+  // A slow node would shed some of many simultaneous TLS handshakes.
+  const sockets = await mapConcurrently(Array.from({ length: connections }), 8, () => open(node));
   const bystander = await open(node);
   const chunks = `${chunkBytes.toString(16)}\r\n${' '.repeat(chunkBytes)}\r\n`.repeat(bodyBytes / chunkBytes);
   // The node finds all requests at once, however fast this process is.
