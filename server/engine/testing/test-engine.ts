@@ -73,7 +73,6 @@ export class TestEngine implements Engine {
   #dropPeers: readonly string[] = [];
   #handler: ((request: RelayRequest) => Promise<RelayResponse>) | null = null;
   #waiters = 0;
-  #waitersToResume = Infinity;
   #stopping = false;
 
   constructor(cluster: TestCluster, nodeId: string, genesis: Genesis, lab: boolean) {
@@ -90,20 +89,6 @@ export class TestEngine implements Engine {
     if (paused) this.#pausedGroups.add(group);
     else this.#pausedGroups.delete(group);
     this.catchUp();
-  }
-
-  /**
-   * Resumes applying when `count` callers wait for this replica, or else when `result` has settled. A write waits only for a moment
-   * before it is forwarded to the leader, so a test that polls `waiters` can miss it.
-   */
-  async resumeWhenWaiting<T>(count: number, result: Promise<T>): Promise<T> {
-    this.#waitersToResume = count;
-    try {
-      return await result;
-    } finally {
-      this.#waitersToResume = Infinity;
-      this.pauseApply(false);
-    }
   }
 
   /** Applies the committed entries unless applying is paused, and opens the groups that the registry lists. */
@@ -225,7 +210,6 @@ export class TestEngine implements Engine {
 
   async waitApplied(group: string, index: number, options: WaitOptions): Promise<WaitOutcome> {
     this.#waiters += 1;
-    if (this.#waiters >= this.#waitersToResume) this.pauseApply(false);
     try {
       const isApplied = (): boolean => (this.#replicas.get(group)?.state.applied().index ?? -1) >= index;
       await this.#changed.until(() => this.#stopping || !this.#replicas.has(group) || isApplied(), options);

@@ -1,5 +1,6 @@
 /** Whatever happens between approval and publication, a request is published once and whole, or not at all. */
 import { expect, test } from 'vitest';
+import { resumeWhenWaiting } from '../../engine/testing/resume-when-waiting.ts';
 import { type TestNamespace, put, reviewFixture } from './testing/review-fixture.ts';
 import { expectProblem } from '../../http/testing/suite-api.ts';
 import { startTestApis } from '../testing/test-api.ts';
@@ -33,7 +34,7 @@ test.each(CHANGES)('nothing is published when %s, even through a node that has n
   behind.pauseApply(true);
   await change(n);
   const response = n.fixture.api.post(`${n.path}/change-requests/1/publish`, { iteration: 1 }, { ...n.as('ann'), url: n.fixture.urls[1] });
-  expectProblem(await behind.resumeWhenWaiting(1, response), code);
+  expectProblem(await resumeWhenWaiting(behind, 1, response), code);
   expect(await n.entries()).toEqual([]);
 });
 

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
+import { resumeWhenWaiting } from '../../engine/testing/resume-when-waiting.ts';
 import { TestIssuer } from '../../auth/testing/test-issuer.ts';
 import { entry, shardsFixture } from '../shards/testing/shards-fixture.ts';
 import { type SuiteResponse, expectProblem } from '../../http/testing/suite-api.ts';
@@ -42,7 +43,7 @@ async function whileBehind(
   late().pauseApply(true);
   expect((await change()).status).toBeLessThan(300);
   const pending = requests();
-  return late().resumeWhenWaiting(pending.length, Promise.all(pending));
+  return resumeWhenWaiting(late(), pending.length, Promise.all(pending));
 }
 
 function writesBy(key: string, value: string): readonly Promise<SuiteResponse>[] {
