@@ -42,8 +42,12 @@ class Trio {
   /** Lets one comparison begin and end. @returns the nodes that report a warning */
   async round(): Promise<readonly unknown[]> {
     await vi.advanceTimersByTimeAsync(EVERY_MS / 4);
-    this.#nodes.get(this.leader)?.compareSoon('g', 0);
+    this.leading.compareSoon('g', 0);
     return [...this.#nodes.values()].flatMap((node) => node.warnings()).map(({ node }) => node);
+  }
+
+  get leading(): Comparisons {
+    return this.#nodes.get(this.leader)!;
   }
 
   #proposeMarker(): number {
@@ -99,4 +103,17 @@ test('a leader is not blamed for peers that are down', async () => {
   const trio = new Trio();
   trio.faults.set('n2', 'is down').set('n3', 'is down');
   expect([await trio.round(), await trio.round(), await trio.round()]).toEqual([[], [], []]);
+});
+
+test('a node that returns during a comparison gets one more, and then the interval applies again', async () => {
+  const trio = new Trio();
+  trio.faults.set('n3', 'hashes slowly');
+  await vi.advanceTimersByTimeAsync(60_000);
+  expect(trio.leading.completed).toBe(0);
+  trio.faults.clear();
+  await trio.leading.handle({ phase: 'ask', group: 'g' });
+  await vi.advanceTimersByTimeAsync(EVERY_MS / 2);
+  expect(trio.leading.completed).toBe(2);
+  await vi.advanceTimersByTimeAsync(EVERY_MS);
+  expect(trio.leading.completed).toBe(3);
 });

@@ -149,6 +149,8 @@ export class Comparisons {
   async #lead(group: string): Promise<void> {
     const { runtime, everyMs, logger } = this.#options;
     this.#runningGroups.add(group);
+    // A node that asks during this comparison may be too late for it, so its request has to outlast it.
+    this.#nextCompareMs.set(group, Infinity);
     let tookMs = 0;
     try {
       tookMs = await this.#compare(group);
@@ -156,7 +158,7 @@ export class Comparisons {
       logger('warn', 'states-not-compared', { group, error: String(error) });
     }
     this.#runningGroups.delete(group);
-    if (this.#nextCompareMs.get(group) !== null)
+    if (this.#nextCompareMs.get(group) === Infinity)
       this.#nextCompareMs.set(group, runtime.monotonicMs() + Math.max(everyMs, PAUSE_FACTOR * tookMs));
   }
 
