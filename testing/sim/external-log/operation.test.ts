@@ -120,7 +120,7 @@ test('a writer at a replaced primary stops, and its peer takes over', async () =
   world.stores.failOver(1);
   await world.pass(2_000);
   expect([await world.serves(one), await world.serves(two)]).toEqual([NOTHING, EVERYTHING]);
-  expect((await world.status(two)).reasons).toEqual(['store-went-back', 'replica-not-compared']);
+  expect((await world.status(two)).reasons).toEqual(['store-went-back']);
   world.stores.heal();
   await world.pass(6_000);
   expect([await world.serves(one), (await world.status(two)).reasons]).toEqual([EVERYTHING, []]);
