@@ -28,6 +28,8 @@ function after(ms: number, run: () => void): () => void {
 class Trio {
   leader = 'n1';
   voters = ['n1', 'n2', 'n3'];
+  /** Followers that have caught up with the leader, and so ask it for a comparison. */
+  readonly caughtUp = new Set<string>();
   readonly faults = new Map<string, Fault>();
   readonly #nodes = new Map(this.voters.map((name) => [name, this.#node(name)]));
   readonly #atMarker = new Map<string, (() => void) | null>();
@@ -60,7 +62,13 @@ class Trio {
   #node(self: string): Comparisons {
     const host = {
       groups: () => ['g'],
-      view: () => ({ condition: 'ok', role: self === this.leader ? 'leader' : 'follower', leader: null }),
+      view: () => ({
+        condition: 'ok',
+        role: self === this.leader ? 'leader' : 'follower',
+        leader: this.leader,
+        appliedIndex: Number(this.caughtUp.has(self)),
+        commitIndex: 1,
+      }),
       holders: () => ({ voters: this.voters, others: [] }),
       applying: () => ({ atMarker: (reached: () => void) => this.#atMarker.set(self, reached), resume: () => undefined }),
       proposeMarker: () => this.#proposeMarker(),
@@ -116,4 +124,16 @@ test('a node that returns during a comparison gets one more, and then the interv
   expect(trio.leading.completed).toBe(2);
   await vi.advanceTimersByTimeAsync(EVERY_MS);
   expect(trio.leading.completed).toBe(3);
+});
+
+test('a returning node repeats its request for a comparison until the leader has got it', async () => {
+  const trio = new Trio();
+  await vi.advanceTimersByTimeAsync(60_000);
+  trio.faults.set('n1', 'is down');
+  trio.caughtUp.add('n3');
+  await vi.advanceTimersByTimeAsync(60_000);
+  expect(trio.leading.completed).toBe(1);
+  trio.faults.clear();
+  await vi.advanceTimersByTimeAsync(EVERY_MS / 2);
+  expect(trio.leading.completed).toBe(2);
 });

@@ -119,7 +119,7 @@ export class Comparisons {
       if (view.condition !== 'ok') continue;
       if (view.role !== 'leader') {
         this.#nextCompareMs.set(group, null);
-        if (view.leader !== null && view.appliedIndex >= view.commitIndex) this.#requestOnce(group, view.leader);
+        if (view.leader !== null && view.appliedIndex >= view.commitIndex) void this.#requestOnce(group, view.leader);
         continue;
       }
       this.#requestedGroups.add(group);
@@ -129,11 +129,11 @@ export class Comparisons {
     }
   }
 
-  /** Asks the leader to compare the group soon. Done once per process. */
-  #requestOnce(group: string, leader: string): void {
+  /** Asks the leader to compare the group soon, until one request of this process has arrived. */
+  async #requestOnce(group: string, leader: string): Promise<void> {
     if (this.#requestedGroups.has(group)) return;
     this.#requestedGroups.add(group);
-    void this.#request(leader, { phase: 'ask', group });
+    if ((await this.#request(leader, { phase: 'ask', group })) === null) this.#requestedGroups.delete(group);
   }
 
   /** Brings the next comparison of a group forward, if this node leads it. @returns false if comparisons are turned off */
