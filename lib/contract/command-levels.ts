@@ -21,6 +21,8 @@
 
 /** Lowest level that this program still supports. */
 export const COMMAND_LEVEL_MIN = 1;
+/** Lowest level at which a node serves: that of the previous release. */
+export const COMMAND_LEVEL_FLOOR = 12;
 /** Highest level that this program can apply. */
 export const COMMAND_LEVEL_MAX = 12;
 /** Level at which a new cluster begins. */

@@ -19,6 +19,8 @@ export interface TestClusterOptions {
   readonly lineages?: readonly Lineage[] | undefined;
   /** Term of the first entries. */
   readonly term?: number | undefined;
+  /** Command level at which the cluster begins; by default the highest. */
+  readonly level?: number | undefined;
   readonly adminSecret?: string | undefined;
   readonly lab?: boolean | undefined;
   /** Whether the first key is left out, as in a cluster that has its first state but no entry of a leader yet. */
@@ -69,6 +71,7 @@ export class TestCluster {
       },
       confState: { voters: names.map((name) => `${name}@1`), learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false },
       members: names.map((name) => ({ id: `${name}@1`, name, incarnation: '1', peer: `${name}:1`, url: `http://${name}.invalid` })),
+      level: options.level ?? COMMAND_LEVEL_MAX,
     };
     this.#genesis = genesis;
     this.timers = options.timers ?? SYSTEM_TIMERS;
