@@ -94,13 +94,7 @@ function queryGroups(
     archivedOf: archiveQueryOf,
     settled: false,
     among: filter.namespace === null ? undefined : groupsOfNamespace(services.map, filter.namespace, filter.subtree),
-    pageOf: ({ group, data: { rows, next } }) => ({
-      group,
-      // Nodes up to 0.6.0 ignore the filter.
-      rows: rows.filter(({ change }) => filter.change === undefined || change === filter.change),
-      start: cursor?.positions.get(group)?.at ?? null,
-      next,
-    }),
+    pageOf: ({ group, data: { rows, next } }) => ({ group, rows, start: cursor?.positions.get(group)?.at ?? null, next }),
     order: { ...ORDER, rowsMax },
   });
 }

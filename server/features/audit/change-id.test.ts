@@ -58,7 +58,7 @@ test('each other call of the client is a change of its own, and plain HTTP has n
   expect((await writer.audit({ key: 'k' }).all()).map(({ change }) => change)).toEqual([undefined]);
 });
 
-test('calls with the same request id and message are one change, as in 0.6.0', async () => {
+test('calls with the same request id and message are one change', async () => {
   const options = { requestId: 'deploy-7' };
   for (const key of ['a', 'b']) await client().config.put('shop', key, { ...BODY, message: 'Deploy' }, options);
   const [newest] = await client().timeline('shop').all();

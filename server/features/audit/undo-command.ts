@@ -22,7 +22,7 @@ export async function undoCommand(
   const changes = (page?.data.items ?? []).map(({ parts }) => parts.filter((part) => !part.inherited && part.kind === 'entries'));
   const blamed = changes.filter((parts) => {
     const held = parts.flatMap((part) => part.keys).filter(({ key }) => open.has(key));
-    // Clients up to 0.5.0 do not name the revision that they ran, so only the latest write counts.
+    // If an instance has not named the revision that it ran, only the latest write counts.
     for (const { key, oldRevision } of held) if (open.get(key) === null || open.get(key) === (oldRevision ?? 0)) open.delete(key);
     return held.length > 0;
   });

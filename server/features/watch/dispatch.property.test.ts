@@ -70,7 +70,6 @@ class World {
     this.#random = new Random(seed);
     const sources = { ...SYSTEM_SOURCES, monotonicMs: () => performance.now() + this.#laterMs };
     this.apis = startTestApis({ nodes: ['n1', 'n2', 'n3'], sources });
-    this.apis.cluster.raiseLevel();
     this.#mover = new ManualMover(this.apis.cluster);
     this.#outages = outagesAt(this.apis.cluster.engine('n3'));
   }

@@ -25,7 +25,6 @@ async function prepared() {
   const sources = { ...SYSTEM_SOURCES, monotonicMs: () => clock.ms, wallMs: () => Date.now() + clock.ms };
   const { app, apis } = start({ nodes: ['n1', 'n2'], settings: { streamsMax: 1_000 }, sources });
   const [node, engine] = [apis.apps[1]!, apis.cluster.engine('n2')];
-  apis.cluster.raiseLevel();
   await node.ready();
   const plainRead = engine.read.bind(engine);
   const read = vi.spyOn(engine, 'read');

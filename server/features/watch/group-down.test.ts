@@ -23,7 +23,6 @@ async function prepared({ hasReplica = false, runsJobs = false } = {}) {
   const sources = { ...SYSTEM_SOURCES, monotonicMs: () => performance.now() + clock.laterMs };
   const { app, apis } = start({ nodes: ['n1', 'n2'], sources, runsJobs });
   const [node, engine, mover] = [apis.apps[1]!, apis.cluster.engine('n2'), new ManualMover(apis.cluster)];
-  apis.cluster.raiseLevel();
   if (!hasReplica) engine.missingGroups.add('eu');
   await sendRequest(app, 'POST', '/api/v1/cluster/groups', { id: 'eu' });
   const move = async (prefix: string, group: string): Promise<void> => {

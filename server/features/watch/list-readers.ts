@@ -16,8 +16,6 @@ import { toEntry } from '../../services/rows.ts';
 import { type KnownSubscriber, type Subscribers, mergeSubscribers } from '../../services/streams/subscribers.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 import type { Query, QueryResult } from '../../state/types.ts';
-import { CHANGES_LEVEL } from '../../../lib/contract/command-levels.ts';
-import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { nameFilter } from '../../../lib/contract/name-order.ts';
 
 /** Longest time that another node may take to respond. Nodes that take longer are named in the result. */
@@ -42,10 +40,27 @@ export interface ReadersInput {
   readonly restarts?: ((namespace: string) => Promise<Pick<Restarts, 'instances'>>) | undefined;
 }
 
+/** A reader as one node sends it to another. */
+interface RelayedRow extends ReaderRow {
+  readonly reports: NonNullable<ReaderRow['reports']>;
+  readonly unaffected: boolean;
+}
+
+/** What another node contributes to a list. */
+interface RelayedList extends Pick<ReaderList, 'revision' | 'changed'> {
+  readonly readers: readonly RelayedRow[];
+  readonly totals?: readonly {
+    readonly names: readonly string[];
+    /** Only for a set of one namespace. */
+    readonly readers?: readonly RelayedRow[];
+    readonly inherited: readonly { readonly source: string; readonly readers: readonly RelayedRow[] }[];
+  }[];
+}
+
 export async function listReaders(services: Services, readers: Subscribers, call: Call, input: ReadersInput): Promise<ReaderList> {
   const { namespace, key } = input;
   checkInput(call, input);
-  // A caller's request that is relayed always has a maximum wait, and `fetchFromNode` sends none. That holds for every release.
+  // A caller's request that is relayed always has a maximum wait, and `fetchFromNode` sends none.
   const isPeerRequest = call.relayed && call.consistency.maxWaitMs === null;
   const otherNodes = isPeerRequest ? [] : services.engine.members().filter(({ node }) => node !== services.engine.nodeId);
   const [restarts, entry, ...responses] = await Promise.all([
@@ -100,14 +115,14 @@ async function countSets(
   readers: Subscribers,
   call: Call,
   sets: readonly (readonly string[])[],
-  responses: readonly { readonly list: ReaderList | null }[] | null,
+  responses: readonly { readonly list: RelayedList | null }[] | null,
 ): Promise<ReaderList['totals']> {
   return Promise.all(
     sets.map(async (namespaces, at) => {
       const only = namespaces.length === 1 ? namespaces[0] : undefined;
       const local = namespaces.flatMap((namespace) => readers.followersOf(namespace));
       const parts = responses?.flatMap(({ list }) => list?.totals?.[at] ?? []) ?? [];
-      const names = new Set([...local.map(({ name }) => name), ...parts.flatMap((part) => part.names ?? [])]);
+      const names = new Set([...local.map(({ name }) => name), ...parts.flatMap((part) => part.names)]);
       const sources = only === undefined ? [] : services.rules.sources(only);
       const localOf = (source: string): readonly KnownSubscriber[] =>
         names.size === 0 ? [] : readers.followersOf(source).filter(({ name }) => names.has(name));
@@ -115,9 +130,9 @@ async function countSets(
         const inherited = sources.map((source) => ({ source, readers: localOf(source).map(toCountedRow) }));
         return { count: names.size, names: [...names], readers: only === undefined ? undefined : local.map(toCountedRow), inherited };
       }
-      if (only === undefined || parts.some((part) => part.readers === undefined)) return { count: names.size };
+      if (only === undefined) return { count: names.size };
       const own = mergeSubscribers([...local, ...parts.flatMap((part) => part.readers ?? []).map(toSubscriber)]);
-      const remote = parts.flatMap((part) => part.inherited ?? []);
+      const remote = parts.flatMap((part) => part.inherited);
       const layers = sources.map((source): Layer => {
         const rows = remote.flatMap((one) => (one.source === source ? one.readers : []));
         return [source, mergeSubscribers([...localOf(source), ...rows.map(toSubscriber)])];
@@ -168,7 +183,7 @@ function changedPaths(
   readers: Subscribers,
   call: Call,
   since: string,
-  responses: readonly { readonly list: ReaderList | null }[],
+  responses: readonly { readonly list: RelayedList | null }[],
 ): string[] | undefined {
   const earlier = since.split(',');
   const remote = responses.map(({ list }, at) => (list === null && earlier[at + 1] === '' ? [] : list?.changed));
@@ -196,22 +211,17 @@ async function fetchFromNode(
   call: Call,
   node: string,
   { namespace, key, since, totalsOf }: ReadersInput,
-): Promise<ReaderList | null> {
+): Promise<RelayedList | null> {
   const query = new URLSearchParams({ ...(namespace === null ? {} : { namespace }), ...(key === null ? {} : { key }) });
-  // Nodes up to 0.6.0 refuse the parameter.
-  if (since !== undefined && services.engine.view(CLUSTER_GROUP).level >= CHANGES_LEVEL) query.set('since', since);
-  // Nodes up to 0.7.0 refuse this one, and are then named as missing.
+  if (since !== undefined) query.set('since', since);
   if (totalsOf !== undefined) query.set('totalsOf', totalsOf.map((set) => set.join(' ')).join());
   const url = `/api/v1/readers?${query.toString()}`;
   const headers = { accept: 'application/json', 'x-request-id': call.requestId };
   const request = { method: 'GET', url, headers, body: null, principal: encodePrincipal(call.principal) };
-  // Nodes of an earlier version do not have this route.
   return relayJson(services.engine, node, request, { timeoutMs: RELAY_TIMEOUT_MS, signal: call.disconnectSignal() });
 }
 
-/** Nodes before 0.1.0 send only the name and the two versions. */
-function toSubscriber(row: Pick<ReaderRow, 'name' | 'told' | 'has'> & Partial<ReaderRow>): KnownSubscriber {
-  const { name, told, has, reports = [], reportedAt = null, connected = true, unaffected = false } = row;
+function toSubscriber({ name, told, has, reports, reportedAt, connected, unaffected, lockedOut, rejected }: RelayedRow): KnownSubscriber {
   return {
     name,
     told: told === null ? [] : parseToken(told),
@@ -220,8 +230,8 @@ function toSubscriber(row: Pick<ReaderRow, 'name' | 'told' | 'has'> & Partial<Re
     reportedAtMs: reportedAt === null ? null : Date.parse(reportedAt),
     connected,
     unaffected,
-    lockedOut: row.lockedOut,
-    rejected: row.rejected,
+    lockedOut,
+    rejected,
   };
 }
 
@@ -241,7 +251,7 @@ function toRow({ name, told, has, reportedAtMs, connected, lockedOut, rejected }
   };
 }
 
-function toRelayedRow(reader: KnownSubscriber): ReaderRow {
+function toRelayedRow(reader: KnownSubscriber): RelayedRow {
   const reports = reader.reports.map(({ state, atMs }) => ({ version: formatToken(state), at: new Date(atMs).toISOString() }));
   return { ...toRow(reader), reports, unaffected: reader.unaffected };
 }

@@ -124,7 +124,6 @@ test('lists who runs which revision since when, flags who stopped confirming, an
 });
 
 test('lists a reader that a restriction has locked out, until it is connected again', async () => {
-  apis.cluster.raiseLevel();
   await client(0).config.put('shop', 'token', { value: '1' });
   const key = (await client(0).keys.create({ name: 'app', role: 'viewer' })).data.secret ?? '';
   const app = createClient({ endpoints: [urls[1] ?? ''], key, headers: { 'x-confman-client': 'web-1' }, onNotice: () => undefined });
@@ -146,7 +145,6 @@ test('a lagging node does not count readers for a revision older than the reques
 });
 
 test('names the paths whose readers have changed on any node, as far as the caller may read them', async () => {
-  apis.cluster.raiseLevel();
   const { data: key } = await client(0).keys.create({ name: 'limited', role: 'viewer', scope: ['shop/prod'] });
   const list = async (since: string, secret = apis.adminKey): Promise<ReaderList> => {
     const response = await fetch(`${urls[0]}/api/v1/readers?since=${since}`, { headers: { authorization: `Bearer ${secret}` } });
@@ -229,7 +227,6 @@ test('one request counts the readers of sets of namespaces on all nodes, each on
 });
 
 test('a reader that stalls on an inherited change is stuck in the total of its own namespace, on any node', async () => {
-  apis.cluster.raiseLevel();
   const admin = client(0);
   await admin.config.put('base', 'k', { value: '1' });
   await admin.policies.put('base', { sharedWith: ['shop'] }, { confirm: true });

@@ -1,5 +1,5 @@
 /**
- * Joins writes without a change id, as 0.6.0 did: by author, text and time. They come from its history, its clients, or plain HTTP.
+ * Joins writes without a change id by author, text and time. They were stored up to 0.6.0, or come from plain HTTP.
  * No write with an id gets here.
  */
 import { BATCH_OPERATIONS_MAX_V06 } from '../../../../lib/contract/batch-limits.ts';
@@ -58,7 +58,7 @@ function belongsTo(older: WriteV06, { writes, written }: Joined): boolean {
   if (older.message !== newer.message || pauseMs > REQUEST_MS) return false;
   const isDirect = request === null && newer.part.request === null;
   if (isDirect && older.event.requestId === newer.event.requestId) return true;
-  // Clients up to 0.5.0 send each batch of an import with its own request id.
+  // In events that were stored up to 0.5.0, each batch of an import has its own request id.
   const isContinued = keys.length === BATCH_OPERATIONS_MAX_V06 && newer.part.keys.length > 1 && newer.part.namespace === namespace;
   if (isDirect && isContinued) return pauseMs <= SIMILAR_MS;
   if (older.message === '' || pauseMs > SIMILAR_MS || writes.some(({ part }) => part.namespace === namespace)) return false;

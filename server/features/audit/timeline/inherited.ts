@@ -1,9 +1,8 @@
 /** Decides which writes to a source reached the namespaces of a timeline. */
-import { HELD_KEYS_LEVEL } from '../../../../lib/contract/command-levels.ts';
 import { isRestricted } from '../../../../lib/contract/restricted.ts';
 import { isUnfinished } from '../../../../lib/contract/timeline.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
-import { NOW, type Subject, knowsQueriesOf, mayRead } from './subject.ts';
+import { NOW, type Subject, mayRead } from './subject.ts';
 import type { Write } from './writes.ts';
 
 /** A key of a source that a consumer may have inherited. */
@@ -18,7 +17,7 @@ interface Candidate {
 /** Leaves out the keys that a layer overrode, or that were written there with the value that they had. */
 async function passingLayer({ services, call }: Subject, namespace: string, candidates: readonly Candidate[]): Promise<Candidate[]> {
   const asked = candidates.filter(({ layers }) => layers.includes(namespace));
-  if (asked.length === 0 || !mayRead(call, namespace) || !knowsQueriesOf(services, namespace, HELD_KEYS_LEVEL)) return [...candidates];
+  if (asked.length === 0 || !mayRead(call, namespace)) return [...candidates];
   const keys = asked.map(({ key, hlc }) => ({ key, hlc }));
   const { data: states } = await services.reads.scan(namespace, { type: 'keysAt', namespace, keys }, call);
   const stopped = new Set(

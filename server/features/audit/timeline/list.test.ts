@@ -15,8 +15,8 @@ const puts = (prefix: string, length: number, value = 'v') =>
   Array.from({ length }, (_, at) => ({ op: 'put' as const, key: `${prefix}${at}`, value }));
 const START = ['shop/prod links', 'shop/prod own'];
 
-/** A client that sends no change key, like those up to 0.6.0. */
-function clientV06(key?: string): typeof admin {
+/** Sends no change key, so its events have no change id, like those of plain HTTP and those stored up to 0.6.0. */
+function clientWithoutChangeKey(key?: string): typeof admin {
   return client(key, 0, {
     fetch: async (url, init) => {
       const headers = new Headers(init?.headers);
@@ -38,7 +38,7 @@ test.each([1, 2, 3])('it lists exactly the own writes, the links, and the writes
     state = (state * 48_271) % 2_147_483_647;
     return choices[(state >> 8) % choices.length]!;
   };
-  if (seed === 1) admin = clientV06();
+  if (seed === 1) admin = clientWithoutChangeKey();
   await admin.config.put('base', 'other', { value: '1' });
   await admin.policies.put('base', { sharedWith: ['shop'] });
   const values = new Map<string, string>();
@@ -68,7 +68,7 @@ test.each([1, 2, 3])('it lists exactly the own writes, the links, and the writes
 });
 
 test('without ids, a save, a move and an import are one change each on any page, and separate writes are not', async () => {
-  admin = clientV06();
+  admin = clientWithoutChangeKey();
   const { config } = admin;
   for (const namespace of ['shop/dev', 'shop/prod']) await config.put(namespace, 'k', { value: '1' }, { requestId: 'save' });
   await config.put('shared', 'own', { value: '1', message: 'Move' });
@@ -80,14 +80,14 @@ test('without ids, a save, a move and an import are one change each on any page,
   expect((await admin.timeline('shop', { subtree: false }).all()).map(textOf)).toEqual(['shop port']);
 });
 
-test('the batches of an import by 0.5.0 are one change', async () => {
-  admin = clientV06();
+test('the batches of an import that 0.5.0 has stored are one change', async () => {
+  admin = clientWithoutChangeKey();
   for (const operations of [puts('a', 128), puts('b', 10), puts('c', 10)]) await admin.config.batch('shop/prod', { operations });
   expect(await list('shop/prod')).toEqual(['shop/prod 10', 'shop/prod 10 + shop/prod 128', ...START]);
 });
 
 test('the requests of one import are one change', async () => {
-  admin = clientV06();
+  admin = clientWithoutChangeKey();
   for (const part of [1, 2]) {
     const { data } = await admin.changeRequests.create('shop/prod', {
       title: `Import (part ${part} of 2)`,
@@ -100,7 +100,7 @@ test('the requests of one import are one change', async () => {
 });
 
 test('parts stay one change across other writes and titles, and the requests of two authors never are', async () => {
-  admin = clientV06();
+  admin = clientWithoutChangeKey();
   const publish = async (by: typeof admin, namespace: string, title: string, key: string) => {
     const { data } = await by.changeRequests.create(namespace, { title, operations: puts(key, 1) });
     await admin.changeRequests.publish(data, { iteration: 1 });
@@ -110,13 +110,13 @@ test('parts stay one change across other writes and titles, and the requests of 
   await admin.config.put('shop/prod', 'between', { value: '1' });
   await publish(admin, 'shop/prod', 'Change 38 entries (part 2 of 2)', 'b');
   await publish(admin, 'shop', 'Set k0', 'k');
-  await publish(clientV06(await createKey({ role: 'editor' })), 'shop/prod', 'Set k0', 'k');
+  await publish(clientWithoutChangeKey(await createKey({ role: 'editor' })), 'shop/prod', 'Set k0', 'k');
   const expected = ['shop/prod k0', 'shop k0', 'shop/prod b0 + shop/prod a0', 'shop/prod between', ...START, 'shop port'];
   for (const limit of [1, 3, 50]) expect(await list('shop', limit)).toEqual(expected);
 });
 
 test('numbers in the titles of unrelated requests do not join them', async () => {
-  admin = clientV06();
+  admin = clientWithoutChangeKey();
   for (const [title, key] of [
     ['New database (part 1 of 2)', 'a'],
     ['Raise limits (part 2 of 3)', 'b'],

@@ -17,7 +17,7 @@ import { NOW, type Subject, authorise, describeHiddenSources, msOf, subjectOf } 
 import { readUnfinished } from './unfinished.ts';
 import type { Change } from './writes.ts';
 
-/** The position of a cursor. It sorts right after the stamp `end`, which is how nodes of 0.6.0 read it. */
+/** The position of a cursor. It sorts right after the stamp `end`. */
 function positionOf(end: string, pins: readonly string[]): string {
   return [`${end}!`, ...pins].join(' ');
 }

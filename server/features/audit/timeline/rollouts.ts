@@ -1,12 +1,11 @@
 /** Rollouts in a timeline. An unpublished one stands as the command that started it, with its present state. */
-import { CHANGES_LEVEL } from '../../../../lib/contract/command-levels.ts';
 import type { TimelinePart } from '../../../../lib/contract/schemas/timeline.ts';
 import { formatVersion } from '../../../../lib/contract/token.ts';
 import { mapConcurrently } from '../../../../lib/kernel/concurrently.ts';
 import { hasRightIn } from '../../../auth/principal.ts';
 import type { RequestChangeRow } from '../../../state/types.ts';
 import { gapsOf } from '../../change-requests/waits.ts';
-import { type Subject, knowsQueriesOf, msOf } from './subject.ts';
+import { type Subject, msOf } from './subject.ts';
 import { type Write, readRequest } from './writes.ts';
 
 export const CONCURRENCY = 8;
@@ -31,9 +30,7 @@ async function describeRollout(subject: Subject, write: Write): Promise<Write | 
   const latest = request.rollout.startedMs === startedMs ? request.rollout : null;
   const state = latest?.state ?? 'rolled-back';
   if (state === 'published') return null;
-  const attempt = knowsQueriesOf(services, namespace, CHANGES_LEVEL)
-    ? (await services.reads.scan(namespace, { type: 'rolloutAttempt', namespace, number, startedMs }, call)).data
-    : null;
+  const { data: attempt } = await services.reads.scan(namespace, { type: 'rolloutAttempt', namespace, number, startedMs }, call);
   const keys = proposedKeys(attempt?.changes ?? []);
   const reason = latest?.cause?.text ?? attempt?.rollbackReason ?? '';
   const publication = request.published && { publishedVersion: formatVersion(request.published.at.group, request.published.at) };

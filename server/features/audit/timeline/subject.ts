@@ -7,7 +7,6 @@ import { hasRightIn } from '../../../auth/principal.ts';
 import type { Call } from '../../../services/call.ts';
 import type { Services } from '../../../services/context.ts';
 import { requireNamespace } from '../../../services/guards.ts';
-import { CLUSTER_GROUP } from '../../../services/routing/placement.ts';
 import { timeOf } from '../../../services/rows.ts';
 import type { QueryResult } from '../../../state/types.ts';
 
@@ -47,11 +46,6 @@ export function msOf(hlc: string): number {
 
 export function mayRead({ principal }: Call, namespace: string): boolean {
   return hasRightIn(principal.grants, 'read', namespace);
-}
-
-/** Whether the node that serves a namespace knows the queries that came with a command level. */
-export function knowsQueriesOf({ engine, map, remote }: Services, namespace: string, level: number): boolean {
-  return remote.isHere(map.groupOf(namespace)) || engine.view(CLUSTER_GROUP).level >= level;
 }
 
 /** A reader of some environments gets their share of the service's timeline. */

@@ -1,12 +1,10 @@
 /** Finds the running and waiting rollouts of a timeline, however much has happened since they began. */
-import { REVIEW_LEVEL } from '../../../../lib/contract/command-levels.ts';
 import { isActive } from '../../../../lib/contract/rollouts.ts';
 import type { TimelinePart } from '../../../../lib/contract/schemas/timeline.ts';
 import { mapConcurrently } from '../../../../lib/kernel/concurrently.ts';
 import { fanOut } from '../../../services/lists/fan-out.ts';
 import { GroupsOfNamespaces } from '../../../services/lists/needed-groups.ts';
 import { withRestricted } from '../../../services/reveal-permission.ts';
-import { CLUSTER_GROUP } from '../../../services/routing/placement.ts';
 import type { RequestRow } from '../../../state/types.ts';
 import { automaticRequests, scanRequests, sortKeyOf } from '../../change-requests/read.ts';
 import { waitText } from '../../change-requests/waits.ts';
@@ -76,7 +74,6 @@ async function waitingRequests(
 /** Newest first. If there are too many, waiting ones are left out first. */
 export async function readUnfinished(subject: Subject): Promise<readonly Write[]> {
   const { services, call, ranges, include, isOwn } = subject;
-  if (services.engine.view(CLUSTER_GROUP).level < REVIEW_LEVEL) return [];
   const names = ranges.filter(({ end }) => end === NOW).map(({ namespace }) => namespace);
   const prefixes = ranges.filter(({ subtree }) => subtree).map(({ namespace }) => `${namespace}/`);
   const among = new GroupsOfNamespaces(services.map, names, prefixes);
