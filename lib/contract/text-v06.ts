@@ -55,13 +55,9 @@ export function keepResolvedOf(description: string): string | undefined {
   return KEEP_RESOLVED.exec(description)?.[1];
 }
 
-/** Adds the earliest `keepResolvedAt` of the operations to a description, or else that of the description which it replaces. */
-export function withKeepResolved(
-  description: string,
-  operations: readonly { readonly key: string; readonly keepResolvedAt?: string | undefined }[],
-  oldDescription = '',
-): string {
-  const [time = keepResolvedOf(oldDescription)] = operations.flatMap(({ keepResolvedAt }) => keepResolvedAt ?? []).toSorted();
+/** Adds to a description the `keepResolvedAt` of the one that it replaces. */
+export function withKeepResolved(description: string, oldDescription: string): string {
+  const time = keepResolvedOf(oldDescription);
   if (time === undefined || keepResolvedOf(description) === time) return description;
   return `${description.replaceAll(new RegExp(KEEP_RESOLVED, 'gm'), '').trimEnd()}\n\nKeep-Resolved-At: ${time}`.trimStart();
 }

@@ -2,31 +2,23 @@
  * Compares the values of a request that is being published with those of stops, of entries, and of the other requests for its keys. The
  * state machine cannot read encrypted values, so the command carries the results.
  */
-import { STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { RequestPublication } from '../../../lib/contract/schemas/change-requests.ts';
-import { requireLevelAt } from '../../services/rules/documents.ts';
 import { binds, stopReason } from '../../../lib/contract/stops.ts';
-import type { Call, WriteCall } from '../../services/call.ts';
+import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { canReveal, withRestricted } from '../../services/reveal-permission.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import type { Compatible, PublishBody, RequestChangeRow, StepBody, StopRow, Terms } from '../../state/types.ts';
-import { compareWithStops, hasStops, mayCompare, nameOf } from '../stops/compare.ts';
+import { compareWithStops, mayCompare, nameOf } from '../stops/compare.ts';
 import { toStop } from '../stops/service.ts';
 import { requestsUnderWay } from '../stops/under-way.ts';
 import { conflictsOf, settledOf } from './conflicts.ts';
 import type { FoundRequest } from './read.ts';
 
-/** Has a command heed stops, if its caller has asked for that. @throws ServiceError `level-too-low` */
-export async function heeding<B extends StepBody | PublishBody>(
-  services: Services,
-  call: WriteCall,
-  body: B,
-  { unlessStopped }: Pick<RequestPublication, 'unlessStopped'>,
-): Promise<B> {
+/** Has a command heed stops, if its caller has asked for that. */
+export function heeding<B extends StepBody | PublishBody>(body: B, { unlessStopped }: Pick<RequestPublication, 'unlessStopped'>): B {
   if (unlessStopped === undefined) return body;
-  await requireLevelAt(services, call, body.namespace, STOPS_LEVEL);
   const terms: Terms = { heedsStops: true };
   return body.type === 'publish-change' ? { ...body, terms } : { ...body, step: { ...body.step, terms } };
 }
@@ -82,7 +74,6 @@ export async function withComparisons(
 ): Promise<StepBody | PublishBody> {
   const { namespace, changes } = request;
   const terms = termsOf(caller, body, request);
-  if (!hasStops(services, namespace) && terms.heedsStops !== true) return body;
   const call = withRestricted(linearizable(caller), 'unchecked');
   const isEmergency = body.type === 'publish-change' && body.emergency !== null;
   const needsStops = terms.heedsStops === true || body.type === 'publish-change';

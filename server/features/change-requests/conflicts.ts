@@ -1,15 +1,13 @@
 /** Tells which changes of a request later writes have made impossible, and which of them unnecessary. */
-import { STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { isRestricted } from '../../../lib/contract/restricted.ts';
 import type { Services } from '../../services/context.ts';
-import { hasLevel } from '../../services/routing/has-level.ts';
 import type { RequestRow } from '../../state/types.ts';
 
 type Row = Pick<RequestRow, 'namespace' | 'outOfDate' | 'equal' | 'rollout' | 'changeCount'>;
 
 /** The entries that are as proposed already. A restricted value is not compared, because that would confirm a guess. */
 export function settledOf(services: Services, { namespace, equal = [], rollout }: Row): NonNullable<RequestRow['equal']> {
-  if (equal.length === 0 || !hasLevel(services, namespace, STOPS_LEVEL)) return [];
+  if (equal.length === 0) return [];
   // A key may have been restricted since the start of the rollout.
   const known = new Set(rollout?.settled?.map(({ key, revision }) => `${revision} ${key}`));
   return equal.filter(

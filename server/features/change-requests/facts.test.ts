@@ -1,10 +1,9 @@
-/** Titles and descriptions decide nothing, and those of requests up to 0.6.0 keep what they state. */
+/** Titles and descriptions decide nothing, and those of requests that are stored without fields keep what they state. */
 import { expect, test } from 'vitest';
 import { BATCH_OPERATIONS_MAX } from '../../../lib/contract/batch-limits.ts';
-import type { Dependency } from '../../../lib/contract/change-requests.ts';
 import { RETYPE_MARK, dependencyLine, isTypeFromFile } from '../../../lib/contract/text-v06.ts';
 import type { Revision } from '../../../lib/contract/model.ts';
-import { dependsOnOf, storedContent, changesWithFacts } from './facts.ts';
+import { changesWithFacts, dependsOnOf, editedContent } from './facts.ts';
 import { type TestNamespace, put, reviewFixture } from './testing/review-fixture.ts';
 
 const make = reviewFixture();
@@ -38,20 +37,13 @@ test('the text of a request with fields decides nothing, and an edit of the fiel
   const dependency = { namespace: n.name, number: 9, iteration: 1 };
   await n.propose('ann', undefined, { description: dependencyLine(dependency), dependsOn: [], publishMode: 'all-at-once' });
   expect(await n.show()).toMatchObject({ dependsOn: [], status: 'Ready to publish.' });
-  await n.act('ann', '1/edits', { dependsOn: [dependency] });
+  await n.act('ann', '1/edits', { description: dependencyLine({ ...dependency, number: 8 }) });
+  expect(await n.show()).toMatchObject({ iteration: 2, dependsOn: [] });
+  await n.act('ann', '1/edits', { iteration: 2, dependsOn: [dependency] });
   expect(await n.show()).toMatchObject({ waitsFor: [dependency], publishMode: 'all-at-once' });
   await n.propose('ann', undefined, { description: dependencyLine(dependency) });
   await n.act('ann', '2/edits', { dependsOn: [] });
   expect(await n.act('ann', '2/publish', { iteration: 2 })).toBe('published');
-});
-
-test('a client of 0.6.0 can add a dependency to a request with fields, and drops none', async () => {
-  const n = await make({});
-  const on = (number: number, iteration = 1): Dependency => ({ namespace: n.name, number, iteration });
-  await n.propose('ann', undefined, { description: dependencyLine(on(6)), dependsOn: [on(7), on(8)] });
-  await n.act('ann', '1/edits', { description: [on(6), on(8, 2), on(9)].map(dependencyLine).join('\n') });
-  await n.act('ann', '1/edits', { iteration: 2, description: 'See ticket' });
-  expect(await n.show()).toMatchObject({ iteration: 3, dependsOn: [on(7), on(8, 2), on(9)] });
 });
 
 test.each([
@@ -81,18 +73,18 @@ test('a batch stores the origin of a type', async () => {
   expect(await hasFileType(n)).toBe(true);
 });
 
-test.each([false, true])('facts that were stored below their level survive an edit (level reached: %s)', (hasFields) => {
+test('facts that are stored only as text survive an edit', () => {
   const dependsOn = [{ namespace: 'shared', number: 1, iteration: 1 }];
   const deletion = { op: 'delete', key: 'a', revision: 1, type: null, value: null, description: null } as const;
   const typed = { ...deletion, op: 'put', key: 'b', type: 'number', value: '1' } as const;
-  const changes = [
+  const changes = [deletion, typed];
+  const old = { title: '[types from files] Old', description: `Depends-On: shared #1 (iteration 1)\n\nKeep-Resolved-At: ${TIME}`, changes };
+  const next = editedContent({ title: 'New', description: 'See ticket', changes }, old);
+  expect([next.title, dependsOnOf(next)]).toEqual([`${RETYPE_MARK} New`, dependsOn]);
+  expect(changesWithFacts(next)).toEqual([
     { ...deletion, keepResolvedAt: TIME },
     { ...typed, typeOrigin: 'file' },
-  ] as const;
-  const old = storedContent({ title: 'Old', description: '', dependsOn, changes }, false);
-  expect([old.dependsOn, old.changes]).toEqual([undefined, [deletion, typed]]);
-  const next = storedContent({ title: 'New', description: 'See ticket', changes: [deletion] }, hasFields, old);
-  expect([next.title, dependsOnOf(next), changesWithFacts(next)]).toEqual([`${RETYPE_MARK} New`, dependsOn, [changes[0]]]);
+  ]);
 });
 
 test('a request has as many changes as a batch, and no edit adds more', async () => {

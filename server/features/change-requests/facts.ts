@@ -1,4 +1,4 @@
-/** The dependencies, conditions and type origins of a request: fields where the cluster and the request have them, else the text of 0.6.0. */
+/** The dependencies, conditions and type origins of a request: its fields, or its text if it is stored without `dependsOn`. */
 import type { Dependency } from '../../../lib/contract/change-requests.ts';
 import {
   dependenciesOf,
@@ -36,22 +36,14 @@ export function changesWithFacts<C extends ProposedChange>({
   });
 }
 
-/**
- * Returns what to store for an iteration. A new title or description drops no fact of the old one.
- *
- * @param hasFields whether the group has reached `CHANGES_LEVEL`
- * @param old the request before an edit
- */
-export function storedContent(next: Content, hasFields: boolean, old?: Content): Content {
-  if (old?.dependsOn !== undefined) return { ...next, dependsOn: next.dependsOn ?? old.dependsOn };
-  if (old === undefined && hasFields) return next;
+/** Returns what to store for an edit. A new title or description drops no fact of the old one. */
+export function editedContent(next: Content, old: Content): Content {
+  if (old.dependsOn !== undefined) return { ...next, dependsOn: next.dependsOn ?? old.dependsOn };
   const stated = dependenciesOf(next.description);
-  const dependsOn = next.dependsOn ?? (stated.length > 0 ? stated : dependenciesOf(old?.description ?? ''));
-  const inText = hasFields ? [] : next.changes;
-  const isMarked = isTypeFromFile({ message: old?.title ?? '' }) || inText.some(({ typeOrigin }) => typeOrigin === 'file');
+  const dependsOn = next.dependsOn ?? (stated.length > 0 ? stated : dependenciesOf(old.description));
   return {
-    title: isMarked ? withRetypeMark(next.title) : next.title,
-    description: withKeepResolved(withDependencies(next.description, dependsOn), inText, old?.description),
-    changes: hasFields ? next.changes : next.changes.map((change) => ({ ...change, keepResolvedAt: undefined, typeOrigin: undefined })),
+    title: isTypeFromFile({ message: old.title }) ? withRetypeMark(next.title) : next.title,
+    description: withKeepResolved(withDependencies(next.description, dependsOn), old.description),
+    changes: next.changes,
   };
 }

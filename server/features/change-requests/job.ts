@@ -2,7 +2,6 @@
  * Publishes requests with `whenApproved` once they are approved, and starts their rollouts in turn. Each command names the step that it
  * follows, so two nodes that both believe they lead do no harm, and a cancellation that comes first wins.
  */
-import { QUEUE_LEVEL, REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { ChangeDetector } from '../../jobs/change-detector.ts';
 import type { GroupClient } from '../../jobs/group-client.ts';
 import { GroupRounds } from '../../jobs/group-rounds.ts';
@@ -10,8 +9,6 @@ import { PROBLEMS, type ProblemCode } from '../../../lib/contract/problems.ts';
 import { byPlace } from '../../../lib/contract/queue.ts';
 import { type Plan, type Wait, isSameWait } from '../../../lib/contract/rollouts.ts';
 import type { RequestRow, Step } from '../../state/types.ts';
-import { hasLevel } from '../../services/routing/has-level.ts';
-import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { systemCall } from '../../services/routing/group-client.ts';
 import type { Services } from '../../services/context.ts';
 import { asServiceError } from '../../services/errors.ts';
@@ -72,9 +69,8 @@ export class AutoPublishJob {
 
   /** @returns whether anything has to be retried */
   async step(): Promise<boolean> {
-    const { engine, map, sources } = this.#services;
-    const { level } = engine.view(CLUSTER_GROUP);
-    if (!this.leads() || level < REVIEW_LEVEL) return false;
+    const { map, sources } = this.#services;
+    if (!this.leads()) return false;
     map.refresh();
     const nowMs = sources.monotonicMs();
     for (const [namespace, dueMs] of this.#retriesMs) if (dueMs <= nowMs) this.#retriesMs.delete(namespace);
@@ -173,15 +169,12 @@ export class AutoPublishJob {
     const code = asServiceError(error)?.code;
     // Other starts may have filled the group since the queue was read.
     if (code === 'request-limit') return new RolloutQueue(this.#services, systemCall(this.#stopping), namespace).waitOf(row);
-    // A cluster that cannot store the cause lets a request wait only for its turn.
-    const canStore = hasLevel(this.#services, namespace, QUEUE_LEVEL);
-    if (error instanceof WaitError) return canStore || isForTurn(error.wait) ? error.wait : null;
-    return canStore && code === 'storage-full' ? { cause: code, namespace, number: null } : null;
+    if (error instanceof WaitError) return error.wait;
+    return code === 'storage-full' ? { cause: code, namespace, number: null } : null;
   }
 
   async #storeWait(row: RequestRow, wait: Wait | null): Promise<void> {
-    if (!isSameWait(wait, row.waiting) && hasLevel(this.#services, row.namespace, QUEUE_LEVEL))
-      await this.#submit(row, { kind: 'rollout-wait', wait });
+    if (!isSameWait(wait, row.waiting)) await this.#submit(row, { kind: 'rollout-wait', wait });
   }
 
   async #submit(row: RequestRow, step: Step): Promise<void> {

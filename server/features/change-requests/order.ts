@@ -6,10 +6,10 @@ import { type Place, byPlace } from '../../../lib/contract/queue.ts';
 import { ACTIVE_MAX, type Wait } from '../../../lib/contract/rollouts.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
 
-/** A rollout that has its turn: it runs, is paused, or its instances are returning. Nodes up to 0.7.0 do not tell its `number`. */
+/** A rollout that has its turn: it runs, is paused, or its instances are returning. */
 export interface Turn {
   readonly namespace: string;
-  readonly number: number | null;
+  readonly number: number;
   readonly isReturning: boolean;
 }
 

@@ -77,9 +77,8 @@ test('a restricted value is compared, but never again after a wrong guess', asyn
   expect([await guess(2, '1234'), await n.act('ann', '2/reopen')]).toEqual(['closed', 'open']);
 });
 
-test('a request without an origin is manual, unless an earlier release of apply could have sent it', async () => {
+test('a request without an origin is manual', async () => {
   const n = await reviewed();
-  await n.propose('ann', [put('a', '1')]);
   await n.propose('ann', [put('a', '1', { ifNoneMatch: '*' })]);
-  expect([(await n.show('ann', 1)).origin, (await n.show('ann', 2)).origin]).toEqual(['manual', undefined]);
+  expect((await n.show()).origin).toBe('manual');
 });

@@ -1,22 +1,19 @@
 /** Creates, edits and reverts change requests. Every change is stored with its type and its base revision. */
-import { CHANGES_LEVEL, PIPELINE_LEVEL, REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { NewChangeRequest, ProposedOperation, RequestEdit } from '../../../lib/contract/schemas/change-requests.ts';
-import { type RequestOrigin, TITLE_CHARS_MAX } from '../../../lib/contract/change-requests.ts';
+import { TITLE_CHARS_MAX } from '../../../lib/contract/change-requests.ts';
 import type { QueryResult, ProposedChange } from '../../state/types.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import { versionPosition } from '../../services/routing/version-position.ts';
 import type { WriteCall } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { validatePut } from '../entries/validate-put.ts';
-import { checkBytes, checkKeys, requireConditionLevel } from '../entries/write-batch.ts';
+import { checkBytes, checkKeys } from '../entries/write-batch.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
-import { requireLevelAt } from '../../services/rules/documents.ts';
 import { overriddenEntries } from '../../services/rules/resolve-write.ts';
-import { withAddedDependencies } from '../../../lib/contract/text-v06.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
-import { dependsOnOf, storedContent } from './facts.ts';
+import { dependsOnOf, editedContent } from './facts.ts';
 import { verifyUndos } from '../stops/undone.ts';
 import { planUndo } from '../undo/plan-undo.ts';
 import type { Step } from '../undo/planner.ts';
@@ -27,11 +24,9 @@ import { waitingCheck } from './queue.ts';
 import { Approvals } from './approvals.ts';
 import { requireVisibleDependencies } from './dependencies.ts';
 import { type RequestName, outOfDateError } from './errors.ts';
-import { hasLevel } from '../../services/routing/has-level.ts';
 import { findRequest } from './read.ts';
 import { type SubmitResult, stepBody, submit } from './submit.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
-import { requireBatchSize } from '../../services/write/batch-size.ts';
 
 type LiveEntry = QueryResult<'entryHeads'>[number];
 
@@ -64,8 +59,6 @@ async function changesOf(
   operations: NonNullable<RequestEdit['operations']>,
   existingChanges: readonly ProposedChange[],
 ): Promise<readonly ProposedChange[]> {
-  await requireBatchSize(services, call, namespace, operations.length);
-  await requireConditionLevel(services, call, namespace, operations);
   checkKeys(operations);
   if (operations.length > 1) checkBytes(operations);
   const read = await services.reads.read(
@@ -131,28 +124,18 @@ async function changeOf(
   return { op, ...put, revision, typeOrigin, description: operation.description ?? null, undoes };
 }
 
-/** Before 0.2.0, `apply` names no origin, but makes each operation conditional as in a batch. Then the origin is unknown. */
-function originOf({ origin, operations }: NewChangeRequest): RequestOrigin | undefined {
-  const isConditional = operations.every((operation) => operation.ifMatch !== undefined || 'ifNoneMatch' in operation);
-  return origin ?? (isConditional ? undefined : 'manual');
-}
-
 export async function createRequest(services: Services, call: WriteCall, namespace: string, input: NewChangeRequest): SubmitResult {
   requireNamespace(call.principal, 'write', namespace);
-  await requireLevelAt(services, call, namespace, input.part === undefined ? REVIEW_LEVEL : PIPELINE_LEVEL);
   if (services.settings.strictNamespaces) {
     const read = await services.reads.read(namespace, { type: 'namespace', namespace }, linearizable(call));
     if (read.data === null) throw new ServiceError('namespace-not-found', `there is no namespace ${namespace}`, {}, { read });
   }
-  const { title, description = '', draft = false, operations, dependsOn } = input;
+  const { title, description = '', draft = false, origin = 'manual', operations, dependsOn, publishMode } = input;
   requireVisibleDependencies(call, dependsOnOf({ description, dependsOn }));
   const changes = await changesOf(services, call, namespace, operations, []);
-  const hasFields = hasLevel(services, namespace, CHANGES_LEVEL);
-  const content = storedContent({ title, description, dependsOn, changes }, hasFields);
-  const publishMode = hasFields ? input.publishMode : undefined;
   const aliases = new Approvals(services).aliasesOf(call.principal);
-  const origin = hasLevel(services, namespace, PIPELINE_LEVEL) ? originOf(input) : undefined;
   const part = input.part === undefined ? undefined : { ...input.part, follows: input.part.follows ?? null };
+  const content = { title, description, dependsOn, changes };
   const step = { kind: 'create', ...content, draft, reverts: null, aliases, origin, part, publishMode } as const;
   return submit(services, call, stepBody({ namespace, number: 0 }, 0, step), 'write');
 }
@@ -165,10 +148,8 @@ export async function editRequest(services: Services, call: WriteCall, name: Req
     throw new ServiceError('invalid-body', 'an edit needs operations, a title, a description, dependsOn or "draft": false');
   const { data, approvals } = await findRequest(services, withRestricted(linearizable(call), 'omit'), name, 'changes');
   const changes = await changesOf(services, call, name.namespace, operations, data.changes);
-  // A client of 0.6.0 sends no change key, and can state a dependency only in the description.
-  const stated = call.write.changeKey === undefined ? withAddedDependencies(data, description ?? '') : undefined;
-  const next = { title: title ?? data.title, description: description ?? data.description, dependsOn: dependsOn ?? stated, changes };
-  const content = storedContent(next, hasLevel(services, name.namespace, CHANGES_LEVEL), data);
+  const next = { title: title ?? data.title, description: description ?? data.description, dependsOn, changes };
+  const content = editedContent(next, data);
   requireVisibleDependencies(call, dependsOnOf(content), dependsOnOf(data));
   const step = {
     kind: 'edit',
@@ -252,7 +233,6 @@ export async function revertRequest(services: Services, call: WriteCall, name: R
   const pending = steps.filter(({ state }) => state !== 'done');
   const reverted = pending.length > 0 ? pending : steps;
   requireNoLiftedRestriction(pending, namespace, version);
-  const hasFields = hasLevel(services, namespace, CHANGES_LEVEL);
   const changes = reverted.map((one): ProposedChange => {
     const { key, before, after, state, written, description = null } = one;
     const revision = (state === 'ready' ? before?.revision : written) ?? 0;
@@ -266,7 +246,7 @@ export async function revertRequest(services: Services, call: WriteCall, name: R
       };
     if (after === null) return { ...NO_VALUE, op: 'delete', key, revision, keepResolvedAt: one.keepResolvedAt };
     if (after.value === null) throw services.readAudit.refuse(call, 'reverting', namespace, key);
-    const ifRestricted = hasFields && after.restricted === true ? true : undefined;
+    const ifRestricted = after.restricted === true ? true : undefined;
     return { op: 'put', key, revision, type: after.type, value: after.value, description, ifRestricted };
   });
   if (changes.length > 1) checkBytes(changes.map(({ key, value }) => ({ op: 'put', key, value: value ?? '' })));
@@ -280,7 +260,7 @@ export async function revertRequest(services: Services, call: WriteCall, name: R
   const undos = changes.map((change, at) => ({ ...change, revertsTo: change.op === 'describe' ? undefined : reverted[at]?.revertsTo }));
   const undone = await verifyUndos(services, call, namespace, undos);
   const marked = changes.map((change) => ({ ...change, undoes: undone.get(change.key) }));
-  const content = storedContent({ title, description: `Reverts #${number}.`, dependsOn: [], changes: marked }, hasFields);
+  const content = { title, description: `Reverts #${number}.`, dependsOn: [], changes: marked };
   const step = { kind: 'create', ...content, draft: false, reverts: number, aliases } as const;
   const revert = await submit(services, call, stepBody({ namespace, number: 0 }, 0, step), 'write');
   const isOutOfDate = changes.some(({ revision }, at) => revision !== (reverted[at]?.before?.revision ?? 0));

@@ -1,6 +1,5 @@
 /** Reads what `order.ts` needs to decide whose turn it is to roll out, and refuses a start that is out of turn. */
 import { commandFor } from '../../../lib/contract/change-requests.ts';
-import { QUEUE_LEVEL, STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { type QueueFacts, byPlace, isQueued } from '../../../lib/contract/queue.ts';
 import { type Plan, type Wait, isActive } from '../../../lib/contract/rollouts.ts';
 import { sentence } from '../../../lib/contract/sentence.ts';
@@ -9,9 +8,7 @@ import type { Services } from '../../services/context.ts';
 import { fanOut } from '../../services/lists/fan-out.ts';
 import { GroupsOfNamespaces } from '../../services/lists/needed-groups.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
-import { hasLevel } from '../../services/routing/has-level.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
-import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { QueryResult, RequestRow } from '../../state/types.ts';
 import { Approvals } from './approvals.ts';
 import { conflictsOf, isSettled } from './conflicts.ts';
@@ -41,7 +38,7 @@ export function scheduledPlan(services: Services, row: RequestRow): Plan | undef
   return inForce.requiredBy === null ? row.plan : inForce.plan;
 }
 
-/** The facts of a request, apart from the requests that it depends on. Its stored cause may lag, and old clusters store none. */
+/** The facts of a request, apart from the requests that it depends on. Its stored cause may lag. */
 function factsOf(services: Services, approvals: Approvals, row: RequestRow): QueueFacts {
   return {
     whenApproved: isActive(row.rollout?.state) ? null : row.whenApproved,
@@ -57,9 +54,9 @@ export function waitingCheck(services: Services): (row: RequestRow) => boolean {
   return (row) => isQueued(factsOf(services, approvals, row));
 }
 
-/** The rollouts that are active, or whose instances may be returning. Below `STOPS_LEVEL`, a node may be unable to tell the latter. */
+/** The rollouts that are active, or whose instances may be returning. */
 async function readRollouts(services: Services, call: Call, among: GroupsOfNamespaces): Promise<readonly RolloutRow[]> {
-  const returningAtMs = services.engine.view(CLUSTER_GROUP).level < STOPS_LEVEL ? undefined : services.sources.wallMs();
+  const returningAtMs = services.sources.wallMs();
   const parts = await fanOut<'activeRollouts'>(services, call, () => ({ type: 'activeRollouts', returningAtMs }), { among });
   return parts.flatMap(({ data }) => data);
 }
@@ -67,7 +64,7 @@ async function readRollouts(services: Services, call: Call, among: GroupsOfNames
 /** Null once the instances of a rollback have returned. */
 async function turnOf(services: Services, { namespace, number, rollback }: RolloutRow): Promise<Turn | null> {
   if (rollback !== undefined && !(await services.isReturning({ namespace, ...rollback }))) return null;
-  return { namespace, number: number ?? null, isReturning: rollback !== undefined };
+  return { namespace, number, isReturning: rollback !== undefined };
 }
 
 /** Reads each set of groups once, so an instance serves one round of decisions. */
@@ -100,8 +97,7 @@ export class RolloutQueue {
     }
     const relevant = rollouts.filter(({ namespace, rollback }) => rollback === undefined || rivals.has(namespace));
     const turns = (await Promise.all(relevant.map(async (one) => this.#turnOf(one)))).filter((one) => one !== null);
-    const wait = waitOf(row, { queued: [...firsts.values()], turns, linksOf, groupOf: (namespace) => services.map.groupOf(namespace) });
-    return wait === null || hasLevel(services, row.namespace, STOPS_LEVEL) ? wait : { ...wait, kind: undefined, first: undefined };
+    return waitOf(row, { queued: [...firsts.values()], turns, linksOf, groupOf: (namespace) => services.map.groupOf(namespace) });
   }
 
   async #turnOf(rollout: RolloutRow): Promise<Turn | null> {
@@ -144,8 +140,7 @@ export class RolloutQueue {
 }
 
 /**
- * The state machine refuses too many rollouts in a group, and a repeated start. Below `QUEUE_LEVEL`, a request cannot wait for a rollout in
- * its own namespace, so that refusal is left to it too.
+ * The state machine refuses too many rollouts in a group, and a repeated start.
  *
  * @throws WaitError `rollout-in-progress`
  */
@@ -154,7 +149,7 @@ export async function requireTurn(services: Services, call: Call, row: RequestRo
   const wait = await new RolloutQueue(services, call, namespace).waitOf(row);
   if (wait === null || wait.cause === 'limit') return;
   const isActiveHere = wait.cause === 'rollout' && wait.kind === undefined && wait.namespace === namespace;
-  if (isActiveHere && (wait.number === number || !hasLevel(services, namespace, QUEUE_LEVEL))) return;
+  if (isActiveHere && wait.number === number) return;
   const command = commandFor('rollout start', row);
   throw new WaitError(
     'rollout-in-progress',

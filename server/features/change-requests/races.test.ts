@@ -3,8 +3,6 @@ import { expect, test } from 'vitest';
 import { resumeWhenWaiting } from '../../engine/testing/resume-when-waiting.ts';
 import { type TestNamespace, put, reviewFixture } from './testing/review-fixture.ts';
 import { expectProblem } from '../../http/testing/suite-api.ts';
-import { startTestApis } from '../testing/test-api.ts';
-import { sendRequest, codeOf } from '../testing/api-fixture.ts';
 import { groupRule, signInUser } from '../identity/testing/test-users.ts';
 
 const reviewed = reviewFixture();
@@ -98,22 +96,4 @@ test('requests move with their namespace, with the steps that are added during t
   const first = (await api.get('/api/v1/change-requests?limit=2')).json as { items: unknown[]; nextCursor: string };
   const rest = (await api.get(`/api/v1/change-requests?cursor=${first.nextCursor}`)).json as { items: unknown[] };
   expect([...first.items, ...rest.items]).toEqual((await api.get('/api/v1/change-requests')).json['items']);
-});
-
-test('during a rolling upgrade, what older nodes would not enforce or apply is refused', async () => {
-  const apis = startTestApis();
-  apis.cluster.append({
-    level: 1,
-    actor: { keyId: '', name: '' },
-    requestId: '',
-    idempotency: null,
-    body: { type: 'raise-level', level: 3 },
-  });
-  for (const [method, path, body] of [
-    ['PUT', 'policy', { review: { approvals: 1 } }],
-    ['PUT', 'config/k', { value: 'v', description: 'd' }],
-    ['POST', 'change-requests', { title: 't', operations: [put('k', 'v')] }],
-  ] as const)
-    expect(codeOf(await sendRequest(apis.apps[0]!, method, `/api/v1/namespaces/a/${path}?maxWait=10ms`, body))).toBe('level-too-low');
-  await apis.close();
 });

@@ -1,9 +1,7 @@
 /** Reads and lists change requests. */
-import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { StepKind } from '../../../lib/contract/change-requests.ts';
 import type { ChangeRequest, RequestList, RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
 import type { QueryResult, Query, RequestSortKey, RequestRow } from '../../state/types.ts';
-import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
@@ -46,11 +44,6 @@ export async function approvalsFor(services: Services, call: Call, namespace: st
   throw new ServiceError('forbidden', `only editors, administrators and approvers of ${namespace} see its change requests`);
 }
 
-/** Whether a query might go to a node before 0.1.0. There are no requests while such a node is a member. */
-function mayQueryOlderNode({ engine, map, remote }: Services): boolean {
-  return engine.view(CLUSTER_GROUP).level < REVIEW_LEVEL && map.groups.some((group) => !remote.isHere(group));
-}
-
 /** A request that the caller may see. */
 export async function findRequest(
   services: Services,
@@ -61,7 +54,6 @@ export async function findRequest(
 ): Promise<ReadResult<FoundRequest> & { readonly approvals: Approvals }> {
   const { namespace, number } = name;
   const approvals = await approvalsFor(services, call, namespace);
-  if (mayQueryOlderNode(services)) throw notFound(name);
   const read = await services.reads.scan(
     namespace,
     { type: 'changeRequest', namespace, number, detail, ...(asOf === undefined ? {} : { asOf }) },
@@ -97,14 +89,13 @@ async function violationsOf(
   }
 }
 
-function requireReadable({ number, iteration, steps, asOf }: FoundRequest, requested: number): void {
+function requireReadable({ number, iteration, steps }: FoundRequest, requested: number): void {
   if (requested === iteration) return;
   if (!steps.some((step) => step.iteration === requested && RETAINING_STEPS.has(step.kind)))
     throw new ServiceError(
       'request-state',
       `iteration ${requested} of change request ${number} is not the current one, and was neither reviewed nor rolled out`,
     );
-  if (asOf !== requested) throw new ServiceError('level-too-low', 'earlier iterations can be read once all nodes are upgraded');
 }
 
 /** Adds to each requirement how many users can still approve. */
@@ -183,7 +174,6 @@ interface Scan {
 
 /** @param among the groups to ask, so that the others may be down */
 export async function scanRequests(services: Services, call: Call, query: Query<'changeRequests'>, among?: NeededGroups): Promise<Scan> {
-  if (mayQueryOlderNode(services)) return { parts: [await services.reads.readCluster({ type: 'guard' }, call)], rows: [], more: false };
   if (query.namespace !== null) {
     const read = await services.reads.scan(query.namespace, query, call);
     return { parts: [read], ...read.data };

@@ -87,5 +87,5 @@ export async function publishRequest(
   const { data, approvals } = await findRequest(services, linearizable(call), name, 'head');
   const mustWait = whenApproved && data.state === 'open' && (await approvals.mustWait(linearizable(call), data));
   const body = mustWait ? stepBody(name, iteration, { kind: 'auto-publish', text: '' }) : publishBody(services, name, iteration, emergency);
-  return submit(services, call, await heeding(services, call, body, input), right);
+  return submit(services, call, heeding(body, input), right);
 }

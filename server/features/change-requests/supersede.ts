@@ -1,15 +1,12 @@
 /** Closes a request that a later run of its pipeline has made obsolete. */
-import { PIPELINE_LEVEL } from '../../../lib/contract/command-levels.ts';
-import type { RequestReceipt, RequestSupersession } from '../../../lib/contract/schemas/change-requests.ts';
-import { formatVersion } from '../../../lib/contract/token.ts';
+import type { RequestSupersession } from '../../../lib/contract/schemas/change-requests.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
-import type { ReadResult, WriteCall } from '../../services/call.ts';
+import type { WriteCall } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 import type { RequestName } from './errors.ts';
-import { hasLevel } from '../../services/routing/has-level.ts';
 import { type FoundRequest, findRequest } from './read.ts';
 import { isStoppedByUser } from './summary.ts';
 import { type SubmitResult, stepBody, submit } from './submit.ts';
@@ -36,21 +33,17 @@ export async function supersedeRequest(
   call: WriteCall,
   name: RequestName,
   { iteration, reason, unless, keepsStopped }: RequestSupersession,
-): Promise<Awaited<SubmitResult> | ReadResult<RequestReceipt>> {
+): SubmitResult {
   const { namespace, number } = name;
   requireNamespace(call.principal, 'write', namespace);
-  const canSupersede = hasLevel(services, namespace, PIPELINE_LEVEL);
   const head = await findRequest(services, linearizable(call), name, 'head');
   if (!head.approvals.isAuthor(call.principal, head.data))
     throw new ServiceError('forbidden', `only its author can supersede change request ${number}: close it instead`);
   // Any other request can be reopened, which would allow another guess.
-  const restricted = canSupersede && head.data.origin === 'apply' ? 'unchecked' : 'omit';
-  const { data, ...read } = await findRequest(services, withRestricted(linearizable(call), restricted), name, 'changes');
-  // Up to 0.7.0, `apply` starts the rollout of a request that it keeps. So it has to open a new one, which needs new approvals.
+  const restricted = head.data.origin === 'apply' ? 'unchecked' : 'omit';
+  const { data } = await findRequest(services, withRestricted(linearizable(call), restricted), name, 'changes');
+  // Without `keepsStopped`, the caller may start the rollout of a request that it keeps. So it has to open a new one, with new approvals.
   const mayKeep = data.state === 'open' && data.iteration === iteration && (keepsStopped === true || !isStoppedByUser(services, data));
   const keeps = mayKeep && proposesExactly(data, unless);
-  if (canSupersede) return submit(services, call, stepBody(name, iteration, { kind: 'supersede', text: reason, keeps }), 'write');
-  if (data.state === 'open' && !keeps) return submit(services, call, stepBody(name, iteration, { kind: 'close', text: reason }), 'write');
-  const version = formatVersion(read.group, read.applied);
-  return { ...read, data: { namespace, number, iteration: data.iteration, state: data.state, version } };
+  return submit(services, call, stepBody(name, iteration, { kind: 'supersede', text: reason, keeps }), 'write');
 }

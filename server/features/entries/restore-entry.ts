@@ -5,7 +5,6 @@ import { linearizable } from '../../services/routing/linearizable.ts';
 import type { WriteCall, WriteResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { requireNamespace } from '../../services/guards.ts';
-import { hasStops } from '../stops/compare.ts';
 import { undoneByRestore } from '../stops/undone.ts';
 import { entryWriteResponse } from './put-entry.ts';
 import { writeOrThrow } from '../../services/write/refusals.ts';
@@ -27,7 +26,7 @@ export async function restoreEntry(services: Services, call: WriteCall, input: R
   const command = { type: 'restore', namespace, key, revision, message, ...precondition } as const;
   const deadlineMs = writeDeadline(services, call);
   const namespaceCreated = !services.settings.strictNamespaces && (await recreateNamespace(services, call, input, command, deadlineMs));
-  const undoes = hasStops(services, namespace) ? await undoneByRestore(services, call, command) : undefined;
+  const undoes = await undoneByRestore(services, call, command);
   const written = await writeOrThrow(services, call, { namespace, body: { ...command, undoes }, frees: false }, deadlineMs);
   const { data } = written;
   if (data.kind !== 'written') throw new TypeError(`a restore was answered with ${data.kind}`);

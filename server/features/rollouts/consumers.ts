@@ -1,9 +1,7 @@
 /** What the consumers of a source require of its rollout, and which of them it does not test. */
-import { QUEUE_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
-import { hasLevel } from '../../services/routing/has-level.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import type { Untested } from '../../state/types.ts';
 import { type ConnectedInstance, type Minimum, unmetMinimums } from './observation.ts';
@@ -12,7 +10,7 @@ const UNTESTED_NAMED_MAX = 10;
 const READ_MS = 500;
 
 /**
- * The `minInstances` of the consumers whose policies require a rollout. Below `QUEUE_LEVEL`, a node may not say whose instances it has.
+ * The `minInstances` of the consumers whose policies require a rollout.
  * A consumer that lacks instances is left out if it overrides every key, because the change cannot reach it.
  */
 export async function consumerMinimums(
@@ -22,7 +20,6 @@ export async function consumerMinimums(
   connected: readonly ConnectedInstance[],
 ): Promise<readonly Minimum[]> {
   const { rules, reads } = services;
-  if (!hasLevel(services, namespace, QUEUE_LEVEL)) return [];
   const minimums = rules.consumers(namespace).flatMap((consumer) => {
     const { plan, requiredBy } = rules.rollout(consumer, keys);
     return requiredBy === null || plan.minInstances === undefined ? [] : { consumer, instances: plan.minInstances };
@@ -43,6 +40,6 @@ export async function consumerMinimums(
 export function untestedConsumers(services: Services, namespace: string, connected: readonly ConnectedInstance[]): Untested | undefined {
   const tested = groupBy(connected, ({ consumer }) => consumer);
   const names = services.rules.consumers(namespace).filter((one) => !tested.has(one));
-  if (names.length === 0 || !hasLevel(services, namespace, QUEUE_LEVEL)) return undefined;
+  if (names.length === 0) return undefined;
   return { names: names.toSorted().slice(0, UNTESTED_NAMED_MAX), count: names.length };
 }

@@ -1,5 +1,4 @@
 /** Starts and controls rollouts, and takes the reports of instances. */
-import { CHANGES_LEVEL, METRICS_LEVEL, QUEUE_LEVEL, SERVICES_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { Failure } from '../../../lib/contract/instances.ts';
 import {
   type FinalStatus,
@@ -25,9 +24,6 @@ import { findRequest } from '../change-requests/read.ts';
 import { type SubmitResult, publishBody, stepBody, submit } from '../change-requests/submit.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
-import { requireLevelAt } from '../../services/rules/documents.ts';
-import { waitForLevel, whenLevelRises } from '../../services/levels.ts';
-import { hasMinimum, needsServices } from './policy.ts';
 import { hasServices } from './tally.ts';
 import { checkHealth } from './health.ts';
 import { isSelected } from './selections.ts';
@@ -45,7 +41,6 @@ import { RolloutQueue } from '../change-requests/queue.ts';
 import { WaitError } from '../change-requests/waits.ts';
 import { consumerMinimums } from './consumers.ts';
 import { callForAttempt } from '../../services/write/attempts.ts';
-import { hasLevel } from '../../services/routing/has-level.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
 import { PROBLEMS } from '../../../lib/contract/problems.ts';
 import { type Sentence, cliCommand, sentence } from '../../../lib/contract/sentence.ts';
@@ -73,9 +68,8 @@ function evaluateDeparture({ checked }: InstanceRow, lastReport: Report | undefi
 
 export function stagedPublisher(services: RolloutServices): StagedPublisher {
   return {
-    // The command level may have risen while the request waited for its approvals.
-    startBody: async (call, request, iteration, plan) =>
-      startBody(services, call, request, iteration, await enforceablePlan(services, call, request.namespace, plan)),
+    // The plan of a policy, or the stored one of a request, may lack `maxUnavailable`.
+    startBody: async (call, request, iteration, plan) => startBody(services, call, request, iteration, withServices(plan)),
     start: async (...args) => afterReturns(startRollout, services, ...args),
     dryRun: async (...args) => afterReturns(dryRunRollout, services, ...args),
   };
@@ -91,14 +85,6 @@ async function afterReturns<T>(
     if ((await findRequest(services, linearizable(call), name, 'head')).data.whenApproved !== null) throw error;
     return attempt(services, call, name, { ...publication, whenApproved: true });
   });
-}
-
-/** Returns the plan as the cluster can enforce it. @throws ServiceError `level-too-low` if it asks for more */
-async function enforceablePlan(services: RolloutServices, call: WriteCall, namespace: string, plan: Plan): Promise<Plan> {
-  if (plan.metrics !== undefined) await requireLevelAt(services, call, namespace, hasMinimum(plan) ? CHANGES_LEVEL : METRICS_LEVEL);
-  if (!needsServices(plan) && !(await waitForLevel(services, call, CLUSTER_GROUP, SERVICES_LEVEL))) return plan;
-  await requireLevelAt(services, call, namespace, SERVICES_LEVEL);
-  return withServices(plan);
 }
 
 /**
@@ -142,14 +128,11 @@ async function scheduleOrStart(
   const schedule = (wait?: Wait): StepBody => stepBody(request, iteration, { kind: 'auto-publish', text: '', plan, wait });
   // The leader publishes a request without a rollout if its entries are as proposed already.
   if (isSettled(services, request) || (await new Approvals(services).mustWait(linearizable(call), request))) return schedule();
-  const hasQueue = hasLevel(services, request.namespace, QUEUE_LEVEL);
   const wait = await new RolloutQueue(services, call, request.namespace).waitOf(request);
-  if (wait !== null && hasQueue) return schedule(wait);
-  // A leader of 0.7.0 cancels a request that meets a rollout in its own namespace.
-  if (wait !== null && (wait.cause === 'queue' || wait.namespace !== request.namespace)) return schedule();
+  if (wait !== null) return schedule(wait);
   return startBody(services, call, request, iteration, plan).catch((error: unknown) => {
     // A request that is scheduled already would start later, so a refusal would not be true.
-    if (error instanceof WaitError && hasQueue && request.whenApproved !== null) return schedule(error.wait);
+    if (error instanceof WaitError && request.whenApproved !== null) return schedule(error.wait);
     throw error;
   });
 }
@@ -166,16 +149,10 @@ async function prepareStart(
   const base = services.rules.rollout(name.namespace, data.keys).plan;
   if (!hasMetricsOf(base, rollout))
     throw new ServiceError('invalid-body', 'a rollout has no metrics of its own: an administrator sets rollout.metrics in the policy');
-  const requested = completePlan(rollout, base);
-  const plan = await enforceablePlan(services, call, name.namespace, requested);
+  const plan = withServices(completePlan(rollout, base));
   const isScheduling = whenApproved === true && !isActive(data.rollout?.state);
   const body = await (isScheduling ? scheduleOrStart : startBody)(services, call, data, iteration, plan);
-  return { plan, body: await heeding(services, call, body, publication) };
-}
-
-/** Adds to a refusal when the request could wait instead. */
-async function withoutQueue(services: RolloutServices, error: ServiceError): Promise<ServiceError> {
-  return error.followedBy(sentence`. Requests can wait in a queue ${await whenLevelRises(services)}`);
+  return { plan, body: heeding(body, publication) };
 }
 
 /** `whenApproved` asks for an outcome, so it also succeeds if that rollout is under way or has published the request. */
@@ -195,10 +172,9 @@ async function startRollout(
       const { rollout, iteration, state } = data;
       if (rollout === undefined || rollout.state === 'rolled-back') {
         // Another rollout has started in the meantime, so the next attempt waits for it.
-        const mayWait = error instanceof WaitError || hasLevel(services, name.namespace, QUEUE_LEVEL);
         const hasLostTurn = error.code === 'rollout-in-progress' || error.code === 'request-limit';
-        if (hasLostTurn && mayWait && attempt < START_ATTEMPTS_MAX) continue;
-        throw error.code === 'rollout-in-progress' && !mayWait ? await withoutQueue(services, error) : error;
+        if (hasLostTurn && attempt < START_ATTEMPTS_MAX) continue;
+        throw error;
       }
       if (iteration !== publication.iteration || !isSamePlan(completePlan(publication.rollout ?? {}, rollout.plan), rollout.plan))
         throw error;
@@ -219,7 +195,7 @@ async function dryRunRollout(
   await services.checkWrite(services, call, { namespace, body, attempt: 1, right: 'write' });
   const read = await previewRollout(services, linearizable(call), namespace);
   const { latest } = read.data;
-  if (isActive(latest?.state) && (body.step.kind === 'rollout-start' || !hasLevel(services, namespace, QUEUE_LEVEL)))
+  if (isActive(latest?.state) && body.step.kind === 'rollout-start')
     throw new ServiceError('rollout-in-progress', `change request ${latest?.number} is being rolled out in ${namespace}`, {}, { read });
   return { ...read, data: { ...read.data, plan: toPlan(plan) } };
 }

@@ -36,8 +36,6 @@ type OtherReader = readonly [name: string, consul: number];
 interface NodeCensus {
   readonly connected: readonly ConnectedInstance[];
   readonly reports: readonly (readonly [instance: string, status: LiveStatus, ageMs: number, failure?: Failure])[];
-  /** The length of `others`, which nodes before 0.3.0 do not send. */
-  readonly otherReaders: number;
   readonly others?: readonly OtherReader[];
   readonly disconnected?: readonly ConnectedInstance[];
   /** Processes that have shut down cleanly. */
@@ -57,9 +55,8 @@ interface NodeCensus {
 }
 
 export interface Census
-  extends
-    Pick<Observation, 'connected' | 'conditions' | 'excused' | 'departed' | 'reports' | 'missing'>,
-    Pick<NodeCensus, 'otherReaders' | 'progress'> {
+  extends Pick<Observation, 'connected' | 'conditions' | 'excused' | 'departed' | 'reports' | 'missing'>, Pick<NodeCensus, 'progress'> {
+  readonly otherReaders: number;
   readonly consulReaders: number;
   /** Streams that follow the namespace as a source, by consumer. */
   readonly inheriting: ReadonlyMap<string, number>;
@@ -126,10 +123,9 @@ function uncoveredReaders(
   const names = new Set(others.flatMap(([name, consul]) => (consul === 0 ? [name] : [])));
   if (names.size > 0) for (const { name } of [...connected, ...disconnected]) names.delete(name);
   const consulReaders = others.reduce((sum, [, consul]) => sum + consul, 0);
-  const unnamed = parts.reduce((sum, part) => sum + (part.others === undefined ? part.otherReaders : 0), 0);
   const stopped = new Set<string | undefined>(parts.flatMap((part) => part.stopped ?? []));
   return {
-    otherReaders: names.size + consulReaders + unnamed,
+    otherReaders: names.size + consulReaders,
     consulReaders,
     disconnected: disconnected.filter(({ process }) => !stopped.has(process)),
     departed: ended.filter(({ process }) => stopped.has(process)).map(({ instance }) => instance),
@@ -258,7 +254,7 @@ export class Instances {
       failure === undefined ? [one, status, Math.ceil(nowMs - atMs)] : [one, status, Math.ceil(nowMs - atMs), failure];
     if (id !== null && instance !== undefined) {
       const report = this.reportOf(namespace, id, instance);
-      return { connected: [], reports: report === undefined ? [] : [encodeReport(instance, report)], otherReaders: 0, progress: null };
+      return { connected: [], reports: report === undefined ? [] : [encodeReport(instance, report)], progress: null };
     }
     const connected = [...(this.#streams.get(namespace) ?? [])];
     const conditions = this.conditionsOf(namespace);
@@ -271,7 +267,6 @@ export class Instances {
       return {
         connected,
         reports: [],
-        otherReaders: others.length,
         others,
         ...this.#departures(namespace, -Infinity),
         conditions,
@@ -282,7 +277,7 @@ export class Instances {
     const [stored, timers] = [this.#reports.get(namespace), this.timers.get(namespace)];
     const reports = [...(stored?.id === id ? stored.byInstance : [])].map(([one, report]) => encodeReport(one, report));
     const excused = this.#exchangeExcused(query);
-    const common = { connected, conditions, reports, otherReaders: 0, ...this.#departures(namespace, nowMs - SILENT_MS) };
+    const common = { connected, conditions, reports, ...this.#departures(namespace, nowMs - SILENT_MS) };
     if (timers?.id !== id) return { ...common, excused, progress: null };
     const endMs = timers.bakeEndMs ?? Infinity;
     const bakeRemainingMs = endMs === Infinity ? null : Math.max(0, Math.ceil(endMs - nowMs));

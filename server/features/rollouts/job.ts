@@ -1,6 +1,4 @@
 /** Observes every active rollout once a second, and proposes what `decide` returns. */
-import { hasLevel } from '../../services/routing/has-level.ts';
-import { CHANGES_LEVEL, QUEUE_LEVEL, REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { ChangeDetector } from '../../jobs/change-detector.ts';
 import type { GroupClient } from '../../jobs/group-client.ts';
 import { GroupRounds } from '../../jobs/group-rounds.ts';
@@ -68,8 +66,8 @@ export class RolloutJob {
 
   /** @returns whether any rollout is active */
   async step(): Promise<boolean> {
-    const { engine, map, instances, sources } = this.#services;
-    if (!this.leads() || engine.view(CLUSTER_GROUP).level < REVIEW_LEVEL) {
+    const { map, instances, sources } = this.#services;
+    if (!this.leads()) {
       for (const memory of [this.#changeDetector, this.#rollouts, instances.timers]) memory.clear();
       return false;
     }
@@ -139,7 +137,6 @@ export class RolloutJob {
       ...rollout,
       overloaded,
       minimums,
-      canResume: hasLevel(this.#services, namespace, QUEUE_LEVEL),
       ...driven.health.poll(),
       metrics: driven.health.metrics.states,
       elsewhere: () => new Set([...instances.timers].flatMap(([other, { active }]) => (other === namespace ? [] : [...active.keys()]))),
@@ -153,7 +150,7 @@ export class RolloutJob {
     if (decision === null) return false;
     const { warning } = driven.health.metrics;
     const gaps = (): Pick<PublishBody, 'metricWarning' | 'untested'> => ({
-      metricWarning: hasLevel(this.#services, namespace, CHANGES_LEVEL) ? warning : undefined,
+      metricWarning: warning,
       untested: untestedConsumers(this.#services, namespace, census.connected),
     });
     try {

@@ -33,9 +33,9 @@ export interface ConnectedInstance extends Pick<InstanceRow, 'instance' | 'name'
   readonly canary?: boolean | undefined;
   /** Whether it has the namespace as a source. */
   readonly inherits?: boolean | undefined;
-  /** With `inherits`: the namespace that it follows. Nodes up to 0.7.0 name none. */
+  /** With `inherits`: the namespace that it follows. */
   readonly consumer?: string | undefined;
-  /** The id under which it requests permits. Clients up to 0.4.0 name none. */
+  /** The id under which it requests permits, if it has sent `X-Confman-Process`. */
   readonly process?: string | undefined;
   /** When its stream was opened, by the wall clock of its node. */
   readonly connectedMs?: number | undefined;
@@ -59,8 +59,6 @@ export interface Minimum {
 export interface Observation {
   readonly head: RolloutHead;
   readonly minimums?: readonly Minimum[] | undefined;
-  /** Whether the cluster can store that a pause ends by itself. */
-  readonly canResume?: boolean | undefined;
   readonly instances: ReadonlyMap<string, InstanceRow>;
   readonly connected: readonly ConnectedInstance[];
   /** The conditions of all processes, also of killed ones that still count against `maxUnavailable`. */

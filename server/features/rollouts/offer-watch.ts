@@ -2,10 +2,8 @@
  * Finds the instances on this node whose offer has changed, and wakes only their streams. A command that is no plain write costs one read
  * of the active rollouts of its group. A plain write costs nothing, unless its namespace has a rollout.
  */
-import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { isActive } from '../../../lib/contract/rollouts.ts';
 import type { GroupClient } from '../../jobs/group-client.ts';
-import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { Routing } from '../../services/routing/routing.ts';
 import type { Dispatcher, Round } from '../../services/streams/dispatcher.ts';
 import type { Selection, Selections } from './selections.ts';
@@ -145,12 +143,9 @@ export class OfferWatch {
   async #search(group: string, index: number): Promise<void> {
     const { engine, remote } = this.#routing;
     const query = { type: 'activeRollouts' } as const;
-    // A node before 0.1.0 would not know the query.
-    if (remote.isHere(group) || engine.view(CLUSTER_GROUP).level >= REVIEW_LEVEL) {
-      const read = remote.isHere(group) ? engine.read(group, query) : await this.#groupClient.read(group, query, index);
-      if (read === null) return;
-      for (const namespace of [...read.data.map((row) => row.namespace), ...this.#rolloutStates.keys()]) this.#markDue(namespace);
-    }
+    const read = remote.isHere(group) ? engine.read(group, query) : await this.#groupClient.read(group, query, index);
+    if (read === null) return;
+    for (const namespace of [...read.data.map((row) => row.namespace), ...this.#rolloutStates.keys()]) this.#markDue(namespace);
     this.#searchedIndexes.set(group, index);
   }
 

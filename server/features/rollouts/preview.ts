@@ -1,6 +1,5 @@
 /** What a rollout would cover if it started now, and whether that is enough for its plan. */
 import { commandFor } from '../../../lib/contract/change-requests.ts';
-import { REVIEW_LEVEL, SERVICES_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { MAX_UNAVAILABLE_DEFAULT } from '../../../lib/contract/instances.ts';
 import type { Plan } from '../../../lib/contract/rollouts.ts';
 import { type RolloutCoverage, type RolloutPreview, SERVICES_LISTED_MAX } from '../../../lib/contract/schemas/rollouts.ts';
@@ -10,7 +9,6 @@ import { groupBy } from '../../../lib/kernel/group-by.ts';
 import type { RequestRow } from '../../state/types.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
-import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { approvalsFor } from '../change-requests/read.ts';
 import { WaitError, waitText } from '../change-requests/waits.ts';
 import { isDown, unavailableInstances } from './conditions.ts';
@@ -21,7 +19,7 @@ import { toPlan } from './status.ts';
 
 const isUnchecked = ({ checked }: ConnectedInstance): boolean => checked !== true;
 
-/** The plan as it is stored from command level 7 on. */
+/** The plan with which a rollout starts. Its `maxUnavailable` marks it as one that counts per service. */
 export function withServices(plan: Plan): Plan {
   return { ...plan, maxUnavailable: plan.maxUnavailable ?? MAX_UNAVAILABLE_DEFAULT };
 }
@@ -71,7 +69,7 @@ export function requireInstances(
   if (unchecked.length > 0)
     throw new WaitError(
       'health-check-required',
-      `the plan requires health checks, and ${nameAndMore(unchecked[0]?.name, unchecked.length)} connected without one: give run or render a probe or --health-command, and subscribe the option healthy. Clients up to 0.2.0 declare no check, and need an upgrade`,
+      `the plan requires health checks, and ${nameAndMore(unchecked[0]?.name, unchecked.length)} connected without one: give run or render a probe or --health-command, and subscribe the option healthy`,
       { cause: 'health-check-required', namespace, number: null },
     );
 }
@@ -100,16 +98,6 @@ function coverageOf({ connected, disconnected, consulReaders, missing }: Census)
 export async function previewRollout(services: RolloutServices, call: Call, namespace: string): Promise<ReadResult<RolloutPreview>> {
   await approvalsFor(services, call, namespace);
   const { plan, requiredBy } = services.rules.rollout(namespace);
-  const { level } = services.engine.view(CLUSTER_GROUP);
-  const isPerService = level >= SERVICES_LEVEL;
-  const emptyPreview = {
-    plan: toPlan(isPerService ? withServices(plan) : plan),
-    required: requiredBy !== null,
-    instances: 0,
-    otherReaders: 0,
-    latest: null,
-  };
-  if (level < REVIEW_LEVEL) return { ...(await services.reads.readCluster({ type: 'guard' }, call)), data: emptyPreview };
   const read = await services.reads.scan(
     namespace,
     { type: 'rollout', namespace, number: null, known: null },
@@ -122,10 +110,11 @@ export async function previewRollout(services: RolloutServices, call: Call, name
   return {
     ...read,
     data: {
-      ...emptyPreview,
+      plan: toPlan(withServices(plan)),
+      required: requiredBy !== null,
       instances: processCount(census.connected),
       otherReaders: census.otherReaders,
-      ...(isPerService ? { coverage: coverageOf(census) } : {}),
+      coverage: coverageOf(census),
       latest,
     },
   };

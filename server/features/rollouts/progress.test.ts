@@ -129,6 +129,7 @@ test('a service whose only instance has left holds up the stage until another ha
   fleet.leave('b0', true);
   expect([fleet.run(60), fleet.run(1), steps(fleet)]).toEqual([null, 'pause no-instances', 'a0 b0']);
   fleet.add('b', 1, {}, 1);
+  expect(fleet.run(20)).toBe('resume no-instances');
   expect([fleet.run(10), steps(fleet), fleet.run(100)]).toEqual([null, 'a0 b0, b1', 'publish']);
 });
 
@@ -138,7 +139,7 @@ test('the requirements of a plan apply until the end', () => {
   expect(unchecked.add('b', 1, { checked: undefined }).run(1)).toBe('pause not-allowed');
   const few = fleetOf({ minInstances: 3 }).add('a', 2);
   expect([few.run(100), few.text]).toEqual(['pause no-instances', 'the plan requires 3 instances, and only 2 took part']);
-  expect(few.add('a', 1, {}, 2).run(100)).toBe('publish');
+  expect([few.add('a', 1, {}, 2).run(100), few.run(100)]).toEqual(['resume no-instances', 'publish']);
 });
 
 test('selects 10,000 instances of 1,000 services in a few steps', () => {

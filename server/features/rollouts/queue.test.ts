@@ -1,6 +1,5 @@
 /** The queue of rollouts, and what a request says while it waits. */
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { CHANGES_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { phaseOf } from '../../../lib/contract/life-cycle.ts';
 import { inQueueOrder } from '../../../lib/contract/queue.ts';
 import type { ChangeRequest } from '../../../lib/contract/schemas/change-requests.ts';
@@ -9,7 +8,6 @@ import { put } from '../change-requests/testing/review-fixture.ts';
 import { type RolloutFixture, rolloutFixture } from './testing/rollout-fixture.ts';
 
 const make = rolloutFixture();
-const makeAtLevel10 = rolloutFixture({}, CHANGES_LEVEL);
 const REQUIRED = { rollout: { required: true, stages: [100], bake: '1s' } };
 const REVIEWED = { ...REQUIRED, review: { approvals: 1 } };
 
@@ -248,30 +246,6 @@ test("after a user's rollback, only an apply that will not start it again may ke
   await rollBack(r, 2);
   expect((await r.ns.show('ann', 2)).stopped).toMatchObject({ kind: 'rolled-back', by: { name: 'bob' }, byUser: true });
   expect([await supersede({ keepsStopped: true }), await supersede()]).toEqual(['open', 'closed']);
-});
-
-test('during an upgrade, requests wait only where a leader of 0.7.0 lets them, and get their cause once the level has risen', async () => {
-  const source = await makeAtLevel10({ ...REQUIRED, sharedWith: ['shop'] });
-  const consumer = await makeAtLevel10({ inherits: [source.ns.name] });
-  for (const r of [source, consumer]) await r.connect();
-  await source.ns.propose('ann', [put('b', '1')]);
-  expect([await schedule(source, 1), await schedule(source, 2), await schedule(consumer, 1)]).toEqual([
-    'open',
-    'rollout-in-progress',
-    'open',
-  ]);
-  const { ns } = source;
-  const again = await ns.fixture.api.post(
-    `${ns.path}/change-requests/2/publish`,
-    { iteration: 1, whenApproved: true, rollout: {} },
-    ns.as('ann'),
-  );
-  expect(again.json['detail']).toContain('Requests can wait in a queue once');
-  await until(consumer, 1, { phase: 'scheduled', status: 'Its rollout starts in its turn.' });
-  source.ns.fixture.apis.cluster.raiseLevel();
-  await until(consumer, 1, { phase: 'waiting' });
-  await rollBack(source, 1);
-  await until(consumer, 1, { phase: 'running' });
 });
 
 test.each([

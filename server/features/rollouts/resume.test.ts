@@ -6,13 +6,12 @@ import { Fleet } from './testing/virtual-fleet.ts';
 
 const make = rolloutFixture();
 const PLAN = { maxUnavailable: '25%', stages: [25, 100], bake: '1m', timeout: '1m' };
-const CAN_RESUME = { canResume: true };
 const HOUR_S = 3600;
 
 /** Four instances of `web`, of which the first has accepted. */
 function inFirstStage(plan: object = {}): Fleet {
   const fleet = new Fleet(0, { ...PLAN, ...plan }).add('web', 4);
-  expect(fleet.run(5, CAN_RESUME)).toBeNull();
+  expect(fleet.run(5)).toBeNull();
   return fleet;
 }
 
@@ -24,20 +23,20 @@ function scaleToZero(fleet: Fleet): void {
 test('a service that was scaled to zero repeats its stage once it is back', () => {
   const fleet = inFirstStage();
   scaleToZero(fleet);
-  expect([fleet.run(120, CAN_RESUME), fleet.run(HOUR_S, CAN_RESUME)]).toEqual(['pause no-instances', null]);
+  expect([fleet.run(120), fleet.run(HOUR_S)]).toEqual(['pause no-instances', null]);
   fleet.add('web', 4, {}, 4);
-  expect([fleet.run(9, CAN_RESUME), fleet.run(9, CAN_RESUME), fleet.run(30, CAN_RESUME)]).toEqual([null, 'resume no-instances', null]);
+  expect([fleet.run(9), fleet.run(9), fleet.run(30)]).toEqual([null, 'resume no-instances', null]);
   expect(fleet.selections.at(-1)).toHaveLength(1);
-  expect(fleet.run(HOUR_S, CAN_RESUME)).toBe('publish');
+  expect(fleet.run(HOUR_S)).toBe('publish');
 });
 
 test('a rollout resumes only a few times, and only once a job without a health check has gone', () => {
   const fleet = inFirstStage({ requireHealthCheck: true });
   for (let resumes = 0; resumes <= RESUMES_MAX; resumes++) {
     fleet.add('job', 1, { checked: false });
-    expect([fleet.run(1, CAN_RESUME), fleet.run(60, CAN_RESUME)]).toEqual(['pause not-allowed', null]);
+    expect([fleet.run(1), fleet.run(60)]).toEqual(['pause not-allowed', null]);
     fleet.connected = fleet.connected.filter(({ service }) => service !== 'job');
-    expect(fleet.run(60, CAN_RESUME)).toBe(resumes < RESUMES_MAX ? 'resume not-allowed' : null);
+    expect(fleet.run(60)).toBe(resumes < RESUMES_MAX ? 'resume not-allowed' : null);
   }
 });
 
@@ -45,30 +44,30 @@ test('a pause for an instance that is down ends with its recovery', () => {
   const fleet = inFirstStage();
   const other = fleet.connected.find(({ instance }) => !fleet.instances.has(instance))!.instance;
   fleet.setCondition(other, 'unready');
-  expect([fleet.run(HOUR_S, CAN_RESUME), fleet.run(HOUR_S, CAN_RESUME)]).toEqual(['pause unhealthy', null]);
+  expect([fleet.run(HOUR_S), fleet.run(HOUR_S)]).toEqual(['pause unhealthy', null]);
   fleet.setCondition(other, null);
-  expect([fleet.run(60, CAN_RESUME), fleet.run(HOUR_S, CAN_RESUME)]).toEqual(['resume unhealthy', 'publish']);
+  expect([fleet.run(60), fleet.run(HOUR_S)]).toEqual(['resume unhealthy', 'publish']);
 });
 
 test('a canary that shuts down before it has accepted needs a user, unlike instances of a later stage', () => {
   const first = inFirstStage();
   first.leave([...first.instances.keys()][0]!);
-  expect([first.run(1, CAN_RESUME), first.run(HOUR_S, CAN_RESUME)]).toEqual(['pause left', null]);
+  expect([first.run(1), first.run(HOUR_S)]).toEqual(['pause left', null]);
 
   const later = inFirstStage({ maxUnavailable: 3 });
-  expect([later.run(70, CAN_RESUME), later.instances.size]).toEqual([null, 4]);
+  expect([later.run(70), later.instances.size]).toEqual([null, 4]);
   for (const id of [...later.instances.keys()].slice(1)) later.leave(id);
-  expect([later.run(1, CAN_RESUME), later.run(60, CAN_RESUME)]).toEqual(['pause left', 'resume left']);
+  expect([later.run(1), later.run(60)]).toEqual(['pause left', 'resume left']);
 });
 
 test.each([4, 8])('a canary of %i instances that shuts down during another pause is not replaced without a user', (size) => {
   const fleet = new Fleet(0, { ...PLAN, requireHealthCheck: true }).add('web', size);
-  fleet.run(5, CAN_RESUME);
+  fleet.run(5);
   const canaries = [...fleet.instances.keys()];
-  expect(fleet.add('job', 1, { checked: false }).run(1, CAN_RESUME)).toBe('pause not-allowed');
+  expect(fleet.add('job', 1, { checked: false }).run(1)).toBe('pause not-allowed');
   fleet.leave(canaries[0]!);
   fleet.connected = fleet.connected.filter(({ service }) => service !== 'job');
-  expect([fleet.run(60, CAN_RESUME), fleet.run(HOUR_S, CAN_RESUME)]).toEqual(['pause left', null]);
+  expect([fleet.run(60), fleet.run(HOUR_S)]).toEqual(['pause left', null]);
   expect([...fleet.instances.keys()]).toEqual(canaries);
 });
 
@@ -76,18 +75,18 @@ test('a pause for a metric without data ends with its data', () => {
   const metric = { name: 'errors', query: 'errors', max: 1 };
   const fleet = inFirstStage({ metrics: [metric] });
   const observing = (reading: object): object => ({
-    ...CAN_RESUME,
     metrics: [{ ...metric, failures: 0, samples: [{ ...reading, requestedMs: Infinity, wallMs: 0 }] }],
   });
   const [empty, passing] = [observing({ value: null, problem: 'no series' }), observing({ value: 0 })];
   expect([fleet.run(HOUR_S, empty), fleet.run(HOUR_S, empty), fleet.run(60, passing)]).toEqual(['pause no-data', null, 'resume no-data']);
 });
 
-test('below the command level that stores it, no pause ends by itself', () => {
+test('a pause that is stored without `automatic` does not end by itself', () => {
   const fleet = inFirstStage();
   scaleToZero(fleet);
-  expect(fleet.run(120, { canResume: false })).toBe('pause no-instances');
-  expect(fleet.add('web', 4, {}, 4).run(HOUR_S, CAN_RESUME)).toBeNull();
+  expect(fleet.run(120)).toBe('pause no-instances');
+  fleet.head = { ...fleet.head, cause: { code: 'no-instances', text: '', blamed: [] } };
+  expect(fleet.add('web', 4, {}, 4).run(HOUR_S)).toBeNull();
 });
 
 test('a pause for a schema ends once that allows the value again, unless a user has paused too', async () => {

@@ -8,8 +8,8 @@ import { type ServiceTally, affectedCount, sum } from './tally.ts';
 /** How long the cause must have been gone, so that a fleet which is still changing uses up no resume. */
 const SETTLE_MS = 10_000;
 
-export function pauseDecision({ head, canResume }: Observation, cause: RolloutCause, text: string, needsUser = false): Control {
-  const isAutomatic = canResume === true && !needsUser && (head.resumeCount ?? 0) < RESUMES_MAX;
+export function pauseDecision({ head }: Observation, cause: RolloutCause, text: string, needsUser = false): Control {
+  const isAutomatic = !needsUser && (head.resumeCount ?? 0) < RESUMES_MAX;
   return { ...stopDecision(head, 'pause', cause, text), ...(isAutomatic ? { automatic: true } : {}) };
 }
 

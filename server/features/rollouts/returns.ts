@@ -8,7 +8,7 @@ import { systemCall } from '../../services/routing/group-client.ts';
 import { nodeCaller } from '../../services/routing/node-call.ts';
 import type { RolloutServices } from './runtime.ts';
 
-/** Method of the relayed request, from command level 12 on. It is no HTTP method, so only nodes can send it. */
+/** Method of the relayed request. It is no HTTP method, so only nodes can send it. */
 export const RETURNS_METHOD = 'RETURNS';
 const RELAY_MS = 1000;
 /** Time that an instance has from the withdrawal of its candidate to its request for a permit. */

@@ -1,11 +1,9 @@
 /** This node's copy of the latest rollout of each namespace that has instances. All their streams share one read per change. */
-import { REVIEW_LEVEL, STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { isActive } from '../../../lib/contract/rollouts.ts';
 import type { KeyRevision } from '../../../lib/contract/schemas/restarts.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
 import type { InstanceRow, Query, StateReadResult, RolloutHead, RolloutRow } from '../../state/types.ts';
 import type { Routing } from '../../services/routing/routing.ts';
-import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { GroupClient } from '../../jobs/group-client.ts';
 
 /** Maximum number of namespaces that are cached. */
@@ -89,8 +87,7 @@ export class Selections {
 
   /** Whether a switch brings a revision that an emergency has published, as far as this node has applied it. */
   async bringsEmergency(changes: readonly KeyRevision[]): Promise<boolean> {
-    const { engine, map } = this.#routing;
-    if (engine.view(CLUSTER_GROUP).level < STOPS_LEVEL) return false;
+    const { map } = this.#routing;
     const written = changes.flatMap(({ namespace, key, revision, previous }) => {
       if (previous === undefined || revision === previous || typeof revision !== 'number') return [];
       // A deletion has the revision 0, and a later write may have followed the emergency.
@@ -104,11 +101,9 @@ export class Selections {
 
   /** The selection by a linearizable read; null without a quorum. */
   async latest(namespace: string): Promise<Selection | null> {
-    const { engine, map, remote } = this.#routing;
+    const { map } = this.#routing;
     map.refresh();
     const group = map.groupOf(namespace);
-    // A node before 0.1.0 would not know the query.
-    if (!remote.isHere(group) && engine.view(CLUSTER_GROUP).level < REVIEW_LEVEL) return null;
     const cached = this.#cachedSelection(namespace, group);
     return this.#store(namespace, group, cached, await this.#groupClient.readLatest(group, queryOf(namespace, cached)));
   }

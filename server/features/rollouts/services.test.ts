@@ -1,11 +1,10 @@
 /** Tests services, causes and requirements through the API, with the real driver. */
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import type { RolloutPreview } from '../../../lib/contract/schemas/rollouts.ts';
 import { type RolloutFixture, rolloutFixture } from './testing/rollout-fixture.ts';
 
 const prepared = rolloutFixture();
 const failure = { source: 'http-probe', status: 500 };
-const HURRIED = { headers: { 'x-confman-max-wait': '50ms' } };
 
 const of = (service: string, traits = 'health-check'): Record<string, string> => ({
   'x-confman-service': service,
@@ -156,26 +155,4 @@ test('audits a policy that requires less', async () => {
   expect(await weaker({ maxUnavailable: '10%' })).toEqual([]);
   expect(await weaker({})).toEqual([expect.stringContaining('more instances may restart at once')]);
   expect(await weaker({ minInstances: 2, requireHealthCheck: false, paceWrites: false })).toHaveLength(3);
-});
-
-test('below level 7 nothing new is promised or stored, and such a rollout goes on after the rise', async () => {
-  const env = await prepared();
-  const { api, apis } = env.ns.fixture;
-  const spies = ['n1', 'n2'].map((node) => {
-    const engine = apis.cluster.engine(node);
-    const view = engine.view.bind(engine);
-    return vi.spyOn(engine, 'view').mockImplementation((group) => ({ ...view(group), level: 6 }));
-  });
-  const restore = (): void => spies.forEach((spy) => spy.mockRestore());
-  onTestFinished(restore);
-  await Promise.all([env.connect('vic', of('a')), env.connect('vic', of('b'))]);
-  const start = async (rollout: object) =>
-    (await api.post(`${env.ns.path}/change-requests/1/publish`, { iteration: 1, rollout }, HURRIED)).json;
-  const policy = await api.put(`${env.ns.path}/policy`, { rollout: { paceWrites: true } }, HURRIED);
-  expect([policy.json['code'], (await start({ maxUnavailable: 1 }))['code']]).toEqual(['level-too-low', 'level-too-low']);
-  expect(JSON.stringify(await preview(env))).not.toMatch(/maxUnavailable|coverage/);
-  await start({ bake: '1s' });
-  await env.until({ counts: { selected: 1 } });
-  restore();
-  expect(JSON.stringify(await env.until({ state: 'published' }, 'accepted'))).not.toMatch(/maxUnavailable|service/);
 });

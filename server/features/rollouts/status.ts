@@ -84,7 +84,7 @@ interface StatusDetails extends Pick<Rollout, 'counts' | 'gaps'> {
   readonly services: readonly ServiceTally[];
   /** Whether the request is published, by this rollout or after it. */
   readonly isPublished: boolean;
-  /** Undefined until the driver has decided on this stage, and with a driver up to 0.5.0. */
+  /** Undefined until the driver has decided on this stage. */
   readonly waiting: string | undefined;
 }
 

@@ -2,13 +2,11 @@
  * Finds the stops that changes repeat. Others can see what follows from a comparison. So two restricted values are compared only if both
  * come from users who may reveal them: otherwise it would confirm a guess.
  */
-import { STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { EntryType } from '../../../lib/contract/model.ts';
 import { isRestricted } from '../../../lib/contract/restricted.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { canReveal, withRestricted } from '../../services/reveal-permission.ts';
-import { hasLevel } from '../../services/routing/has-level.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import type { CommandBody, QueryResult, StopName, StopRow, StopSortKey } from '../../state/types.ts';
 
@@ -38,7 +36,7 @@ export function mayCompare({ rules }: Pick<Services, 'rules'>, namespace: string
   return reveals || !isRestricted(rules.restrictions, namespace, key);
 }
 
-/** The stops of some keys, page by page. There is at least one page. Needs command level 12. */
+/** The stops of some keys, page by page. There is at least one page. */
 export async function* readStops(
   { reads }: Services,
   call: Call,
@@ -101,8 +99,4 @@ export async function withEndedStops(services: Services, caller: Call, body: Com
   const call = linearizable(caller);
   const { data } = await compareWithStops(services, call, namespace, await changesOf(services, call, body), canReveal(call, namespace));
   return { ...body, endsStops: data.repeated.map(nameOf) };
-}
-
-export function hasStops(services: Services, namespace: string): boolean {
-  return hasLevel(services, namespace, STOPS_LEVEL);
 }

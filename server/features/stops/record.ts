@@ -1,5 +1,4 @@
 /** Stops the values of a reverted change that are not published: those of its requests, and those that a later write has replaced. */
-import { STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { RecordedStops, StopRecord, StoppedValue } from '../../../lib/contract/schemas/stops.ts';
 import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
@@ -10,7 +9,6 @@ import { requireNamespace } from '../../services/guards.ts';
 import { withMinVersion } from '../../services/lists/read-layer.ts';
 import { canReveal, withRestricted } from '../../services/reveal-permission.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
-import { requireLevelAt } from '../../services/rules/documents.ts';
 import { writeOrThrow } from '../../services/write/refusals.ts';
 import type { StopBody } from '../../state/types.ts';
 import { type Change, mayCompare } from './compare.ts';
@@ -77,7 +75,6 @@ export async function recordStops(
   { values, immediate = false }: StopRecord,
 ): Promise<WriteResult<RecordedStops>> {
   requireNamespace(call.principal, 'write', namespace);
-  await requireLevelAt(services, call, namespace, STOPS_LEVEL);
   const latest = withMinVersion(call, await services.reads.read(namespace, { type: 'namespace', namespace }, linearizable(call)));
   const carriers = await carriersOf(services, latest, namespace, values);
   const body = { type: 'stop-values', namespace, values: values.map(stored), carriers, immediate } as const;

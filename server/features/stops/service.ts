@@ -1,5 +1,4 @@
 /** Lists, compares and lifts stops. Every reader of a namespace sees its stops, which name no value. */
-import { STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { actorKind } from '../../../lib/contract/names.ts';
 import type { PrefixQuery } from '../../../lib/contract/schemas/queries.ts';
 import type { LiftedStops, RepeatedStops, Stop, StopComparison, StopLift, StopList } from '../../../lib/contract/schemas/stops.ts';
@@ -10,9 +9,7 @@ import { decodeCursor, encodeVectorCursor, isRevision, isText, withCursorVersion
 import { fanOut, mergeReadFacts } from '../../services/lists/fan-out.ts';
 import { GroupsOfNamespaces } from '../../services/lists/needed-groups.ts';
 import { canReveal } from '../../services/reveal-permission.ts';
-import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { timeOf } from '../../services/rows.ts';
-import { requireLevelAt } from '../../services/rules/documents.ts';
 import { writeOrThrow } from '../../services/write/refusals.ts';
 import type { Query, StopRow, StopSortKey } from '../../state/types.ts';
 import { compareWithStops, mayCompare, sortKeyOf } from './compare.ts';
@@ -22,11 +19,6 @@ export function toStop({ namespace, key, op, cause, actorId: id, actor: name, ti
   return { namespace, key, op, cause, by: { id, name, kind: actorKind(id) }, time: timeOf(timeMs), ...source, change: change ?? undefined };
 }
 
-/** Below that level there are no stops, and another node may not know the query. */
-function hasStops({ engine }: Services): boolean {
-  return engine.view(CLUSTER_GROUP).level >= STOPS_LEVEL;
-}
-
 function isSortKey(value: unknown): value is StopSortKey {
   return Array.isArray(value) && value.length === 5 && value.every((one, at) => (at < 2 ? isText(one) : isRevision(one)));
 }
@@ -34,8 +26,7 @@ function isSortKey(value: unknown): value is StopSortKey {
 export async function listStops(services: Services, call: Call, { prefix, limit, ...input }: PrefixQuery): Promise<ReadResult<StopList>> {
   const { scope } = call.principal;
   requireRight(call.principal, 'read');
-  const cluster = await services.reads.readCluster({ type: 'guard' }, call);
-  if (!hasStops(services)) return { ...cluster, data: { items: [], nextCursor: null } };
+  await services.reads.readCluster({ type: 'guard' }, call);
   const listKey = ['stops', prefix, scope];
   const cursor = input.cursor === null ? null : decodeCursor(services.engine, listKey, input.cursor, isSortKey);
   const after = cursor?.position ?? null;
@@ -61,8 +52,7 @@ export async function compareStops(
   { operations }: StopComparison,
 ): Promise<ReadResult<RepeatedStops>> {
   requireNamespace(call.principal, 'read', namespace);
-  const cluster = await services.reads.readCluster({ type: 'guard' }, call);
-  if (!hasStops(services)) return { ...cluster, data: { repeated: [], uncompared: [] } };
+  await services.reads.readCluster({ type: 'guard' }, call);
   const { data, ...read } = await compareWithStops(services, call, namespace, operations, canReveal(call, namespace));
   const repeated = data.repeated.filter(({ isVoid }) => isVoid !== true);
   return { ...read, data: { repeated: repeated.map(toStop), uncompared: data.uncompared.map(toStop) } };
@@ -75,7 +65,6 @@ export async function liftStops(
   input: StopLift,
 ): Promise<WriteResult<LiftedStops>> {
   requireNamespace(call.principal, 'write', namespace);
-  await requireLevelAt(services, call, namespace, STOPS_LEVEL);
   const body = { type: 'lift-stops', namespace, change: input.change ?? null, key: input.key ?? null } as const;
   const written = await writeOrThrow(services, call, { namespace, body, frees: false });
   if (written.data.kind !== 'stops-lifted') throw new TypeError(`${body.type} resulted in ${written.data.kind}`);

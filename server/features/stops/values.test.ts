@@ -1,13 +1,11 @@
 /** Stops of undone values: their verification, their end, and values that are restricted, encrypted, moved or purged. */
 import { expect, test } from 'vitest';
-import { QUEUE_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { Stop } from '../../../lib/contract/schemas/stops.ts';
 import { put, reviewFixture } from '../change-requests/testing/review-fixture.ts';
 import { EncryptionFixture, OLD_KEY } from '../encryption/testing/encryption-fixture.ts';
 import { batch, compare, stopsOf, writeAndUndo } from './testing/stops.ts';
 
 const make = reviewFixture();
-const makeUnfinalized = reviewFixture({}, QUEUE_LEVEL);
 
 test('an undo stops each value that it undoes once, and never the one that it restores', async () => {
   const ns = await make({});
@@ -122,14 +120,4 @@ test('the list pages through the namespaces of all groups that the caller may re
     cursor = json['nextCursor'] as string | null;
   }
   expect(listed).toEqual(['shop/b x', 'shop/b y', 'shop/c x', 'shop/c y']);
-});
-
-test('before the upgrade is finalized, an undo works as before and stops nothing', async () => {
-  const ns = await makeUnfinalized({});
-  const { api } = ns.fixture;
-  await batch(ns, [put('a', 'good')]);
-  const { version } = await batch(ns, [put('a', 'bad')]);
-  expect((await api.post('/api/v1/undo-plan', { writes: [{ namespace: ns.name, version }] })).text).not.toContain('revertsTo');
-  expect((await api.post(`${ns.path}/config/a/restore`, { revision: 1 })).status).toBe(200);
-  expect([await stopsOf(ns), await compare(ns, 'a', 'bad')]).toEqual([[], 'free']);
 });

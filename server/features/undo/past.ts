@@ -1,5 +1,4 @@
 /** Reads the present and earlier states of keys and links for one plan. It checks no access. */
-import { UNDO_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { PolicyContent } from '../../../lib/contract/policy.ts';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
@@ -7,7 +6,6 @@ import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { readLayer, withMinVersion } from '../../services/lists/read-layer.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
-import { hasLevel } from '../../services/routing/has-level.ts';
 import type { DescriptionHistory } from '../../state/descriptions/history.ts';
 import type { QueryResult, RequestRow, RevisionRow } from '../../state/types.ts';
 
@@ -140,7 +138,6 @@ export class Past {
   /** The descriptions that were replaced after a point, by key. */
   async descriptions(namespace: string, point: Point): Promise<ReadonlyMap<string, DescriptionHistory>> {
     const { call } = await this.layer(namespace);
-    if (!hasLevel(this.#services, namespace, UNDO_LEVEL)) return new Map();
     const { data } = await this.#services.reads.scan(namespace, { type: 'descriptionHistory', namespace, fromMs: point.timeMs }, call);
     return new Map(data.map((row) => [row.key, { ...row, replaced: row.replaced.filter((one) => isAfter(one, point)) }]));
   }

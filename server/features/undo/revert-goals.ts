@@ -54,9 +54,7 @@ export async function eventsOfWrite(planner: Planner, { namespace, version }: Wr
 }
 
 async function eventsOfChange(planner: Planner, target: RevertTarget, change: string): Promise<readonly AuditEvent[]> {
-  const events = await readAllGroups(planner, pathsOf(target), async (reader, group) => readEvents(reader, group, { change }));
-  // Nodes up to 0.6.0 ignore the filter.
-  return events.filter((one) => one.change === change);
+  return readAllGroups(planner, pathsOf(target), async (reader, group) => readEvents(reader, group, { change }));
 }
 
 /** Lists what a change wrote besides the reverted entries. Names that the caller may not read are left out. */

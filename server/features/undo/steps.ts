@@ -1,10 +1,8 @@
 /** Decides for each entry, regardless of links, whether it is undone already, can be undone, or stays. */
-import { STOPS_LEVEL, UNDO_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { KeptEntry } from '../../../lib/contract/schemas/undo.ts';
 import { isSecretKey } from '../../../lib/contract/secrets.ts';
 import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
 import { ServiceError } from '../../services/errors.ts';
-import { hasLevel } from '../../services/routing/has-level.ts';
 import { NOW, type Past, type Value, isAfter, justBefore, revisionAt } from './past.ts';
 import { CONCURRENT_READS, type Goal, type Planner, type Step, isKeepRequested, keepEntry, may } from './planner.ts';
 
@@ -42,7 +40,7 @@ async function conflictOf(past: Past, step: Omit<Step, 'state'>, isValueDone: bo
 
 function keepResolvedAtOf({ services }: Planner, { namespace, points }: Goal): string | undefined {
   const isLinked = services.rules.consumers(namespace).length + services.rules.sources(namespace).length > 0;
-  if (!isLinked || !hasLevel(services, namespace, UNDO_LEVEL)) return undefined;
+  if (!isLinked) return undefined;
   return `${new Date(points[0].timeMs).toISOString()}${points.length > 1 ? '/..' : ''}`;
 }
 
@@ -74,7 +72,7 @@ async function readOutcome(planner: Planner, goal: Goal): Promise<Outcome> {
   const keepResolvedAt = after === null ? keepResolvedAtOf(planner, goal) : undefined;
   const wasRestricted = !isValueDone && (await hasLostRestriction(planner, goal, after)) ? true : undefined;
   const returnsSecret = !isValueDone && isSecret(planner, goal, after) ? true : wasRestricted;
-  const revertsTo = hasLevel(planner.services, namespace, STOPS_LEVEL) ? (after?.revision ?? 0) : undefined;
+  const revertsTo = after?.revision ?? 0;
   const step = { ...goal, before, after, description, keepResolvedAt, revertsTo, returnsSecret, wasRestricted };
   const conflict = await conflictOf(past, step, isValueDone);
   if (conflict === null)

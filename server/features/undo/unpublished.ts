@@ -11,7 +11,7 @@ import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 import type { QueryResult, RequestChangeRow } from '../../state/types.ts';
-import { hasStops, readStops } from '../stops/compare.ts';
+import { readStops } from '../stops/compare.ts';
 import { carriersOf } from '../stops/record.ts';
 import { NOW, isAfter } from './past.ts';
 import { type Planner, type Step, entryId, isKeepRequested, isKeyWanted, may } from './planner.ts';
@@ -73,7 +73,7 @@ export async function findUnpublished(
   for (const { namespace, number } of requests) {
     if (seen.has(`${namespace} ${number}`) || !isInScope(target, namespace) || !may(planner, 'write', namespace)) continue;
     seen.add(`${namespace} ${number}`);
-    const request = hasStops(planner.services, namespace) ? await readRequest(planner, namespace, number, 'changes') : null;
+    const request = await readRequest(planner, namespace, number, 'changes');
     if (request === null || request.state === 'published' || request.isPrivate || request.isUndo === true) continue;
     const keysByVersion = new Map<string, Set<string>>();
     for (const change of request.changes) {
@@ -99,11 +99,11 @@ export async function findUnpublished(
 
 /** The revisions of the change that later writes have replaced. */
 async function replacedValues(planner: Planner, steps: readonly Step[]): Promise<readonly Named[]> {
-  const { past, services } = planner;
+  const { past } = planner;
   const values: Named[] = [];
   for (const { namespace, key, state, revision: goal, written, writtenAt, before } of steps) {
     if (state === 'ready' || goal === undefined || written === undefined || writtenAt === undefined) continue;
-    if (!may(planner, 'write', namespace) || !hasStops(services, namespace) || written === (before?.revision ?? 0)) continue;
+    if (!may(planner, 'write', namespace) || written === (before?.revision ?? 0)) continue;
     const value = await past.value(namespace, key, written);
     const revision = (await past.history(namespace, key, writtenAt)).find((one) => !isAfter(one, writtenAt))?.revision;
     if (revision !== undefined && typeof value !== 'string' && !isSame(before, value)) values.push({ namespace, value: { key, revision } });

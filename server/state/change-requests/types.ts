@@ -308,8 +308,8 @@ export type RequestSortKey = readonly [createdMs: number, namespace: string, num
 
 export interface RequestQueries {
   /**
-   * One request. `changes` adds its changes; `all` also their base values, and its steps. The changes are those of the iteration `asOf`
-   * if the result repeats it, which nodes before 0.3.0 do not.
+   * One request. `changes` adds its changes; `all` also their base values, and its steps. The changes are those of the iteration `asOf`,
+   * which the result repeats, because nodes of 0.9.0 check that.
    */
   changeRequest: {
     readonly q: {
@@ -322,7 +322,7 @@ export interface RequestQueries {
       | (RequestRow & {
           readonly changes: readonly RequestChangeRow[];
           readonly steps: readonly StepRow[];
-          /** Of an edited request: the last iteration that edited its changes. Nodes up to 0.6.0 leave it out. */
+          /** Of an edited request: the last iteration that edited its changes. */
           readonly changedIn?: number | undefined;
           readonly asOf?: number | undefined;
         })

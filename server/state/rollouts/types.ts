@@ -243,19 +243,19 @@ export interface RolloutQueries {
     readonly a: { readonly rollout: RolloutRow | null } | null;
   };
   /**
-   * Nodes up to 0.7.0 leave out `number`. With `returningAtMs`, which needs command level 12, the result also has each namespace's latest
-   * rollout if that has selected instances, and was rolled back less than its `timeout` before.
+   * With `returningAtMs`, the result also has each namespace's latest rollout if that has selected instances, and was rolled back
+   * less than its `timeout` before.
    */
   activeRollouts: {
     readonly q: { readonly returningAtMs?: number | undefined };
     readonly a: readonly {
       readonly namespace: string;
       readonly state: RolloutState;
-      readonly number?: number | undefined;
+      readonly number: number;
       readonly rollback?: { readonly id: string; readonly timeMs: number } | undefined;
     }[];
   };
-  /** Whether an emergency has published one of these revisions. Needs command level 12. */
+  /** Whether an emergency has published one of these revisions. */
   hasEmergency: {
     readonly q: { readonly namespace: string; readonly revisions: readonly { readonly key: string; readonly revision: number }[] };
     readonly a: boolean;

@@ -76,12 +76,11 @@ export class TestNamespace {
 }
 
 /** Call at the top of a test file. Returns a function that makes a namespace with a policy, by default for one approval. */
-export function reviewFixture(options: TestApiOptions = {}, level?: number): (policy?: object) => Promise<TestNamespace> {
+export function reviewFixture(options: TestApiOptions = {}): (policy?: object) => Promise<TestNamespace> {
   let fixture: ShardsFixture;
   const keys = new Map<string, string>();
   beforeAll(async () => {
     fixture = await ShardsFixture.start({ nodes: ['n1', 'n2'], ...options });
-    fixture.apis.cluster.raiseLevel(level);
     keys.set('root', fixture.apis.adminKey);
     for (const [name, role] of Object.entries(RULES)) await fixture.api.put(`/api/v1/access-rules/${name}`, groupRule(name, role));
     for (const [name, group] of Object.entries(USERS)) keys.set(name, signInUser(fixture.apis.cluster, name, [group]));

@@ -1,11 +1,9 @@
 /** Runs the metrics of a policy when it is saved, so that a mistake shows before a rollout depends on it. */
-import { QUEUE_LEVEL } from '../../../../lib/contract/command-levels.ts';
 import { isFailing, metricText, windowLines } from '../../../../lib/contract/rollout-metrics.ts';
 import type { PolicyContent, PolicyOf } from '../../../../lib/contract/policy.ts';
 import { type Metric, completePlan, includesMetric, rolloutInForce } from '../../../../lib/contract/rollouts.ts';
 import type { Call } from '../../../services/call.ts';
 import { ServiceError } from '../../../services/errors.ts';
-import { CLUSTER_GROUP } from '../../../services/routing/placement.ts';
 import { policyName } from '../../../services/rules/policy-names.ts';
 import { lostMetrics } from '../policy.ts';
 import type { RolloutServices } from '../runtime.ts';
@@ -97,6 +95,5 @@ export async function checkMetrics(services: RolloutServices, call: Call, path: 
       warnings.push(`the metric ${name} has no effect, because ${policyName(inForce.requiredBy ?? path)} prescribes the plan`);
     return warnings;
   };
-  const hasWindows = services.engine.view(CLUSTER_GROUP).level >= QUEUE_LEVEL;
-  return [...(await Promise.all(metrics.map(check))).flat(), ...windowLines({ bake, metrics }, hasWindows)];
+  return [...(await Promise.all(metrics.map(check))).flat(), ...windowLines({ bake, metrics }, true)];
 }

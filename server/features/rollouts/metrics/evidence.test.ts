@@ -82,7 +82,7 @@ async function run(scenario: Scenario, label = ''): Promise<{ outcome: string; s
     if (bake === 'manual') fleet.head = { ...fleet.head, advanced: true };
     if (growth !== undefined && now % growth === 0) fleet.add('web', 1, {}, now).head = { ...fleet.head, quota: null };
     const { stage } = fleet.head;
-    const outcome = fleet.run(1, { metrics: monitor.states, canResume: true });
+    const outcome = fleet.run(1, { metrics: monitor.states });
     if (outcome === 'publish' || fleet.head.stage > stage) {
       const start = Math.max(...switched.values(), outageEnd(scenario, now));
       expect(now - start, `${label}: stage ${stage} ends at ${now} s`).toBeGreaterThanOrEqual(range + offset);

@@ -87,9 +87,9 @@ export class RolloutFixture {
 }
 
 /** Call at the top of a test file. */
-export function rolloutFixture(options: TestApiOptions = {}, level?: number): (policy?: object) => Promise<RolloutFixture> {
+export function rolloutFixture(options: TestApiOptions = {}): (policy?: object) => Promise<RolloutFixture> {
   const clock = new TestClock();
-  const reviewed = reviewFixture({ ...options, runsJobs: true, sources: clock }, level);
+  const reviewed = reviewFixture({ ...options, runsJobs: true, sources: clock });
   const fixtures: RolloutFixture[] = [];
   afterEach(async () => {
     for (const { streams, ns } of fixtures.splice(0)) {

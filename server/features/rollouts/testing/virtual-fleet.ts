@@ -65,7 +65,7 @@ export class Fleet {
     this.#finish(id, { status: 'left', healthy, failure });
   }
 
-  /** Returns the first decision other than a selection, or null if there is none within `seconds`. With `canResume`, a pause takes effect. */
+  /** Returns the first decision other than a selection, or null if there is none within `seconds`. A pause or resume takes effect. */
   run(seconds: number, more: Partial<Observation> = {}): string | null {
     for (let second = 0; second < seconds; second++) {
       const nowMs = (this.nowMs += 1000);
@@ -78,7 +78,7 @@ export class Fleet {
       if (decision?.kind === 'rollout-stage') this.#select(decision);
       else if (decision !== null) {
         this.text = decision.text;
-        if (more.canResume !== undefined) this.#control(decision);
+        this.#control(decision);
         return `${decision.action} ${decision.cause}`;
       }
     }
