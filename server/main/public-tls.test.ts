@@ -1,4 +1,7 @@
-import { X509Certificate } from 'node:crypto';
+// @peculiar/x509 needs this polyfill when it loads.
+import 'reflect-metadata';
+import { KeyObject, X509Certificate } from 'node:crypto';
+import { AuthorityKeyIdentifierExtension, X509CertificateGenerator } from '@peculiar/x509';
 import { expect, test } from 'vitest';
 import { TestAuthority } from '../peers/testing/certificates.ts';
 import type { PeerTls } from '../peers/types.ts';
@@ -33,6 +36,30 @@ test('a renewal has to lead to the previous root or to peer-tls-ca', async () =>
   const sibling = new TestAuthority({}, authority).issue('n1');
   expect(await errorOf(current, sibling)).toBeNull();
   expect(await errorOf(current, sibling, issuing.ca)).toContain('would refuse');
+});
+
+test('unknown CAs with the same name are told apart by the authority key identifier, if both certificates have one', async () => {
+  const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const;
+  const generateKeys = async (): Promise<CryptoKeyPair> => crypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
+  const issuedBy = async (keyId: string | null): Promise<PeerTls> => {
+    const [own, ca] = [await generateKeys(), await generateKeys()];
+    const certificate = await X509CertificateGenerator.create({
+      subject: 'CN=n1',
+      issuer: 'CN=Unknown',
+      notBefore: new Date('2020-01-01'),
+      notAfter: new Date('2999-01-01'),
+      signingAlgorithm: algorithm,
+      publicKey: own.publicKey,
+      signingKey: ca.privateKey,
+      extensions: keyId === null ? [] : [new AuthorityKeyIdentifierExtension(keyId)],
+    });
+    const key = KeyObject.from(own.privateKey).export({ type: 'pkcs8', format: 'pem' }).toString();
+    return { cert: certificate.toString('pem'), key, ca: '' };
+  };
+  const current = await issuedBy('ab'.repeat(32));
+  expect(await errorOf(current, await issuedBy('ab'.repeat(32)))).toBeNull();
+  expect(await errorOf(current, await issuedBy(null))).toBeNull();
+  expect(await errorOf(current, await issuedBy('cd'.repeat(32)))).toContain('would refuse');
 });
 
 test('a new intermediate has to be served too, and an expired one protects nobody', async () => {

@@ -7,7 +7,6 @@ import type { WallMs } from '../clock/clock.ts';
 import type { NodeSettings } from '../libraries/config/node-settings.ts';
 import { SettingsError } from '../libraries/config/sources.ts';
 import { handshakeError } from '../peers/own-certificate.ts';
-import { authorityKeyId } from './authority-key-id.ts';
 import { certificatesIn } from './certificate-watch.ts';
 
 export interface PublicTls {
@@ -43,10 +42,12 @@ function lostNames(before: X509Certificate, after: X509Certificate, advertiseUrl
 const isValid = (certificate: X509Certificate): boolean => validityError(certificate, Date.now()) === null;
 const isIssuedBy = (child: X509Certificate, ca: X509Certificate): boolean => child.issuer === ca.subject && child.verify(ca.publicKey);
 
-/** Compares the issuers' names, and the authority key identifiers if both certificates have one. */
-function haveSameIssuer(a: X509Certificate, b: X509Certificate): boolean {
-  const keyIds = [a, b].flatMap(({ raw }) => authorityKeyId(raw) ?? []);
-  return a.issuer === b.issuer && new Set(keyIds).size < 2;
+/** Returns the certificates whose issuer is that of one of `others`, by its name, and by the authority key identifier if both have one. */
+async function withSameIssuer(certificates: readonly X509Certificate[], others: readonly X509Certificate[]): Promise<X509Certificate[]> {
+  const { authorityKeyId } = await import('./authority-key-id.ts');
+  const haveSameIssuer = (a: X509Certificate, b: X509Certificate): boolean =>
+    a.issuer === b.issuer && new Set([a, b].flatMap(({ raw }) => authorityKeyId(raw) ?? [])).size < 2;
+  return certificates.filter((one) => others.some((other) => haveSameIssuer(one, other)));
 }
 
 /** Returns why a client that trusts `anchors` refuses a chain, whatever its names. */
@@ -87,10 +88,7 @@ async function chainError(current: PublicTls, next: PublicTls, peerCa: string): 
   const error = await clientError(next, known.filter(isAnchor));
   if (error === null || (await clientError(current, known)) === null) return error;
   // This node does not have the root. The certificates that name it as their issuer stand in for it.
-  return clientError(
-    next,
-    after.filter((one) => tops.some((top) => haveSameIssuer(one, top))),
-  );
+  return clientError(next, await withSameIssuer(after, tops));
 }
 
 /** Returns why clients that accept the current certificate would refuse the next; null if they would not. */
