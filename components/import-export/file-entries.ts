@@ -32,7 +32,7 @@ export async function fileEntries(files: readonly TextFile[], onNote?: OnNote): 
     if ((manifest !== null && path === MANIFEST_NAME) || (manifestEntry === undefined && path.split('/').some(isIgnoredName))) continue;
     const { folder, key: name, type: statedType, description } = entryOfPath(path, manifest);
     const key = (folder === '' ? name : `${folder}/${name}`).normalize('NFC');
-    if (text === null || typeof fault === 'string') {
+    if (text === null) {
       entries.push({ key, value: '', type: 'text', fault: fault ?? 'it is not UTF-8 text: save it as UTF-8' });
       continue;
     }

@@ -20,8 +20,8 @@ test('files become entries of the type that their content has', async () => {
     { key: 'a/c.json', value: '// comment\n{}', type: 'text' },
     { key: 'd.yml', value: 'a: 1\n', type: 'yaml' },
     { key: 'e.toml', value: 'a = 1', type: 'text' },
-    { key: 'f.png', value: '', type: 'text', fault: 'it is a PNG picture, not text: encode it first, for example as base64' },
-    { key: 'g.env', value: '', type: 'text', fault: 'it is UTF-16, as Windows PowerShell writes it: save it as UTF-8' },
+    { key: 'f.png', value: '', type: 'text', fault: 'it is not UTF-8: save it as UTF-8, or encode binary data as base64' },
+    { key: 'g.env', value: 'A', type: 'text' },
     { key: 'h.json', value: '{}', type: 'json' },
   ]);
 });

@@ -16,29 +16,29 @@ test('UTF-8 round-trips exactly', () => {
   );
 });
 
-test('UTF-16 is decoded if it has a byte order mark', () => {
-  for (const bigEndian of [false, true])
-    expect(decodeText(utf16('\ufeffPORT=8080\r\n', bigEndian))).toEqual({
-      text: 'PORT=8080\r\n',
-      fault: 'it is UTF-16, as Windows PowerShell writes it: save it as UTF-8',
-    });
+test.each(['\0', 'a\0b', 'ab\0c', 'abc\0'])('%j keeps its zero', (text) => {
+  expect(decodeText(Buffer.from(text)).text).toBe(text);
+});
+
+test.each([false, true])('UTF-16 is decoded if it has a byte order mark (big-endian: %s)', (bigEndian) => {
+  expect(decodeText(utf16('\ufeffcity=Köln 👍\r\n', bigEndian))).toEqual({ text: 'city=Köln 👍\r\n', fault: null });
+});
+
+test('UTF-16 is refused where only UTF-8 will do', () => {
+  expect(decodeText(utf16('\ufeffa'), 'utf-8').text).toBeNull();
 });
 
 test.each([
-  ['UTF-16 without a mark', utf16('port: 8080\n'), 'it looks like UTF-16 without a byte order mark: save it as UTF-8'],
-  ['UTF-32', Uint8Array.of(0xff, 0xfe, 0, 0, 0x61, 0, 0, 0), 'it is UTF-32: save it as UTF-8'],
-  [
-    'Windows-1252',
-    Buffer.from('# ok\ncity=Köln\r\n', 'latin1'),
-    'it is not UTF-8 (first seen in line 2; perhaps Windows-1252 or another code page): save it as UTF-8',
-  ],
-  [
-    'a letter at the end',
-    Buffer.from('caf\xe9', 'latin1'),
-    'it is not UTF-8 (first seen in line 1; perhaps Windows-1252 or another code page): save it as UTF-8',
-  ],
-  ['a picture', Uint8Array.of(0x89, 0x50, 0x4e, 0x47, 0x0d), 'it is a PNG picture, not text: encode it first, for example as base64'],
-  ['other bytes', Uint8Array.of(0x61, 0x00, 0xff, 0x01), 'it is not text: encode it first, for example as base64'],
-])('%s is refused with the cause and the remedy', (_what, bytes, detail) => {
-  expect(decodeText(bytes)).toEqual({ text: null, fault: detail });
+  ['UTF-16LE without a mark', utf16('port: 8080')],
+  ['UTF-16BE without a mark', utf16('port: 8080', true)],
+  ['Cyrillic UTF-16LE without a mark', utf16('Привет\r\n')],
+  ['Cyrillic UTF-16BE without a mark', utf16('Привет\r\n', true)],
+  ['UTF-16 that is cut off', utf16('\ufeffport').subarray(0, -1)],
+  ['UTF-32LE', Uint8Array.of(0xff, 0xfe, 0, 0, 0x61, 0, 0, 0)],
+  ['UTF-32BE', Uint8Array.of(0, 0, 0xfe, 0xff, 0, 0, 0, 0x61)],
+  ['UTF-32 without a mark', Uint8Array.of(0x61, 0, 0, 0)],
+  ['Windows-1252', Buffer.from('# ok\ncity=Köln\r\n', 'latin1')],
+  ['a picture', Uint8Array.of(0x89, 0x50, 0x4e, 0x47, 0x0d)],
+])('%s is refused with the cause and the remedy', (_what, bytes) => {
+  expect(decodeText(bytes)).toEqual({ text: null, fault: 'it is not UTF-8: save it as UTF-8, or encode binary data as base64' });
 });

@@ -91,12 +91,12 @@ export function limitOption(run: Run): number {
 }
 
 /**
- * Converts bytes to a value. Values are text, so other bytes could not be stored unchanged.
+ * Converts bytes to a value, which is always text.
  *
- * @throws UsageError if the bytes are not UTF-8
+ * @throws UsageError if the bytes are not text
  */
 export function valueOfBytes(data: Uint8Array, source: string): string {
   const { text, fault } = decodeText(data);
   if (fault !== null) throw new UsageError(`${source} cannot be a value: ${fault}`);
-  return text ?? '';
+  return text;
 }

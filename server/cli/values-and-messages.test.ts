@@ -96,12 +96,16 @@ describe('values from files and pipes', () => {
     expect(fixture.api.entry('app', 'k')?.value).toBe('{"a":1}');
   });
 
-  test('are reported as UTF-16 when they are', async () => {
-    writeFileSync(join(fixture.workspace.cwd, 'a.env'), Buffer.from('\ufeffA=1\r\n', 'utf16le'));
-    expect((await confman(['put', 'app', 'k', '--file', 'a.env'])).stderr).toContain('it is UTF-16');
-    const settings = await fixture.workspace.run(['config', 'check', '--config', join(fixture.workspace.cwd, 'a.env')]);
-    expect(settings).toMatchObject({ code: 2 });
-    expect(settings.stderr).toContain('it is UTF-16');
+  test('are read as UTF-16 only with its byte order mark', async () => {
+    const file = join(fixture.workspace.cwd, 'a.env');
+    writeFileSync(file, Buffer.from('\ufeffA=1\r\n', 'utf16le'));
+    await confman(['put', 'app', 'k', '--file', 'a.env']);
+    expect(fixture.api.entry('app', 'k')?.value).toBe('A=1\r\n');
+    writeFileSync(file, Buffer.from('A=1\r\n', 'utf16le'));
+    const refused = { code: 2, stderr: expect.stringContaining('it is not UTF-8') as string };
+    expect(await confman(['put', 'app', 'k', '--file', 'a.env'])).toMatchObject(refused);
+    expect(await fixture.workspace.run(['config', 'check', '--config', file])).toMatchObject(refused);
+    expect(await confman(['login', 'ann'], { stdin: Buffer.from('gr\xfc\xdfe\n', 'latin1') })).toMatchObject(refused);
   });
 
   test('can be compared with an entry from standard input', async () => {

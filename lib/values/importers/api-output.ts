@@ -1,7 +1,7 @@
 /** Reads the JSON or YAML output of other systems' command lines and APIs. */
 import { jsonValue } from '../json-entries.ts';
 import { plainViolation } from '../plain-violation.ts';
-import { decodeText } from '../decode-text.ts';
+import { type DecodedText, decodeText } from '../decode-text.ts';
 import { isViolation } from '../violation.ts';
 import { jsonMembers } from '../format-json.ts';
 import { yamlTexts } from '../yaml-entries.ts';
@@ -28,15 +28,18 @@ export function parseJson(text: string): unknown {
   return JSON.parse(text);
 }
 
-/** Decodes a Base64 value, which may not be text. */
-function textOfBase64(base64: string): { readonly text: string | null; readonly fault: string | null } {
+/** Decodes a Base64 value of another system. Its programs expect these very bytes, which only UTF-8 keeps. */
+function textOfBase64(base64: string): DecodedText {
   let binary: string;
   try {
     binary = atob(base64);
   } catch {
     return { text: null, fault: 'it is not base64' };
   }
-  return decodeText(Uint8Array.from(binary, (letter) => letter.charCodeAt(0)));
+  return decodeText(
+    Uint8Array.from(binary, (letter) => letter.charCodeAt(0)),
+    'utf-8',
+  );
 }
 
 /** Whether the content is the output of `consul kv export`, or of `GET /v1/kv/?recurse`, whose field names are capitalised. */

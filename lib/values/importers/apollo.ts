@@ -57,7 +57,7 @@ function locationOf(path: string): Location | null {
 /** @throws Error if the file cannot be read */
 function settingsOf({ path, bytes }: SourceFile, { app, environment, cluster, file }: Location): readonly FoundSetting[] {
   const { text, fault } = decodeText(bytes);
-  if (text === null || fault !== null) throw new Error(fault ?? '');
+  if (fault !== null) throw new Error(fault);
   const segments = [app, environment, ...(cluster === DEFAULT_CLUSTER ? [] : [cluster])];
   const rows = rowsOf(text);
   if (!file.endsWith('.properties')) {

@@ -48,7 +48,7 @@ export function readNacos(files: readonly SourceFile[]): FoundSettings {
   for (const { path, bytes } of files) {
     if (path === '.metadata.yml' || path === '.meta.yml') continue;
     const { text, fault } = decodeText(bytes);
-    if (text === null || fault !== null) found.refused.push({ at: path, text: fault ?? '' });
+    if (fault !== null) found.refused.push({ at: path, text: fault });
     else {
       const type = types.get(path) ?? null;
       found.settings.push({ at: path, path, value: text, type: type !== null && valueViolation(type, text) === null ? type : null });

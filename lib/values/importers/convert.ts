@@ -122,7 +122,7 @@ function tryVaultFile(file: SourceFile): FoundSettings {
 /** Keeps a file of Spring as one entry, with its comments, since Spring reads whole files. */
 function readSpringFile({ path, bytes }: SourceFile): FoundSettings {
   const { text, fault } = decodeText(bytes);
-  if (text === null || fault !== null) return { settings: [], skipped: [], refused: [{ at: path, text: fault ?? '' }] };
+  if (fault !== null) return { settings: [], skipped: [], refused: [{ at: path, text: fault }] };
   const note = path.includes('/')
     ? 'its key keeps the subfolder, where Spring does not look by default: move the file to the top, or add the folder to spring.cloud.consul.config.prefixes'
     : undefined;
@@ -140,7 +140,7 @@ function mergeSettings(parts: readonly FoundSettings[]): FoundSettings {
 
 function textOf({ path, bytes }: SourceFile): string {
   const { text, fault } = decodeText(bytes);
-  if (text === null) throw new SourceError(`${path} cannot be read: ${fault ?? ''}`);
+  if (text === null) throw new SourceError(`${path} cannot be read: ${fault}`);
   return text;
 }
 

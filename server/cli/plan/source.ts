@@ -27,7 +27,7 @@ export interface SourceEntry extends Origin, Partial<Omit<ParsedEntry, 'value'>>
   readonly isReadable?: boolean | undefined;
   /** The key's newest revision, which may be a deletion. */
   readonly lastRevision?: Revision | undefined;
-  /** Reads the value. @throws Error if it cannot be read, is larger than any value may be, or is not UTF-8 */
+  /** Reads the value. @throws Error if it cannot be read, is larger than any value may be, or is not text */
   readonly read: () => string;
 }
 

@@ -1,4 +1,5 @@
 /** Reads what `login` gets from its user: the arguments, and secrets that are not to be in the shell's history. */
+import { decodeText } from '../../../../lib/values/decode-text.ts';
 import { CommandError, UsageError } from '../../exit.ts';
 import type { Io } from '../../io.ts';
 
@@ -9,9 +10,9 @@ const nounOf = (prompt: string): string => (prompt === KEY_PROMPT ? prompt : pro
 /** Asks for secrets on a terminal, for a new password twice. Otherwise reads one per line of standard input. */
 export async function readSecrets({ stdin, stderr }: Io, prompts: readonly string[]): Promise<readonly string[]> {
   if (!stdin.isTerminal) {
-    const lines = Buffer.from(await stdin.readAll())
-      .toString()
-      .split(/\r?\n/);
+    const { text, fault } = decodeText(await stdin.readAll());
+    if (fault !== null) throw new UsageError(`standard input cannot be read: ${fault}`);
+    const lines = text.split(/\r?\n/);
     if (prompts.every((_, at) => (lines[at] ?? '') !== '')) return lines;
     throw new UsageError(`without a terminal, standard input needs a line with the ${prompts.map(nounOf).join(', then one with the ')}`);
   }

@@ -85,8 +85,9 @@ export async function parseSource(system: System, files: readonly SourceFile[], 
 async function parseFiles(system: System, files: readonly SourceFile[], file: string, options: ConvertOptions): Promise<Source> {
   try {
     const { entries, namespace, skipped, refused } = await convertSource(system, files, options);
-    const isExported = formatOfExport(new TextDecoder().decode(files[0]?.bytes.subarray(0, 256))) !== null;
-    const lines = namespace === null || isExported ? [] : textOf(files[0]).split(/\r\n?|\n/);
+    const content = textOf(files[0]);
+    const isExported = formatOfExport(content.slice(0, 256).replace(/^\ufeff/, '')) !== null;
+    const lines = namespace === null || isExported ? [] : content.split(/\r\n?|\n/);
     return {
       ...EMPTY_SOURCE,
       files: [file],

@@ -143,5 +143,5 @@ function readText(file: string): string {
   if (size > VALUE_BYTES_HARD_MAX) throw new Error(`it has ${size} bytes, and no value may have more than ${VALUE_BYTES_HARD_MAX}`);
   const { text, fault } = decodeText(readFileSync(file));
   if (fault !== null) throw new Error(fault);
-  return text ?? '';
+  return text;
 }

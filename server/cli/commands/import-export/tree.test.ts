@@ -84,7 +84,7 @@ describe('import', () => {
     const { refused } = JSON.parse(ended.stdout) as { readonly refused: readonly { readonly path: string; readonly reason: string }[] };
     const reasons = Object.fromEntries(refused.map(({ path, reason }) => [path, reason]));
     expect(reasons['README.md']).toContain('--namespace');
-    expect(reasons['app/binary']).toContain('it is not text: encode it first');
+    expect(reasons['app/binary']).toContain('encode binary data as base64');
     expect(reasons['-bad/k']).toContain('starts with a letter or digit');
     expect(reasons['app/.hidden/k']).toContain('starts with a letter or digit');
     expect(reasons['a b/k']).toContain('cannot contain spaces');
@@ -124,18 +124,18 @@ describe('import', () => {
     expect(fixture.api.entries('shop/x/orders')).toMatchObject([{ value: 'a: 3' }]);
   });
 
-  test('deletes with --delete what the tree has no file for, after a preview, and only where it has files', async () => {
+  test('deletes with --prune what the tree has no file for, after a preview, and only where it has files', async () => {
     writeTree({ 'app/a': '1' });
     for (const key of ['a', 'b', 'c']) fixture.api.put('app', key, '1');
     fixture.api.put('other', 'z', '1');
-    expect((await confman(['import', 'tree', '--delete', '--dry-run'])).stdout).toContain('delete  app  b\ndelete  app  c\n');
-    expect((await confman(['import', 'tree', '--delete'])).code).toBe(2);
+    expect((await confman(['import', 'tree', '--prune', '--dry-run'])).stdout).toContain('delete  app  b\ndelete  app  c\n');
+    expect((await confman(['import', 'tree', '--prune'])).code).toBe(2);
     expect(fixture.api.entries('app')).toHaveLength(3);
-    const ended = await confman(['import', 'tree', '--delete', '--yes']);
+    const ended = await confman(['import', 'tree', '--prune', '--yes']);
     expect(ended.stdout).toContain('0 new, 0 changed, 1 equal, 2 deleted (imported), 0 refused');
     expect([...fixture.api.entries('app'), ...fixture.api.entries('other')].map(({ key }) => key)).toEqual(['a', 'z']);
     writeTree({ 'app/odd': new Uint8Array([0x61, 0xf6, 0x0a]) });
-    expect((await confman(['import', 'tree', '--delete', '--yes'])).stderr).toContain('--prune needs a source without errors');
+    expect((await confman(['import', 'tree', '--prune', '--yes'])).stderr).toContain('--prune needs a source without errors');
   });
 
   test('adds notes about the files of other tools and of exports', async () => {

@@ -1,10 +1,10 @@
 /** Finds the line of a file that holds a member of an entry's value. The stored value is reformatted, so its own lines say little. */
-import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { isMap, isNode, isScalar, isSeq, visit } from 'yaml';
 import { isViolation, lineFinder } from '../../../../lib/values/violation.ts';
 import { withoutComments } from '../../../../lib/values/json.ts';
 import { composeYaml } from '../../../../lib/values/yaml.ts';
+import { readTextFile } from '../../../libraries/config/text-file.ts';
 import type { Change } from '../../plan/plan.ts';
 
 export interface ValueLocation {
@@ -63,7 +63,7 @@ function tableFinder(text: string): Finder {
 function finderOf(file: string): Finder | null {
   let text: string;
   try {
-    text = readFileSync(file, 'utf8');
+    text = readTextFile(file);
   } catch {
     // Standard input cannot be read again.
     return null;
