@@ -95,7 +95,7 @@ test('an own plan takes from the inherited one only what the user fills in', asy
 test('an inherited cell edits its source, and exempts one environment from approval', async ({ as, api, namespace }) => {
   await api.fill(`${namespace}/qa`, { pool: 1 });
   await api.client.policies.put(namespace, { review: { approvals: 2 } }, { confirm: true });
-  const tab = await as('admin', `${paths.service(`${namespace}/prod`)}?settings=1`);
+  const tab = await as('admin', paths.settings(`${namespace}/prod`));
   await expectText(setting('Approval in prod'), `2 approvalsfrom ${namespace}`);
   await fillSetting('Approval in prod', '3', 'Approvals');
   await expectText(reach, `Approval, policy of ${namespace}: Reaches ${namespace}/prod, ${namespace}/qa.`);

@@ -80,26 +80,6 @@ export function namespaceOfPath(path: string): string | null {
   return named.length === 0 || !VIEWS.some((each) => each === view) ? null : namespaceOfSegments(named);
 }
 
-/**
- * Returns the current address of a page whose address begins with `/ns/`. Until version 0.1, each name was a single encoded segment, and
- * people still have such addresses.
- *
- * @param address path and query, exactly as requested
- */
-export function legacyRedirectTarget(address: string): string {
-  const { pathname, searchParams } = new URL(address, 'http://localhost');
-  const [namespace = '', view, key, part] = pathname.split('/').slice(2).map(decoded);
-  const numberOf = (name: string): number | undefined => {
-    const text = searchParams.get(name);
-    return text !== null && /^\d{1,15}$/.test(text) ? Number(text) : undefined;
-  };
-  if (namespace === '') return paths.home;
-  if (view === 'new') return paths.newEntry(namespace, searchParams.get('key') ?? undefined);
-  if (view === 'deleted') return paths.deleted(namespace);
-  if (view !== 'entry' || key === undefined) return paths.namespace(namespace);
-  return part === 'history' ? paths.history(namespace, key, { from: numberOf('from'), to: numberOf('to') }) : paths.entry(namespace, key);
-}
-
 /** Decodes a segment; returns it unchanged if it is not encoded correctly. */
 function decoded(segment: string): string {
   try {

@@ -8,7 +8,7 @@ test('leads to signing in, refuses a wrong key, and goes on to the page that was
   const { url } = cluster.node('n1');
   const signIn = new SignInPage(page);
 
-  await page.goto(`${url}/ns/${encodeURIComponent(namespace)}`);
+  await page.goto(`${url}${paths.namespace(namespace)}`);
   await expect(page.locator('input').first()).toBeFocused();
   await expectAccessible(page);
 
