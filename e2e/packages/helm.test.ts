@@ -88,8 +88,8 @@ describe.runIf(program !== null)('the Helm chart', () => {
     expect(podOf(resources).containers[0]).toHaveProperty('resources', {});
   });
 
-  test('defers the finalization by a variable, with which the image of 0.7.0 starts too', () => {
-    const containerOf = (...settings: readonly string[]) => podOf(rendered('image.tag=0.7.0', ...settings)).containers[0];
+  test('defers the finalization by a variable', () => {
+    const containerOf = (...settings: readonly string[]) => podOf(rendered(...settings)).containers[0];
     const [usual, deferred] = [containerOf(), containerOf('autoFinalize=false')];
     expect(deferred).toEqual({ ...usual, env: [...usual.env, { name: 'CONFMAN_AUTO_FINALIZE', value: 'false' }] });
   });
@@ -201,19 +201,6 @@ describe.runIf(program !== null)('the Helm chart', () => {
   ])('on an external log with %s advertises %s', (setting, peer) => {
     const env = nodeEnvironment(processOf(podOf(rendered('externalLog.existingSecret=log', setting)).containers[0], 'confman-0'));
     expect([env['CONFMAN_ADVERTISE_PEER'], env['CONFMAN_INITIAL_CLUSTER']]).toEqual([peer, undefined]);
-  });
-
-  test.each([
-    ['0.5.0', 'api'],
-    ['0.6.0', 'api'],
-    ['0.10.0', 'health'],
-  ])('probes the image %s at the port %s', (tag, port) => {
-    const probe = { httpGet: { port } };
-    expect(podOf(rendered(`image.tag=${tag}`)).containers[0]).toMatchObject({
-      startupProbe: probe,
-      livenessProbe: probe,
-      readinessProbe: probe,
-    });
   });
 
   test('mounts every file that its settings name', () => {

@@ -25,7 +25,6 @@
 - { name: CONFMAN_PEER_TLS_KEY, value: {{ $tls }}/tls.key }
 - { name: CONFMAN_PEER_TLS_CA, value: {{ $tls }}/ca.crt }
 - { name: XDG_STATE_HOME, value: /tmp }
-{{- /* A variable, because 0.7.0 ignores an unknown one, but refuses an unknown flag. */}}
 {{- if eq (toString .Values.autoFinalize) "false" }}
 - { name: CONFMAN_AUTO_FINALIZE, value: 'false' }
 {{- end }}

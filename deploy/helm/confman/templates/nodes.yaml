@@ -7,9 +7,6 @@
 {{- if and (hasKey .Values "enabled") (not .Values.enabled) }}
 {{- fail "enabled: false takes effect only through the condition of a parent chart's dependency" }}
 {{- end }}
-{{- /* Images up to 0.6.0 have no health port. */}}
-{{- $hasHealthPort := not (regexMatch "^v?0[.]([0-5][.][0-9]+|6[.]0)([^0-9]|$)" (toString .Values.image.tag)) }}
-{{- $probed := ternary "port: health" "port: api, scheme: HTTPS" $hasHealthPort }}
 {{- $kind := include "confman.kind" . }}
 {{- $running := or (lookup "apps/v1" "StatefulSet" .Release.Namespace $name) (lookup "apps/v1" "Deployment" .Release.Namespace $name) }}
 {{- if and $running (eq (empty $log) (empty $running.spec.volumeClaimTemplates)) }}
@@ -64,9 +61,7 @@ spec:
               # `::` covers both address families, but a kernel without IPv6 refuses it.
               case $POD_IPS in *:*) any='[::]' ;; *) any=0.0.0.0 ;; esac
               export CONFMAN_LISTEN="${CONFMAN_LISTEN:-$any:6100}" CONFMAN_PEER_LISTEN="${CONFMAN_PEER_LISTEN:-$any:6101}"
-              {{- if $hasHealthPort }}
               export CONFMAN_HEALTH_LISTEN="${CONFMAN_HEALTH_LISTEN:-$any:6102}"
-              {{- end }}
               # This file exists only while the cluster secret is rotated.
               accepted=/etc/confman/cluster-secret-accepted
               if [ -s "$accepted" ]; then export CONFMAN_CLUSTER_SECRET_ACCEPTED_FILE="$accepted"; fi
@@ -82,12 +77,10 @@ spec:
           ports:
             - { name: api, containerPort: 6100 }
             - { name: peers, containerPort: 6101 }
-            {{- if $hasHealthPort }}
             - { name: health, containerPort: 6102 }
-            {{- end }}
-          startupProbe: { httpGet: { path: /health/ready, {{ $probed }} }, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 43200 }
-          livenessProbe: { httpGet: { path: /health, {{ $probed }} }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
-          readinessProbe: { httpGet: { path: /health/readable, {{ $probed }} }, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 2 }
+          startupProbe: { httpGet: { path: /health/ready, port: health }, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 43200 }
+          livenessProbe: { httpGet: { path: /health, port: health }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
+          readinessProbe: { httpGet: { path: /health/readable, port: health }, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 2 }
           lifecycle: { preStop: { exec: { command: [sleep, '5'] } } }
           resources: {{ toJson (merge (deepCopy (.Values.resources | default dict)) (ternary (dict "requests" (dict "ephemeral-storage" "2Gi")) dict (ne $log ""))) }}
           securityContext: {{ include "confman.containerSecurity" . }}
