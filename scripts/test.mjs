@@ -211,8 +211,7 @@ function choiceOf(args) {
   // `--only` selects static analysis in any suite, and single projects of a stage that has several.
   const stages = only === undefined ? STAGES[suite] : [...new Set([...ANALYSIS, ...STAGES[suite]])];
   const known = stages.flatMap(({ name, projects = [] }) => [name, ...projects]);
-  // `tidy` is the name that the stage has in version 0.1.0.
-  const names = only?.split(',').map((name) => (name === 'tidy' ? 'architecture' : name)) ?? known;
+  const names = only?.split(',') ?? known;
   if (names.some((name) => !known.includes(name)))
     throw new SetupError(`${USAGE}; with --suite ${suite}, the stages are ${known.join(', ')}`);
   const chosen = stages.flatMap((stage) => {
