@@ -35,8 +35,7 @@ test('the cluster ends up with the last commit, directly and under review', asyn
     (await items<{ key: string; value: string }>(`/namespaces/shop%2F${name}/config`)).map(({ key, value }) => `${key}=${value}`);
   const [rules, policy] = recipeBlocks('sh');
   await admin(local(rules));
-  const addUser = async (name: string) =>
-    signIn(cluster, node, name, await admin(`confman users add ${name} --role editor --namespace shop`));
+  const addUser = async (name: string) => signIn(cluster, node, name, await admin(`confman users add ${name} --role editor --scope shop`));
   const [session] = [await addUser('reviewer'), await addUser('deputy')];
   const approve = async (namespace: string, number: number): Promise<number> => {
     const path = `/namespaces/${encodeURIComponent(namespace)}/change-requests/${number}/reviews`;

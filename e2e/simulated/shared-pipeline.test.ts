@@ -41,7 +41,7 @@ test('no program restarts, in whichever order the requests are approved', async 
   await changeRegistry(cluster, '/routes', 'PUT', { prefix: 'shop/shared', group: 'g' });
   const pipeline = as((JSON.parse(await admin('keys create ci --role editor --scope shop -o json')) as { secret: string }).secret, n2);
   const job = async (): Promise<string> => pipeline(`apply ${config} --documents --prefix shop --prune --yes --when-approved`);
-  const invitation = await until('users can be added', async () => admin('users add ana --role editor --namespace shop'));
+  const invitation = await until('users can be added', async () => admin('users add ana --role editor --scope shop'));
   const reviewer = await signIn(cluster, n1, 'ana', invitation);
   const approval = { method: 'POST', key: null, headers: reviewer, body: { iteration: 1, verdict: 'approve' } };
   commit('', CACHE);

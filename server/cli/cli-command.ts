@@ -1,5 +1,5 @@
 import { Command, type ErrorOptions, type ParseOptions } from 'commander';
-import { guessHint, secretOptionHint } from './guesses.ts';
+import { guessHint, removedOptionHint, secretOptionHint } from './guesses.ts';
 import { withoutValues } from './hidden-values.ts';
 import { placeNamespace } from './namespace-place.ts';
 import { optionHint, pathOf } from './option-hint.ts';
@@ -45,17 +45,22 @@ export class CliCommand extends Command {
     return this.registeredArguments.some((argument) => ['value', 'key=value'].includes(argument.name()));
   }
 
+  #path(): readonly string[] {
+    return pathOf(this).split(' ').slice(1);
+  }
+
   /** Looks up an unknown command, or a known one with the wrong number of arguments. */
   #guess(message: string): string | null {
-    const path = pathOf(this).split(' ').slice(1);
+    const path = this.#path();
     if (message.startsWith('error: unknown command')) return guessHint([...path, ...this.args], path.length + 1);
     return /^error: (?:missing required argument|too many arguments)/.test(message) ? guessHint(path, path.length) : null;
   }
 
   override error(message: string, options?: ErrorOptions): never {
     if (this.parent !== null && this.#isMistypedSubcommand()) refuseSubcommand(this.parent);
+    const removed = message.startsWith('error: unknown option') ? removedOptionHint(this.#path(), this.args) : null;
     const hint = this.#hint(message);
-    const advice = hint === null ? this.#guess(message) : `(${hint})`;
+    const advice = removed ?? (hint === null ? this.#guess(message) : `(${hint})`);
     const shown = withoutValues(message, this.#takesValue());
     const text = advice === null ? shown : `${shown.split('\n')[0]}\n${advice}`;
     return super.error(`${text}\n${usageText(this)}`, options);

@@ -100,10 +100,8 @@ describe('other commands on entries', () => {
     expect(stdout).toMatch(/^old +only in prod +y/m);
     expect(stdout).toMatch(/^pool +different +40 +20/m);
     expect(stdout).not.toContain('tok-');
-    expect((await confman(['diff-env', 'staging', 'prod', '--bring'])).stderr).toContain('--yes');
-    expect((await confman(['diff-env', 'staging', 'prod', 'pool', 'new', '--bring', '--yes'])).stdout).toContain(
-      'prod: 2 keys promoted from staging',
-    );
+    expect((await confman(['promote', 'staging', 'prod'])).stderr).toContain('--yes');
+    expect((await confman(['promote', 'staging', 'prod', 'pool', 'new', '--yes'])).stdout).toContain('prod: 2 keys promoted from staging');
     expect(fixture.api.entries('prod').map(({ key, value }) => [key, value])).toEqual(
       expect.arrayContaining([
         ['pool', '40'],

@@ -11,14 +11,14 @@ function wordsOf(option: Option, value: unknown): readonly string[] {
   });
 }
 
-/** Returns the options that were given to `source` and that `target` has too, by their names. An alias gives way to its option. */
+/** Returns the options that were given to `source` and that `target` has too, by their names. */
 export function optionWords(source: Command, target: Command): ReadonlyMap<string, readonly string[]> {
   const given = new Map<string, readonly string[]>();
   for (const option of source.options) {
     const name = option.attributeName();
     if (source.getOptionValueSource(name) !== 'cli' || !target.options.some(({ long }) => long === option.long)) continue;
     const words = wordsOf(option, source.getOptionValue(name));
-    if (words.length > 0 && !given.has(name)) given.set(name, words);
+    if (words.length > 0) given.set(name, words);
   }
   return given;
 }

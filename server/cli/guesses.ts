@@ -1,4 +1,4 @@
-/** What users of kubectl, Consul, Vault, Doppler and git type, and the commands that do it here. */
+/** What users of kubectl, Consul, Vault, Doppler and git type, and Confman's own removed names, with the commands that do it here. */
 import { CHANGE_ID } from '../../lib/contract/change-key.ts';
 import { keyError, namespaceError } from '../../lib/contract/names.ts';
 import { parseToken } from '../../lib/contract/token.ts';
@@ -6,8 +6,12 @@ import { shellWord } from '../../lib/kernel/shell-word.ts';
 import { hint } from './hints.ts';
 
 const ROLLBACKS = 'rollback, rollout undo, kv rollback';
+const REQUEST_REVERT = 'requests revert';
 
-/** Each row has guesses, separated by commas, and then command lines. The first words of a guess may be a command or a group. */
+/**
+ * Each row has guesses, separated by commas, and then command lines. The first words of a guess may be a command or a group, and the last
+ * may be an option that this command lacks.
+ */
 export const GUESSES: readonly (readonly [guesses: string, ...commands: string[]])[] = [
   ['read, cat, show, kv get, secrets get, config get', 'get NAMESPACE KEY', 'ls NAMESPACE --values'],
   ['get, secrets, describe, inspect', 'ls NAMESPACE --values', 'get NAMESPACE KEY'],
@@ -46,6 +50,15 @@ export const GUESSES: readonly (readonly [guesses: string, ...commands: string[]
   ['policy read', 'policy get PATH'],
   ['policy write', 'policy set PATH FIELD=VALUE...'],
   ['policy delete', 'policy rm PATH'],
+  // Removed names.
+  [REQUEST_REVERT, 'revert NAMESPACE --request NUMBER'],
+  ['run --prefix', 'run --namespace NAMESPACE --env-prefix TEXT -- PROGRAM'],
+  ['run --keep', 'run --namespace NAMESPACE --keep-env -- PROGRAM'],
+  ['import --delete', 'import FILE --namespace NAMESPACE --prune'],
+  ['check -r, check --recursive', 'check NAMESPACE --subtree'],
+  ['users add -n, users add --namespace', 'users add USERNAME --role viewer --scope NAMESPACE'],
+  ['webhooks put --namespaces', 'webhooks put NAME --scope NAMESPACE'],
+  ['diff-env --bring', 'promote FROM TO'],
 ];
 
 function isToken(word: string): boolean {
@@ -75,11 +88,18 @@ export function guessHint(words: readonly string[], wordsMin: number): string | 
     const typed = words.slice(0, count).join(' ');
     const [row, ...commands] = GUESSES.find(([guesses]) => guesses.split(', ').includes(typed)) ?? [];
     const [namespace = '', word = '-'] = words.slice(count);
-    const revert = row === ROLLBACKS && !word.startsWith('-') ? revertWords(namespace, word) : null;
+    const revert = (row === ROLLBACKS || row === REQUEST_REVERT) && !word.startsWith('-') ? revertWords(namespace, word) : null;
     if (revert !== null) return `Try: ${hint(revert)}`;
     if (commands.length > 0) return commands.map((line, at) => `${at === 0 ? 'Try:' : ' or:'} ${hint(line)}`).join('\n');
   }
   return null;
+}
+
+/** Returns the hint for the first of a command's arguments that is a removed option; null if none is. */
+export function removedOptionHint(path: readonly string[], args: readonly string[]): string | null {
+  const end = args.indexOf('--');
+  const flags = args.slice(0, end < 0 ? undefined : end).flatMap((word) => /^(?:--[\w-]+|-\w)/.exec(word)?.[0] ?? []);
+  return flags.map((flag) => guessHint([...path, flag], path.length + 1)).find((text) => text !== null) ?? null;
 }
 
 /** Returns the hint for an option with which other tools store a secret; null for any other option. */

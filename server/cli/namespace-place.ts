@@ -19,7 +19,7 @@ interface Layout {
 /** Turns `-n NAMESPACE` into the first argument. A command with a `-n` of its own keeps it: `run -n shop node`. */
 export function placeNamespace(root: Command, argv: readonly string[]): readonly string[] {
   const layout = layoutOf(root, argv);
-  const hasOwnFlag = layout.command.options.some(({ short, hidden }) => short === '-n' && !hidden);
+  const hasOwnFlag = layout.command.options.some(({ short }) => short === '-n');
   return hasOwnFlag ? argv : moveToFirstArgument(layout, argv);
 }
 

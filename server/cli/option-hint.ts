@@ -38,7 +38,7 @@ export function optionHint(command: Command, option: string): string | null {
 }
 
 function hasOption(command: Command, name: string | undefined): boolean {
-  return command.options.some((option) => !option.hidden && option.long === `--${name}`);
+  return command.options.some((option) => option.long === `--${name}`);
 }
 
 /** Returns the command, the one that it belongs to, and so on up to the program. */

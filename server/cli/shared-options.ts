@@ -47,18 +47,6 @@ export function optionSet(title: string, options: NonNullable<CommandDeclaration
   return options.map((option) => copyOf(option).helpGroup(`${title}:`));
 }
 
-/** Returns options that work, but that the help, the reference and completion leave out. */
-export function hiddenOptions(options: NonNullable<CommandDeclaration['options']>): readonly Option[] {
-  return options.map((option) => copyOf(option).hideHelp());
-}
-
-/** Returns an option, and a hidden one with other flags, such as `-n, --namespace`. Both set the same value, in the same way. */
-export function withAlias(declared: Option | readonly [flags: string, description: string], aliasFlags: string): readonly Option[] {
-  const option = copyOf(declared);
-  const { flags, short, long } = new Option(option.flags.replace(/^(?:-\w, )?--[\w-]+/, aliasFlags));
-  return [option, Object.assign(copyOf(option), { flags, short, long, attributeName: () => option.attributeName() }).hideHelp()];
-}
-
 function copyOf(option: Option | readonly [flags: string, description: string]): Option {
   return option instanceof Option ? Object.assign(new Option(option.flags), option) : new Option(...option);
 }

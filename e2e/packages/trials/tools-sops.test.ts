@@ -247,7 +247,7 @@ describe.runIf(sops !== null && age !== null && yq !== null).concurrent('SOPS', 
     await stopAgain();
     await service.start();
     await service.putPolicy('shop/prod', { ...GUARDED, required: ['DB_PASSWORD'] });
-    await service.run(`${REMOVE} && confman check shop --recursive`);
+    await service.run(`${REMOVE} && confman check shop --subtree`);
     expect(service.starts).toEqual([`10 ${SECRET}`, `10 ${SECRET}`, `10 ${SECRET}`]);
     expect(await service.run('cat others')).toBe(variables);
   });

@@ -137,7 +137,7 @@ test.each<[string, number, string]>([
   ['ls --values', 0, '--values has no effect'],
   ['ls --token-file token', 0, '--token-file has no effect'],
   ['diff-env a b --yes', 0, '--yes has no effect'],
-  ['import --from env - -n a --split 1 --delete', 2, '--split'],
+  ['import --from env - -n a --split 1 --prune', 2, '--split'],
   ['apply --from consul - -n a --prefix p --prune', 2, '--prefix'],
   ['import --from consul - --flatten', 2, '--flatten'],
   ['import . --exit-code', 2, '--exit-code'],

@@ -17,17 +17,15 @@ const commands = commandsByName(program);
 const escaped = (text: string): string => text.replaceAll('./confman ', 'confman ').replaceAll(/[|<*]/g, '\\$&');
 
 function optionTable(options: readonly Option[]): string {
-  const rows = options
-    .filter(({ hidden }) => !hidden)
-    .map(({ flags, description, argChoices, mandatory }) => {
-      const choices = argChoices === undefined ? '' : ` (${argChoices.join(', ')})`;
-      return `| \`${flags.replaceAll('|', '\\|')}\` | ${escaped(description)}${choices}${mandatory ? '; required' : ''} |`;
-    });
+  const rows = options.map(({ flags, description, argChoices, mandatory }) => {
+    const choices = argChoices === undefined ? '' : ` (${argChoices.join(', ')})`;
+    return `| \`${flags.replaceAll('|', '\\|')}\` | ${escaped(description)}${choices}${mandatory ? '; required' : ''} |`;
+  });
   return rows.length === 0 ? '' : ['| Option | Description |', '|---|---|', ...rows].join('\n');
 }
 
 const link = (title: string): string => `[${title}](#${title.toLowerCase().replaceAll(' ', '-')})`;
-const optionsOf = (name: string): readonly Option[] => commands.get(name)!.options.filter(({ hidden }) => !hidden);
+const optionsOf = (name: string): readonly Option[] => commands.get(name)!.options;
 const setOf = (option: Option): string | undefined => option.helpGroupHeading?.slice(0, -1);
 const setsOf = (name: string): readonly string[] => [...new Set(optionsOf(name).flatMap((option) => setOf(option) ?? []))];
 
@@ -92,10 +90,9 @@ test('the help begins with the daily commands, and names all others', async () =
   for (const [usage] of DAILY_COMMANDS) expect([...commands.keys()]).toContain(usage.split(' ')[0]);
 });
 
-test('only rollout start describes the options of a rollout, and diff-env hides those of promote', async () => {
+test('only rollout start describes the options of a rollout', async () => {
   expect(await help('rollout start')).toContain('--max-silent');
   expect(await help('promote')).toMatch(/--yes[^]+--propose[^]+\nRollout options .* rollout start --help\n\nExamples/);
-  expect(await help('diff-env')).not.toMatch(/--bring|--yes|--propose|Rollout/);
 });
 
 test('each command has examples that use its own options', async () => {

@@ -38,7 +38,6 @@ const IN_FILE: Readonly<Record<string, Samples>> = {
   'permits/warnings.ts': { hold: REQUESTS },
   'node/absence-reasons.ts': { id: ['n3'] },
   'change-requests/edit.ts': { currentRevision: [1] },
-  'change-requests/publish.ts': { data: REQUESTS, flags: [[], ['--when-approved']] },
   'change-requests/requests.ts': { command: ['rollout start', 'requests publish'] },
   'entries/diff-env.ts': { from: [NAMESPACE], to: ['shop/new'] },
   'entries/pending.ts': { rollsOut: [() => true, () => false] },
@@ -105,4 +104,5 @@ export const PLACEHOLDERS: Readonly<Record<string, string>> = {
   FOLDER: 'folder',
   PATH: 'tree',
   PROGRAM: 'true',
+  TEXT: 'APP_',
 };

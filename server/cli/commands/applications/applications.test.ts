@@ -142,7 +142,7 @@ test('clients shows which values an instance has rejected and why, until it take
 
 test('an environment that is too large leaves the program running', async () => {
   // The prefix makes the environment larger than any stack size allows, without large writes.
-  const { log, ended } = start(`run -n a --prefix ${'P'.repeat(100_000)} -- sh -c`, `echo started >> out; ${idle}`);
+  const { log, ended } = start(`run -n a --env-prefix ${'P'.repeat(100_000)} -- sh -c`, `echo started >> out; ${idle}`);
   await vi.waitFor(() => expect(read('out')).toBe('started\n'), POLL);
   await client.config.batch('a', { operations: Array.from({ length: 70 }, (_, at) => ({ op: 'put', key: `k${at}`, value: 'x' })) });
   await vi.waitFor(() => expect(log()).toContain('more than this system allows'), POLL);

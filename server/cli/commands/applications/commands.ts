@@ -1,5 +1,5 @@
 import { COMMAND } from '../../../libraries/config/command-name.ts';
-import { optionSet, repeatedOption, withAlias } from '../../shared-options.ts';
+import { optionSet, repeatedOption } from '../../shared-options.ts';
 import type { Declaration } from '../../declaration.ts';
 
 const sharedOptions = optionSet('Application options', [
@@ -48,12 +48,12 @@ export const applicationCommands: readonly Declaration[] = [
     kind: 'text',
     options: [
       ...commonOptions,
-      ...withAlias(['--env-prefix <text>', 'put this in front of the name of every variable'], '--prefix'),
+      ['--env-prefix <text>', 'put this in front of the name of every variable'],
       repeatedOption('--only <pattern>', 'only keys like this, such as "db/*"'),
       repeatedOption('--map <name=key>', 'give the variable NAME the value of KEY'),
       ['--keep-case', 'do not convert names to upper case'],
       repeatedOption('--allow <pattern>', 'set such variables although they change how programs are loaded: "PYTHON*"'),
-      ...withAlias(['--keep-env', 'variables that the environment already has win'], '--keep'),
+      ['--keep-env', 'variables that the environment already has win'],
       repeatedOption(
         '--template <template:file>',
         "render a Liquid template too, before each start; it reads entries as {{ config['db/host'] }}",

@@ -35,6 +35,8 @@ export const changeRequestCommands: readonly Declaration[] = [
     usage: 'requests',
     description: 'review and publish change requests',
     section: 'Change requests',
+    // `list` would take it for a namespace, and its user would get no hint.
+    isCommandName: (word) => word === 'revert',
     commands: [
       {
         usage: 'list [namespace]',
@@ -154,14 +156,6 @@ export const changeRequestCommands: readonly Declaration[] = [
         kind: 'write',
         examples: ['requests reopen shop/prod 1'],
         load: async () => (await import('./requests.ts')).act('reopen'),
-      },
-      {
-        usage: 'revert <namespace> <number>',
-        description: 'open a request that rolls back a published one; see also revert --request',
-        kind: 'write',
-        options: [whenApprovedOption, followOption, emergencyOption, confirmOption],
-        examples: ['requests revert shop/prod 1', 'requests revert shop/prod 1 --when-approved'],
-        load: async () => (await import('./publish.ts')).revert,
       },
       {
         usage: 'acknowledge <namespace> <number>',

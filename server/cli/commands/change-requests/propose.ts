@@ -192,12 +192,12 @@ function proposedRequest(
 }
 
 /** Every attempt opens a request of its own, so those whose rollout or emergency was refused would only pile up. @returns whether it did */
-export async function closeRefused(run: Run, { client, write }: Connection, request: RequestName, isUseless = false): Promise<boolean> {
+async function closeRefused(run: Run, { client, write }: Connection, request: RequestName, isUseless = false): Promise<boolean> {
   if (!isUseless && !flagOption(run, 'rollout') && textOption(run, 'emergency') === undefined) return false;
   return (await client.changeRequests.close(request, {}, write).catch(() => null)) !== null;
 }
 
-export function unpublishedError(run: Run, receipt: RequestReceipt, cause: unknown): CommandError {
+function unpublishedError(run: Run, receipt: RequestReceipt, cause: unknown): CommandError {
   const { namespace, number } = receipt;
   const retry = `; to try again: ${requestHint('requests publish', receipt, '--when-approved')}`;
   const next = `change request ${number} was opened: see ${hint('requests show', namespace, number)}`;

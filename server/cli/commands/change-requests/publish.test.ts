@@ -26,7 +26,7 @@ test('"requests publish" needs the approvals, and then follows the required roll
   await p.accept(1);
   expect(await ended).toMatchObject({ code: 0, stdout: expect.stringMatching(/rolled out[^]*\npublished, version/) as unknown });
 
-  await p.ok(printed(await p.run('requests revert NS 1'), 'requests publish'));
+  await p.ok('revert NS --request 1 --yes --when-approved');
   expect((await p.run('requests approve NS 2', { user: 'bob' })).stderr).toMatch(/rollout status \S+ 2 --watch/);
   await p.until(2, 'running');
 });
@@ -81,13 +81,13 @@ test('what changes nothing has no change id, and is not called published', async
     expect(jsonOf(await p.ok(`${line} -o json`, { stdin: 'a=0' }))['change'], line).toBeNull();
 });
 
-test('"requests revert" publishes as the policy requires', async () => {
+test('the revert of a request publishes as the policy requires', async () => {
   const p = await prepared();
   await p.ok('requests publish NS 1');
-  expect(await p.ok('requests revert NS 1 --when-approved')).toContain('#2: published');
+  expect(await p.ok('revert NS --request 1 --yes --when-approved')).toContain('#2: published');
   await p.r.ns.setPolicy(ROLLOUT);
   await p.r.connect();
-  expect([(await p.run('requests revert NS 2 --wait 0')).code, await p.phase(3)]).toEqual([9, 'running']);
+  expect([(await p.run('revert NS --request 2 --yes --wait 0')).code, await p.phase(3)]).toEqual([9, 'running']);
 });
 
 test('a refused emergency leaves no open request', async () => {

@@ -1,23 +1,18 @@
-/** `requests publish` and `requests revert`, which publish a request in the way that its policy requires. */
-import { isRefusal } from '../../../../lib/changes/validate-batches.ts';
+/** `requests publish`, which publishes a request in the way that its policy requires. */
 import { isConfmanError } from '../../../../lib/client/errors.ts';
 import { isActive } from '../../../../lib/contract/rollouts.ts';
 import type { ChangeRequest, RequestPublication, RequestReceipt } from '../../../../lib/contract/schemas/change-requests.ts';
 import type { RolloutPlan } from '../../../../lib/contract/schemas/rollouts.ts';
-import type { RequestName } from '../../../../lib/client/resources/change-requests.ts';
 import { confirmOption, flagOption, textOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
-import { CommandError, EXIT, withHint } from '../../exit.ts';
 import { absentOf, reportNewInRequest } from '../../new-namespace.ts';
-import { printable } from '../../text-table.ts';
 import { awaitsRollout } from '../../../../lib/contract/queue.ts';
-import { nameOf, nextAttempt } from '../rollouts/attempt.ts';
-import { closeRefused, isProposing, requireEmergencyRole, unpublishedError } from './propose.ts';
+import { nextAttempt } from '../rollouts/attempt.ts';
 import { type ProposedRequest, reportOne } from './report.ts';
 import { iterationOf, readRequest } from '../../read-request.ts';
 import { requestArguments } from './requests.ts';
-import { hint, requestHint } from '../../hints.ts';
+import { requestHint } from '../../hints.ts';
 
 /** The rollout plan that a request has of its own; undefined if it has none, or if a policy prescribes one. */
 async function ownPlanOf({ client, compare }: Connection, request: ChangeRequest): Promise<RolloutPlan | undefined> {
@@ -71,54 +66,4 @@ export async function publish(run: Run, args: readonly string[]): Promise<void> 
   // Scripts take the exit code 0 of a plain publication for "published".
   const isFollowing = textOption(run, 'wait') !== undefined || !(flagOption(run, 'whenApproved') || flagOption(run, 'detach'));
   return reportOne(run, connection, { requests: [published], errors: [] }, isFollowing);
-}
-
-function outOfDateError({ namespace, number }: RequestName, keys: readonly string[]): CommandError {
-  const reason = `${printable(keys.join(', '))} changed since, so #${number} cannot be reverted as a whole`;
-  return new CommandError(`${reason}. To see what is left to undo: ${hint('revert', namespace, '--request', number)}`, EXIT.conflict);
-}
-
-/** The API opens a revert even if it is out of date. It reports every other obstacle itself. */
-async function refuseOutOfDate(connection: Connection, name: RequestName): Promise<void> {
-  const { client, compare } = connection;
-  const { publishedVersion: version, changes } = await readRequest(connection, name);
-  if (version === null) return;
-  const plan = await client.planUndo({ writes: [{ namespace: name.namespace, version }] }, compare).catch(() => null);
-  if (plan === null) return;
-  const { edits, obstacles } = plan.data;
-  const changed = obstacles.filter(({ reason }) => reason === 'changed');
-  if (changed.length > 0)
-    throw outOfDateError(
-      name,
-      changed.map(({ key }) => key),
-    );
-  if (edits.length + obstacles.length === 0 && changes.some(({ revision, currentRevision }) => revision !== currentRevision))
-    throw new CommandError(`nothing is left to undo: the entries of #${name.number} have their earlier values`, EXIT.conflict);
-}
-
-/** Opens the request that reverts a published one. Without a publishing option, it names the command that makes it take effect. */
-export async function revert(run: Run, args: readonly string[]): Promise<void> {
-  const name = requestArguments(args);
-  const connection = await run.connect();
-  const { client, write, print } = connection;
-  await requireEmergencyRole(run, connection, [name.namespace]);
-  await refuseOutOfDate(connection, name);
-  const { data, meta } = await client.changeRequests.revert(name, {}, write);
-  const command = (...flags: string[]): string => requestHint('requests publish', data, ...flags);
-  const request = await readRequest(connection, data).catch((error: unknown) => {
-    if (isProposing(run)) throw withHint(error, `${nameOf(data)} was opened. To publish it: ${command('--when-approved')}`);
-    return null;
-  });
-  if (request !== null && request.outOfDate.length > 0) {
-    await client.changeRequests.close(data, {}, write);
-    throw outOfDateError(name, request.outOfDate);
-  }
-  if (request === null || !isProposing(run)) {
-    const effect = `the values of #${name.number} stay in effect until it is published: ${request?.approved === true ? command() : command('--when-approved')}`;
-    return print({ ...data, change: meta.change ?? null }, () => `${nameOf(data)}: change request is open\n${effect}\n`);
-  }
-  const published = await publishByPolicy(run, connection, request).catch(async (error: unknown) => {
-    throw isRefusal(error) && (await closeRefused(run, connection, data)) ? error : unpublishedError(run, data, error);
-  });
-  return reportOne(run, connection, { requests: [published], errors: [] });
 }

@@ -25,7 +25,6 @@ test.each([
   ['rm NS --recursive --yes', []],
   ['restore NS k 1', ['k=new@3']],
   ['promote NS-dev NS --yes', ['k=new@3']],
-  ['diff-env NS-dev NS --bring --yes', ['k=new@3']],
   ['import - --from env -n NS --yes', ['k=new@3']],
   ['apply - --from env -n NS --yes', ['k=new@3']],
 ])('"%s" under review takes --propose and --emergency', async (line, after) => {
@@ -71,9 +70,7 @@ test('two users review, publish and revert a request', async () => {
   await ok(n, 'ada', 'requests dismiss NS 1 cat Absent');
   await ok(n, 'ann', 'requests publish NS 1');
   expect(await n.entries()).toEqual(['password=hunter2@1']);
-  expect(await ok(n, 'ann', 'requests revert NS 1')).toContain(
-    `#2: change request is open\nthe values of #1 stay in effect until it is published: ./confman requests publish ${n.name} 2 --when-approved\n`,
-  );
+  expect(await ok(n, 'ann', 'revert NS --request 1 --yes --propose')).toContain('#2: change request is open');
   expect(await ok(n, 'ann', 'requests close NS 2')).toContain('#2: closed');
 });
 

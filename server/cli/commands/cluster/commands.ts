@@ -3,7 +3,7 @@ import { Option } from 'commander';
 import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { logTable } from '../../../libraries/config/log-table.ts';
 import { upTable } from '../../../libraries/config/up-table.ts';
-import { repeatedOption, settingOption, yesOption, withAlias } from '../../shared-options.ts';
+import { repeatedOption, settingOption, yesOption } from '../../shared-options.ts';
 import type { Declaration } from '../../declaration.ts';
 
 const peerOption = ['--peer <host:port>', 'address of its peer port, as the other nodes reach it'] as const;
@@ -175,7 +175,7 @@ export const backupCommands: readonly Declaration[] = [
     kind: 'download',
     options: [
       ['--force', 'replace the file if it exists'],
-      ...withAlias(['--keep-last <n>', 'treat <file> as a directory: add a timestamped backup, and keep the newest n'], '--keep'),
+      ['--keep, --keep-last <n>', 'treat <file> as a directory: add a timestamped backup, and keep the newest n'],
     ],
     examples: ['backup confman.backup', 'backup backups --keep-last 14'],
     load: async () => (await import('./backup/backup.ts')).backup,

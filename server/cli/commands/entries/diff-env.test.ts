@@ -20,7 +20,7 @@ test('masks and skips detected secrets, and promotes a missing environment-speci
   const { stdout } = await workspace.run(['diff-env', 'shop/staging', 'shop/prod'], { env });
   expect(stdout).toMatch(/^queue\/url +missing in/m);
   expect(stdout).not.toContain('hunter2');
-  const { stderr } = await workspace.run(['diff-env', 'shop/staging', 'shop/prod', '--bring', '--yes'], { env });
+  const { stderr } = await workspace.run(['promote', 'shop/staging', 'shop/prod', '--yes'], { env });
   expect(stderr).toContain('skipped: db/password, dsn');
   expect(await client.config.list('shop/prod').all()).toMatchObject([{ key: 'queue/url' }]);
 });

@@ -21,7 +21,7 @@ import {
   promotionEdits,
   skipReason,
 } from '../../../../lib/changes/promotion.ts';
-import { confirmOption, flagOption, keyArgument, namespaceArgument, refuseOptions, textOption, warnOfOptions } from '../../arguments.ts';
+import { confirmOption, flagOption, keyArgument, namespaceArgument, textOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import { CommandError, EXIT, UsageError, withHint } from '../../exit.ts';
 import { confirm } from '../../confirm.ts';
@@ -51,12 +51,6 @@ interface Comparison {
 
 /** Compares two namespaces. Environment-specific values are no drift. */
 export async function diffEnv(run: Run, args: readonly string[]): Promise<number | undefined> {
-  if (flagOption(run, 'bring')) {
-    await warnOfOptions(run, ['all', 'exitCode'], 'with --bring');
-    refuseOptions(run, ['own'], 'cannot be combined with --bring, which has to see what it overrides');
-    return promote({ ...run, kind: 'update' }, args);
-  }
-  await warnOfOptions(run, ['message', 'yes', 'confirm', 'propose', 'whenApproved', 'wait', 'emergency', 'rollout'], 'without --bring');
   const { connection, from, to, rows } = await readComparison(run, args, 'compare');
   const shown = flagOption(run, 'all') ? rows : rows.filter(({ state }) => state !== 'same');
   await connection.print(shown.map(rowJson), () => (shown.length === 0 ? `${from} and ${to} are the same\n` : tableOf(from, to, shown)));

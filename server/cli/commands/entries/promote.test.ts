@@ -8,10 +8,9 @@ const keys = Array.from({ length: 12 }, (_, at) => `k${at}`);
 test.each([
   'rm s/prod --recursive --yes',
   `rm s/prod ${keys.join(' ')}`,
-  'import tree -n s/prod --delete --yes',
+  'import tree -n s/prod --prune --yes',
   'apply tree -n s/prod --prune --yes',
   `promote s/dev s/prod ${keys.join(' ')} --yes`,
-  `diff-env s/dev s/prod ${keys.join(' ')} --bring --yes`,
 ])('a protected namespace needs --confirm: %s', async (line) => {
   for (const key of keys) cli.api.put('s/prod', key, '1');
   cli.api.put('s/dev', 'new', '1');

@@ -83,24 +83,26 @@ test('whatever stays is listed: a bare --keep, another path, and no permission',
   expect(await valuesOf(dev, prod)).toEqual(['old=x,pool=40', 'new=x,pool=0']);
 });
 
-test.each(['revert NS', 'requests revert NS 1'])('"%s" closes the remaining parts', async (line) => {
+const revertByRoute = async (n: TestNamespace): Promise<unknown> => clientOf(n).changeRequests.revert({ namespace: n.name, number: 1 }, {});
+
+test.each(['revert NS', 'revert NS --request 1', 'the route'])('"%s" closes the remaining parts', async (line) => {
   const n = await make({});
   for (const index of [1, 2, 3])
     await n.propose('bob', [put(`k${index}`, '1')], { part: { index, count: 3, follows: index - 1 || undefined } });
   await n.propose('bob');
   await n.act('bob', '1/publish');
-  await ok(n, line);
+  await (line === 'the route' ? revertByRoute(n) : ok(n, line));
   expect(await n.listed('ann', '?state=closed')).toEqual([3, 2]);
 });
 
-test.each(['invalid', 'outdated'])('"requests revert" leaves the remaining parts open if the revert is %s', async (kind) => {
+test.each(['invalid', 'outdated'])('the route that reverts a request leaves the remaining parts open if the revert is %s', async (kind) => {
   const n = await make({});
   for (const index of [1, 2])
     await n.propose('bob', [put(`k${index}`, '1')], { part: { index, count: 2, follows: index - 1 || undefined } });
   await n.act('bob', '1/publish');
   await (kind === 'invalid' ? n.setPolicy({ required: ['k1'] }) : save([n], { k1: '2' }));
-  const { code, stderr } = await cli(n, 'requests revert NS 1');
-  expect([code === 0, stderr]).toEqual([false, expect.stringContaining('k1')]);
+  if (kind === 'invalid') await expect(revertByRoute(n)).rejects.toThrow('k1');
+  else await revertByRoute(n);
   expect(await n.listed('ann', '?state=closed')).toEqual([]);
 });
 

@@ -124,16 +124,6 @@ test('an emergency speeds up the rollback that an earlier revert has begun', asy
   expect(await isImmediate(), stderr).toBe(true);
 });
 
-test('"requests revert" opens no request that could not be published', async () => {
-  const p = await prepared();
-  await p.ok('requests publish NS 1');
-  await write(p, 'a=2');
-  expect(printed(await p.run('requests revert NS 1'), 'revert .*')).toBe(`revert ${p.name} --request 1`);
-  await write(p, 'a=0');
-  expect((await p.run('requests revert NS 1')).code).toBe(4);
-  expect(await p.r.ns.listed('ann')).toEqual([1]);
-});
-
 test.each(['the same', 'another'])('a request that is published after its rollback, in %s change, is shown as published', async (kind) => {
   const p = await prepared();
   await Promise.all([p.r.connect(), p.r.connect()]);

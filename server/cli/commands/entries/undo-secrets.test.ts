@@ -13,6 +13,8 @@ async function cli(n: TestNamespace, line: string): Promise<CliResult> {
   return workspace.run(line.replaceAll('NS', n.name).split(' '), { env });
 }
 
+const revertByRoute = async (n: TestNamespace): Promise<unknown> => n.act('root', '1/revert', { iteration: undefined });
+
 /** Request 1 deletes or replaces the restricted `pin`. Returns the version before it. */
 async function replaceSecret(n: TestNamespace, operation: object): Promise<string> {
   const { stdout } = await cli(n, 'put NS pin hunter2');
@@ -26,9 +28,9 @@ test.for([put('pin', 'unused'), { op: 'delete', key: 'pin' }])('every undo of $o
   const before = await replaceSecret(n, operation);
   await n.setPolicy({});
   const entries = await n.entries();
-  const refused = await cli(n, 'requests revert NS 1');
-  expect(refused.stderr).toContain('not-restricted');
-  const [, command = '', version] = /"\.\/confman (revert \S+ (\S+) [^"]+)"/.exec(refused.stderr) ?? [];
+  const { json } = await n.fixture.api.post(`${n.path}/change-requests/1/revert`, {}, n.as('root'));
+  expect(json['code']).toBe('not-restricted');
+  const [, command = '', version] = /"confman (revert \S+ (\S+) [^"]+)"/.exec(String(json['detail'])) ?? [];
   for (const line of [`revert NS ${version} --yes`, `revert NS ${version} --dry-run`, `restore NS --to ${before} --yes`]) {
     const { code, stdout, stderr } = await cli(n, line);
     expect([code === 0, stderr], line).toEqual([false, expect.stringContaining('pin was restricted')]);
@@ -41,13 +43,14 @@ test.for([put('pin', 'unused'), { op: 'delete', key: 'pin' }])('every undo of $o
   expect(await n.entries()).toEqual(['pin=hunter2@3']);
 });
 
-test.for(['requests revert NS 1', 'restore NS --to BEFORE --yes --when-approved'])(
+test.for(['the route', 'revert NS --request 1 --yes --propose', 'restore NS --to BEFORE --yes --when-approved'])(
   'the request of "%s" is published only while its key is restricted',
   async (line) => {
     const n = await make({ restricted: ['pin'] });
     const before = await replaceSecret(n, put('pin', 'unused'));
     await n.setPolicy({ restricted: ['pin'], review: { approvals: 1 } });
-    expect(await cli(n, line.replace('BEFORE', before))).toMatchObject({ code: 0 });
+    if (line === 'the route') expect(await revertByRoute(n)).toBe('open');
+    else expect(await cli(n, line.replace('BEFORE', before))).toMatchObject({ code: 0 });
     await n.setPolicy({});
     expect(await n.act('ann', '2/publish')).toBe('not-restricted');
     await n.setPolicy({ restricted: ['pin'] });
@@ -61,7 +64,7 @@ test('a value that every reader could read when it was replaced returns without 
   await n.setPolicy({});
   await n.propose('ann', [put('pin', '2')]);
   await n.act('ann', '1/publish');
-  expect(await cli(n, 'requests revert NS 1')).toMatchObject({ code: 0 });
+  expect(await revertByRoute(n)).toBe('open');
   expect(await n.act('ann', '2/publish')).toBe('published');
 });
 

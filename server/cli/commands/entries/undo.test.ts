@@ -82,9 +82,6 @@ test('an inherited change names its source, where a move under review is reverte
   await n.approve('bob');
   for (const one of [n, source]) await one.act('root', '1/publish');
   expect([await n.entries(), await source.entries()]).toEqual([['k=own@3'], ['broker=worse@2']]);
-  await ok(source, 'put NS k new --emergency outage');
-  expect(await cli(source, 'requests revert NS 1')).toMatchObject(failure(4, 'k changed since'));
-  expect(await source.listed('ann', '?state=open')).toEqual([]);
 });
 
 test('a lagging node does not report that nothing is left to undo', async () => {

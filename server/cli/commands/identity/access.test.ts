@@ -17,7 +17,7 @@ async function start() {
 
 test('access put keeps what is omitted, and says what the rule grants', async () => {
   const { api, admin } = await start();
-  await admin('users add ana --role editor --namespace shop');
+  await admin('users add ana --role editor --scope shop');
   const granted = await admin('access put user-ana --issuer local --when sub=ana --role editor --reveal');
   expect((await api.ok('GET /access-rules/user-ana'))['rule']).toMatchObject({ namespaces: ['shop'], reveal: true });
   expect(granted.stdout).toContain('editor in shop, may read restricted values, for sub = ana');
@@ -55,7 +55,7 @@ test('users add --reveal and users set say what the user may do', async () => {
   const { admin } = await start();
   await admin('access put leads --issuer local --when groups=leads --role admin --scope pay');
   expect((await admin('users add ana --reveal')).code).toBe(2);
-  expect((await admin('users add ana --role viewer -n shop --reveal')).stderr).toContain('viewer+reveal in shop');
+  expect((await admin('users add ana --role viewer --scope shop --reveal')).stderr).toContain('viewer+reveal in shop');
   expect((await admin('users set ana --group leads')).stdout).toBe('ana: groups leads; admin in pay; viewer+reveal in shop\n');
 });
 

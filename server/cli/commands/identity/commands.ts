@@ -1,6 +1,6 @@
 import { Option } from 'commander';
 import { ROLES } from '../../../../lib/contract/model.ts';
-import { commaSeparated, yesOption, withAlias } from '../../shared-options.ts';
+import { commaSeparated, yesOption } from '../../shared-options.ts';
 import type { Declaration } from '../../declaration.ts';
 
 const revokeOption = commaSeparated(
@@ -148,10 +148,7 @@ export const identityCommands: readonly Declaration[] = [
         options: [
           ...profileOptions,
           new Option('--role <role>', 'also create an access rule with this role').choices(ROLES),
-          ...withAlias(
-            commaSeparated('--scope <namespaces>', 'limit the role to these namespaces, such as shop or "*/prod"'),
-            '-n, --namespace',
-          ),
+          commaSeparated('--scope <namespaces>', 'limit the role to these namespaces, such as shop or "*/prod"'),
           ['--reveal', 'let the role read restricted values'],
         ],
         examples: ['users add ana --role editor --scope shop', "users add bo --name 'Bo Lund' --group leads"],

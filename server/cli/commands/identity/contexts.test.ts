@@ -52,7 +52,7 @@ test('signs in to two clusters, switches between them, and removes them', async 
 });
 
 test('a user accepts an invitation, changes her password, signs out and signs in again', async () => {
-  const link = new URL((await cli.confman('users add ana --role editor --namespace shop --group leads')).stdout.trim());
+  const link = new URL((await cli.confman('users add ana --role editor --scope shop --group leads')).stdout.trim());
   expect(await bare(`login ${cli.api.url}${link.pathname}${link.hash} --context prod`, { stdin: PASSWORD })).toMatchObject({
     code: 0,
     stderr: '',

@@ -8,8 +8,8 @@ test('users add, list, reset and rm, access remove-user, and a backup-only key',
   onTestFinished(() => workspace.remove());
   const confman = async (line: string, key = api.apis.adminKey): Promise<CliResult> =>
     workspace.run(line.split(' '), { env: { CONFMAN_ENDPOINT: api.urls[0] ?? '', CONFMAN_KEY: key } });
-  expect((await confman('users add ana --namespace shop')).stderr).toContain('needs a --role');
-  await confman('users add ana --role editor --namespace shop -n */prod --group a --group b');
+  expect((await confman('users add ana --scope shop')).stderr).toContain('needs a --role');
+  await confman('users add ana --role editor --scope shop --scope */prod --group a --group b');
   expect((await confman('users list')).stdout).toMatch(/ana\s+a,b\s+invited\s+editor in shop,\*\/prod/);
   const { session, status } = await api.accept((await confman('users reset ana')).stdout.trim(), PASSWORD);
   expect(status).toBe(200);

@@ -9,7 +9,6 @@ import {
   optionSet,
   repeatedOption,
   yesOption,
-  withAlias,
 } from '../../shared-options.ts';
 import { proposeOptions } from '../change-requests/commands.ts';
 import type { Declaration } from '../../declaration.ts';
@@ -60,7 +59,7 @@ export const importExportCommands: readonly Declaration[] = [
     kind: 'update',
     options: [
       ...sourceOptions,
-      ...withAlias(['--prune', 'delete entries that the source lacks, in the namespaces that it has'], '--delete'),
+      ['--prune', 'delete entries that the source lacks, in the namespaces that it has'],
       ...pruneOptions,
       ['--skip-refused', 'with --from or --documents: import the rest when something is refused'],
       dryRunOption,

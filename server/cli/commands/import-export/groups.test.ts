@@ -19,7 +19,7 @@ test('import, plan and apply work while another group has no leader', async () =
 
   for (const [line, code, message] of [
     ['import --from env - -n near/new --yes', 0, '1 new'],
-    ['import --from env - -n near/old --delete --yes', 0, '1 deleted'],
+    ['import --from env - -n near/old --prune --yes', 0, '1 deleted'],
     ['plan --from env - -n near/more', 0, '1 to add'],
     ['apply --from env - -n near/more --prune --yes', 0, '1 added'],
     ['plan --from env - -n far', 5, 'of g needs a quorum'],

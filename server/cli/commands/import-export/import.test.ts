@@ -43,16 +43,16 @@ test('a node of an earlier version, which has no dry run of batches, still takes
   expect(stored()).toEqual(['shop A=1']);
 });
 
-test('--delete makes a rename one version, and names namespaces that have no folder', async () => {
+test('--prune makes a rename one version, and names namespaces that have no folder', async () => {
   cli.api.put('p/app', 'old', '1');
   cli.api.put('p/gone', 'k', '1');
   write({ 'tree/app/new': '1' });
-  expect((await confman('import tree --prefix p --delete --dry-run --exit-code')).code).toBe(8);
-  expect((await confman('import tree --prefix p --delete -y')).stdout).toContain('p/gone: this namespace has no files');
+  expect((await confman('import tree --prefix p --prune --dry-run --exit-code')).code).toBe(8);
+  expect((await confman('import tree --prefix p --prune -y')).stdout).toContain('p/gone: this namespace has no files');
   expect(stored()).toEqual(['p/app new=1', 'p/gone k=1']);
   const version = cli.api.entry('p/app', 'new')?.version;
   expect(JSON.parse((await confman('deleted p/app -o json')).stdout)).toMatchObject([{ key: 'old', version }]);
-  await confman('import --from env - -n p/app --delete -y', { stdin: 'A=1' });
+  await confman('import --from env - -n p/app --prune -y', { stdin: 'A=1' });
   expect(stored()).toEqual(['p/app A=1', 'p/gone k=1']);
 });
 

@@ -14,7 +14,7 @@ beforeEach(() => {
 describe('an empty file', () => {
   test.each(['env', 'properties', 'ini', 'toml', 'json', 'yaml'])('deletes nothing as .%s', async (format) => {
     write({ [`zero.${format}`]: '', [`blank.${format}`]: '\ufeff \r\n' });
-    for (const line of [`apply zero.${format} --prune`, `import --from ${format} blank.${format} --delete`]) {
+    for (const line of [`apply zero.${format} --prune`, `import --from ${format} blank.${format} --prune`]) {
       const { code, stderr } = await confman(`${line} -n shop/prod -y`);
       expect(`${code} ${stderr}`).toMatch(/^1 [^]*(?:empty|nothing in it)/);
     }
@@ -64,7 +64,7 @@ describe('restricted entries', () => {
     expect(exported.stderr).toMatch(/db\/password[^]*--keep/);
     expect(JSON.parse(exported.stdout)).toEqual({ host: 'db' });
     write({ 'e.json': exported.stdout });
-    for (const line of ['apply e.json --prune', 'import --from json e.json --delete'])
+    for (const line of ['apply e.json --prune', 'import --from json e.json --prune'])
       expect((await confman(`${line} -n shop/prod -y`, plain)).stdout).toMatch(/--prune-restricted.*: db\/password/);
     expect(stored()).toEqual(ALL);
     await confman('apply e.json -n shop/prod --prune --prune-restricted -y', plain);

@@ -126,7 +126,7 @@ test('a plan names every deletion that depends on the reveal permission, and doe
   for (const name of names) expect(text).toContain(`- ${name} (text, restricted, if applied with the reveal permission)`);
   expect(text).toContain('0 to delete, 12 to delete if applied with the reveal permission');
   expect(await planned(`${source} --prune ${keys.editor}`)).toMatchObject({ changes: [], mayDelete: names.map((key) => ({ key })) });
-  expect(await ok(`import ${source} --delete --dry-run ${keys.viewer}`)).toContain(`--prune-restricted: ${names.join(', ')}\n`);
+  expect(await ok(`import ${source} --prune --dry-run ${keys.viewer}`)).toContain(`--prune-restricted: ${names.join(', ')}\n`);
   // A saved plan deletes what it lists, whoever applies it.
   expect(await ok(`plan ${source} --prune --out saved ${keys.editor}`)).toContain('No changes');
   await ok('apply saved');

@@ -44,7 +44,7 @@ test('a key moves into a source and out again, and is never absent', async () =>
   expect(await plan(MOVED)).toContain(`Resolved in ${API}, ${WEB}\n  = CACHE (text, own -> ${SHARED}): "a"\n`);
   await p.ok('ci', `apply ${p.SOURCE} -y`);
   p.commit(HELD);
-  await p.ok('ci', 'import config --documents --prefix shop --delete -y');
+  await p.ok('ci', 'import config --documents --prefix shop --prune -y');
   expect([p.stored(), ...seen]).toEqual([[`${API} CACHE=a`, `${WEB} CACHE=a`], new Set(['a']), new Set(['a'])]);
 });
 

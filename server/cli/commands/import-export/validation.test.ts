@@ -109,7 +109,7 @@ test('import validates flattened keys, keeps required ones, and has a dry run fo
     stdout: expect.stringContaining('may not write') as string,
   });
   expect((await confman(`import bad.yaml ${options}`)).stdout).toContain(POOL);
-  expect((await confman('import good.yaml --from yaml -n shop/prod --delete --yes')).stderr).toContain('requires PORT');
+  expect((await confman('import good.yaml --from yaml -n shop/prod --prune --yes')).stderr).toContain('requires PORT');
   expect((await confman('import bad.yaml --from yaml -n shop/prod --flatten --skip-refused --yes')).code).toBe(1);
   expect(stored()).toEqual(['shop/prod PORT=80', 'shop/prod db/host=db']);
 });
@@ -129,11 +129,11 @@ test('check covers a subtree, and reports missing required keys', async () => {
   cli.api.put('shop/prod', 'port', '80', 'number');
   await setPolicy({ schemas: SCHEMAS });
   expect((await confman('check shop/prod')).code).toBe(0);
-  const { code, stdout, stderr } = await confman('check shop --recursive');
+  const { code, stdout, stderr } = await confman('check shop --subtree');
   expect([code, stdout.match(/^shop\S*/gm)]).toEqual([1, ['shop/dev', 'shop/prod/eu']]);
   expect(stderr).toContain('1 of 3 entries with a schema match it');
-  expect((await confman('check / --recursive -o json')).stdout).toContain('"shop/prod/eu"');
-  expect((await confman('check shpo --recursive')).code).toBe(3);
+  expect((await confman('check / --subtree -o json')).stdout).toContain('"shop/prod/eu"');
+  expect((await confman('check shpo --subtree')).code).toBe(3);
   await setPolicy({ required: ['HOST'] });
   expect(await confman('check shop/prod')).toMatchObject({
     code: 1,

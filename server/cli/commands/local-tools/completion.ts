@@ -19,8 +19,8 @@ export function completion(program: Command): (run: Run, args: readonly string[]
 
 function completionSetsOf(command: Command, path: readonly string[]): readonly CompletionSet[] {
   const global = path.length === 0 ? [] : rootOf(command).options;
-  const flags = [...command.options, ...global].flatMap(({ long, description, hidden }) =>
-    hidden || long === undefined || long === null ? [] : [{ word: long, doc: description }],
+  const flags = [...command.options, ...global].flatMap(({ long, description }) =>
+    long === undefined || long === null ? [] : [{ word: long, doc: description }],
   );
   const commands = command.commands.map((child) => ({ word: child.name(), doc: child.description() }));
   return [

@@ -1,4 +1,4 @@
-import { confirmOption, dryRunOption, messageOption, yesOption, withAlias } from '../../shared-options.ts';
+import { confirmOption, dryRunOption, messageOption, yesOption } from '../../shared-options.ts';
 import { fieldsText } from './fields.ts';
 import type { Declaration } from '../../declaration.ts';
 
@@ -67,7 +67,7 @@ export const policyCommands: readonly Declaration[] = [
     description: 'list stored entries that do not match their schemas, and missing required keys',
     section: 'Environments and policies',
     kind: 'read',
-    options: withAlias(['--subtree', 'the namespaces below it, too; "/" is the whole cluster'], '-r, --recursive'),
+    options: [['--subtree', 'the namespaces below it, too; "/" is the whole cluster']],
     examples: ['check shop/prod'],
     load: async () => (await import('./check.ts')).check,
   },

@@ -1,6 +1,5 @@
 import { Option } from 'commander';
 import { WEBHOOK_FORMATS, WEBHOOK_TOPICS } from '../../../../lib/contract/webhooks.ts';
-import { withAlias } from '../../shared-options.ts';
 import type { Declaration } from '../../declaration.ts';
 
 export const webhookCommands: readonly Declaration[] = [
@@ -23,10 +22,7 @@ export const webhookCommands: readonly Declaration[] = [
         options: [
           ['--url <url>', 'where events are sent'],
           new Option('--url-file <file>', 'read a secret URL from a file; - for standard input').conflicts('url'),
-          ...withAlias(
-            ['--scope <namespaces>', "only these namespaces and those below them, separated by commas; '' for all"],
-            '--namespaces',
-          ),
+          ['--scope <namespaces>', "only these namespaces and those below them, separated by commas; '' for all"],
           ['--events <list>', `${WEBHOOK_TOPICS.join(', ')}, or event types, separated by commas; by default all but secrets`],
           new Option('--format <format>', 'format of the messages').choices(WEBHOOK_FORMATS),
           new Option('--per <unit>', 'send one event per changed key, which is the default, or one per batch').choices(['key', 'batch']),

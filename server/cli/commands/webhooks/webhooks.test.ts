@@ -10,12 +10,12 @@ test('manages a webhook from its creation to its deletion', async () => {
   const receiver = await WebhookReceiver.start();
   onTestFinished(() => receiver.stop());
   cli.write({ url: `${receiver.url}\n` });
-  const [secret = ''] = /whsec_\S+/.exec(await out('put ci --url-file url --events config.created --namespaces shop')) ?? [];
+  const [secret = ''] = /whsec_\S+/.exec(await out('put ci --url-file url --events config.created --scope shop')) ?? [];
   await cli.confman('put shop k v');
   await until('it is listed', async () => /config.created.*delivered: HTTP 204/.test(await out('deliveries ci')));
   expect(receiver.messages(secret)).toHaveLength(1);
   await out('pause ci');
-  expect(await out("put ci --namespaces ''")).toBe('ci: saved\n');
+  expect(await out("put ci --scope ''")).toBe('ci: saved\n');
   expect(await out('list')).toMatch(/ci +paused .* all +config.created/);
   await out('put ci --per batch');
   await out('resume ci');

@@ -203,7 +203,7 @@ export function runApplicationsSuite(target: ApplicationsTarget): void {
     test('passes on the selected variables, and nothing else', async () => {
       await createNamespace({ path: '/evil', 'ld/preload': '/evil.so', 'db/url': 'postgres://', user: 'confman', big: 'x' });
       const { status, output } = start(
-        ['run', '-n', namespace, '--keep', '--prefix', '', '--map', 'DATABASE_URL=db/url', '--only', '*', '--', '/usr/bin/env'],
+        ['run', '-n', namespace, '--keep-env', '--env-prefix', '', '--map', 'DATABASE_URL=db/url', '--only', '*', '--', '/usr/bin/env'],
         { USER: 'me' },
       );
       expect(await status).toBe(0);
