@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { AccessRule } from '../../lib/contract/schemas/people.ts';
 import { claimOf, matchesRule, grantsOf } from './access-rules.ts';
-import { decodePrincipal, mayAdminister, hasRightIn, summaryOf } from './principal.ts';
+import { mayAdminister, hasRightIn, summaryOf } from './principal.ts';
 
 const issuer = 'https://login.example.com';
 const rule = (when: AccessRule['when'], more: Partial<AccessRule> = {}): AccessRule =>
@@ -87,9 +87,4 @@ test('several rules add up, each in its own scope', () => {
   // The highest role and the widest scope come from different rules. Combined, they would allow too much.
   expect([mayAdminister(grants), summaryOf(grants)]).toEqual([false, { role: 'admin', scope: null }]);
   expect(grantsOf(rules, issuer, { team: 'nobody' })).toEqual([]);
-});
-
-test('the principal of an older node has the one grant that it knows', () => {
-  const older = { keyId: 'k', name: 'ann', role: 'editor', scope: ['shop'], via: 'bearer', expiresAtMs: null };
-  expect(decodePrincipal(JSON.stringify(older)).grants).toEqual([{ role: 'editor', scope: ['shop'] }]);
 });

@@ -1,20 +1,17 @@
 import { describe, expect, test } from 'vitest';
-import type { Engine } from '../engine/types.ts';
 import { KeyUsage } from './key-usage.ts';
 import { isOwnOrigin } from './origin.ts';
 import { covers, hasRight } from './principal.ts';
 import { hashSecret, mintSecret, sameHash } from './secret.ts';
 import { SessionSealer, cookieValue, sessionCookieName } from './session-cookie.ts';
-import { sessionLineage } from './session-lineage.ts';
 import { SignInLimit, sourceOf } from './sign-in-limit.ts';
 
 const chance = (count: number): Uint8Array => crypto.getRandomValues(new Uint8Array(count));
 
 describe('SessionSealer', () => {
   const claims = { keyId: 'key_1', expiresAtMs: 5 };
-  const lineageOf = (ids: readonly string[], level: number) => () =>
-    sessionLineage({ identity: () => ({ lineages: ids.map((id) => ({ id })) }), view: () => ({ level }) } as unknown as Engine);
-  const lineage = lineageOf(['first'], 6);
+  const lineagesOf = (ids: readonly string[]) => () => ids.map((id) => ({ id }));
+  const lineage = lineagesOf(['first']);
   const sealer = new SessionSealer('one secret', chance, lineage);
 
   test('opens what any node with the same secret sealed, and nothing else', () => {
@@ -33,13 +30,12 @@ describe('SessionSealer', () => {
   });
 
   test.each([
-    [['first'], 6, true, true],
-    [['first', 'restored'], 5, false, true],
-    [['first', 'restored'], 6, false, false],
-  ])('in the lineages %j at level %i opens a cookie of the first: %s, and one of an earlier version: %s', (ids, level, ...opens) => {
+    [['first'], true],
+    [['first', 'restored'], false],
+  ])('in the lineages %j opens a cookie that names the first lineage, or none: %s', (ids, opens) => {
     const cookies = [sealer.seal('a', claims), sealer.sealText('a', JSON.stringify({ k: 'key_1', e: 5 }))];
-    const later = new SessionSealer('one secret', chance, lineageOf(ids, level));
-    expect(cookies.map((cookie) => later.open('a', cookie) !== null)).toEqual(opens);
+    const later = new SessionSealer('one secret', chance, lineagesOf(ids));
+    expect(cookies.map((cookie) => later.open('a', cookie) !== null)).toEqual([opens, opens]);
     expect(later.open('a', later.seal('a', claims))).toEqual(claims);
   });
 

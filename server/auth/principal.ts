@@ -111,8 +111,7 @@ export function encodePrincipal(principal: Principal): string {
   return JSON.stringify(principal);
 }
 
-/** Decodes a principal that a node of the same cluster encoded. Older versions send only a role and a scope. */
+/** Decodes a principal that a node of the same cluster encoded. */
 export function decodePrincipal(text: string): Principal {
-  const { grants, ...principal } = JSON.parse(text) as Omit<Principal, 'grants'> & Partial<Pick<Principal, 'grants'>>;
-  return { ...principal, grants: grants ?? [{ role: principal.role, scope: principal.scope }] };
+  return JSON.parse(text) as Principal;
 }

@@ -10,6 +10,8 @@
  *     base64url( nonce 12 | AES-256-GCM( {"k": id of key or person, "e": ends at, ms} ) | tag 16 ), the cookie's name authenticated with it
  */
 import { createCipheriv, createDecipheriv, hkdfSync } from 'node:crypto';
+import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
+import type { Engine } from '../engine/types.ts';
 
 export interface SessionClaims {
   readonly keyId: string;
@@ -18,12 +20,7 @@ export interface SessionClaims {
   readonly signedInIndex?: number | undefined;
 }
 
-/** The lineage to which sessions belong. */
-export interface SessionLineage {
-  readonly id: string | undefined;
-  /** Whether cookies without a lineage are valid, which earlier versions have sealed. */
-  readonly acceptsUnbound: boolean;
-}
+type Lineages = readonly { readonly id: string }[];
 
 const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
@@ -34,30 +31,30 @@ export function sessionCookieName(clusterId: string): string {
   return `confman_session_${clusterId}`;
 }
 
+/** The lineages of the cluster, oldest first. Sessions belong to the last one. */
+export function sessionLineages(engine: Pick<Engine, 'identity'>): Lineages {
+  return engine.identity(DEFAULT_GROUP)?.lineages ?? [];
+}
+
 export class SessionSealer {
   readonly #key: Buffer;
   readonly #openingKeys: readonly Buffer[];
   readonly #randomBytes: (count: number) => Uint8Array;
-  readonly #lineage: () => SessionLineage;
+  readonly #lineages: () => Lineages;
 
   /**
    * @param secret the cluster's secret, so that every node can open what another one has sealed
    * @param otherSecrets further secrets whose cookies are valid, while the secret is rotated
    */
-  constructor(
-    secret: string,
-    randomBytes: (count: number) => Uint8Array,
-    lineage: () => SessionLineage,
-    otherSecrets: readonly string[] = [],
-  ) {
-    this.#lineage = lineage;
+  constructor(secret: string, randomBytes: (count: number) => Uint8Array, lineages: () => Lineages, otherSecrets: readonly string[] = []) {
+    this.#lineages = lineages;
     this.#key = cookieKey(secret);
     this.#openingKeys = [this.#key, ...otherSecrets.map(cookieKey)];
     this.#randomBytes = randomBytes;
   }
 
   seal(cookieName: string, { keyId, expiresAtMs, signedInIndex }: SessionClaims): string {
-    return this.sealText(cookieName, JSON.stringify({ k: keyId, e: expiresAtMs, i: signedInIndex, l: this.#lineage().id }));
+    return this.sealText(cookieName, JSON.stringify({ k: keyId, e: expiresAtMs, i: signedInIndex, l: this.#lineages().at(-1)?.id }));
   }
 
   /** Seals a text for the cookie of this name. */
@@ -82,8 +79,9 @@ export class SessionSealer {
       i: signedInIndex,
       l: cookieLineage,
     } = JSON.parse(text) as { readonly k: string; readonly e: number; readonly i?: number; readonly l?: string };
-    const { id, acceptsUnbound } = this.#lineage();
-    if (cookieLineage === undefined ? !acceptsUnbound : cookieLineage !== id) return null;
+    const lineages = this.#lineages();
+    // A stored cookie that names no lineage may be from before any restore.
+    if ((cookieLineage ?? lineages[0]?.id) !== lineages.at(-1)?.id) return null;
     return { keyId, expiresAtMs, ...(signedInIndex === undefined ? {} : { signedInIndex }) };
   }
 

@@ -64,7 +64,10 @@ async function replicaOver(
       forward: () => undefined,
       awayMs: () => 0,
       isFirst: () => false,
-      exchangeReports: () => Promise.resolve(new Map([['n2', furthest.index > 0 ? furthest : null]])),
+      exchangeReports: () =>
+        Promise.resolve(
+          new Map([['n2', furthest.index > 0 ? { ...furthest, confirmed: { ...furthest }, isRefused: false, holds: [] } : null]]),
+        ),
       missing: () => undefined,
       trimmed: () => expect.unreachable('nothing was trimmed'),
       diverged: (detail) => expect.unreachable(detail),

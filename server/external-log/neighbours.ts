@@ -11,7 +11,7 @@ import { type NodeDescriptor, type NodeWithAge, type ExternalLog, StoreUnreachab
 
 /** Request that tells a node how far the log reaches. */
 export const METHOD_LOG_GROWN = 'log-grown';
-/** Request by which two nodes tell each other how far they have read the log. Up to 0.6.0, only the response does. */
+/** Request by which two nodes tell each other how far they have read the log. */
 export const METHOD_LOG_READ = 'log-read';
 /** Request that asks a node to become the writer. With `ifSpace`, a node whose disk is full declines. */
 export const METHOD_TAKE_OVER = 'take-over';

@@ -15,17 +15,14 @@ const ROUND_MS = 1_000;
 /** Time for which the last report of a silent node counts. */
 const REPORT_MS = 5_000;
 
-/**
- * Position up to which a node has read the log, and its server, if that responds. Nodes up to 0.6.0 send only the position, and 0.7.0 no
- * `system`, `isRefused` or `holds`.
- */
+/** Position up to which a node has read the log, and its server, if that responds. */
 export interface PeerReport extends LogPosition, ServerIdentity {
   /** Last entry that its store has confirmed. Later ones were never acknowledged by this node. */
-  readonly confirmed?: LogPosition | undefined;
+  readonly confirmed: LogPosition;
   /** Whether its server refuses writes. */
-  readonly isRefused?: boolean | undefined;
+  readonly isRefused: boolean;
   /** Entries that it has found on its server: the last one there, and the last confirmed one of each peer. */
-  readonly holds?: readonly LogPosition[] | undefined;
+  readonly holds: readonly LogPosition[];
 }
 
 /** Responses by node; null from a node that has no state in service. */
@@ -95,13 +92,13 @@ export class PeerCheck {
   get movedPeer(): string | null {
     const head = this.#head;
     if (head?.refusal === undefined) return null;
-    const hasAll = ({ holds = [] }: PeerReport): boolean =>
+    const hasAll = ({ holds }: PeerReport): boolean =>
       [head, confirmedEntry({ ...this.ownReport(), node: this.#options.self })].every((own) =>
         holds.some(({ term, index }) => term === own.term && index >= own.index),
       );
     // A copy may have the same system identifier.
     const hasMoved = (report: PeerReport): boolean =>
-      (head.isRevoked === true || isOtherSystem(report, head)) && report.isRefused === false && hasAll(report);
+      (head.isRevoked === true || isOtherSystem(report, head)) && !report.isRefused && hasAll(report);
     const { reports } = this.#evidence;
     if (reports.some((report) => isPromotedAfter(report, head) && !hasMoved(report))) return null;
     return reports.find(hasMoved)?.node ?? null;
@@ -213,7 +210,7 @@ export class PeerCheck {
     if (newer !== undefined)
       return `it is a replaced primary on timeline ${own.timeline}, and ${newer.node} uses timeline ${newer.timeline}`;
     // A server that refuses writes yields to one that accepts them, so that nodes can change over one by one.
-    const other = reports.find((report) => isOtherSystem(report, own) && (report.isRefused !== true || this.#head?.refusal !== undefined));
+    const other = reports.find((report) => isOtherSystem(report, own) && (!report.isRefused || this.#head?.refusal !== undefined));
     return other === undefined
       ? null
       : `its system identifier is ${own.system}, and ${other.node} uses another server, with ${other.system}`;
@@ -226,6 +223,6 @@ export class PeerCheck {
   }
 }
 
-function confirmedEntry({ node, term, index, confirmed = { term, index } }: PeerReport & { readonly node: string }): MissingEntry {
+function confirmedEntry({ node, confirmed }: PeerReport & { readonly node: string }): MissingEntry {
   return { node, ...confirmed };
 }

@@ -69,8 +69,8 @@ function helloOf({ options: { name, peerAddress, url, version, defersFinalizatio
 /** Takes the sender's report first, so that a node at a disputed server confirms nothing beyond the position in its response. */
 function exchangeReports(replica: LogReplica | null, from: RemotePeer, body: Uint8Array): PeerReport | null {
   if (replica?.serving !== true) return null;
-  const { report } = unpackEnvelope(body).header as { readonly report?: PeerReport };
-  if (report !== undefined) replica.peers.receive(from.name, report);
+  const { report } = unpackEnvelope(body).header as { readonly report: PeerReport };
+  replica.peers.receive(from.name, report);
   return replica.peers.ownReport();
 }
 

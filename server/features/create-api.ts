@@ -14,8 +14,7 @@ import { RuleTable } from '../auth/rule-table.ts';
 import { TrustedIssuers } from '../auth/trusted-issuers.ts';
 import { WorkloadTokens } from '../auth/workload-tokens.ts';
 import { KeyUsage } from '../auth/key-usage.ts';
-import { SessionSealer } from '../auth/session-cookie.ts';
-import { sessionLineage } from '../auth/session-lineage.ts';
+import { SessionSealer, sessionLineages } from '../auth/session-cookie.ts';
 import { SignInLimit } from '../auth/sign-in-limit.ts';
 import { SignInBuffer } from '../auth/sign-in-buffer.ts';
 import type { Engine } from '../engine/types.ts';
@@ -137,7 +136,7 @@ function runtimeOf(
   const { monotonicMs } = sources;
   const routing = createRouting(engine, settings, monotonicMs, valueGate(readAudit), sources);
   const values = new ValueValidator(options.valueThread ?? null);
-  const sealer = new SessionSealer(options.sessionSecret, sources.randomBytes, () => sessionLineage(engine), options.acceptedSecrets);
+  const sealer = new SessionSealer(options.sessionSecret, sources.randomBytes, () => sessionLineages(engine), options.acceptedSecrets);
   const { rules } = routing;
   const issuers = new TrustedIssuers({
     file: settings.trustedIssuersFile,

@@ -1,4 +1,4 @@
-/** The admission rule in simulated time: one thread, a kernel queue, and clients with the retry rules of 0.6.0. */
+/** The admission rule in simulated time: one thread, a kernel queue, and clients that retry. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ACCEPTING_MS_MAX, ACCEPTS_MAX, Admission, HANDSHAKING_MS_MAX, STARTS_MAX, WAIT_MS_MAX } from './admission.ts';

@@ -18,7 +18,7 @@ import type { Routing } from './routing/routing.ts';
 import { relayJson } from './routing/node-call.ts';
 
 export const AUTHENTICATE_METHOD = 'AUTHENTICATE';
-/** Names a method between nodes that no command level announces. As a real method it would end a node up to 0.4.0; this way it gets 404. */
+/** Names the method of a relayed request that is addressed to the node instead of the API. */
 export const NODE_METHOD_HEADER = 'x-confman-node-method';
 
 const WAITING_MAX = 64;

@@ -4,14 +4,12 @@
  */
 import { hash } from 'node:crypto';
 import { LRUCache } from 'lru-cache';
-import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import { historyOf } from '../../consistency/token-check.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { type Layer, type LayerFilter, withMinVersion, readLayer } from '../../services/lists/read-layer.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
-import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { EntryRow } from '../../state/types.ts';
 import type { ResolvedDocument } from '../entries/resolved-document.ts';
 
@@ -143,11 +141,9 @@ class SharedReads {
    * it.
    */
   async #isValidAt(copy: CachedLayer, call: Call, namespace: string, position: LogPosition): Promise<boolean> {
-    const { engine, reads, remote } = this.#services;
+    const { reads } = this.#services;
     const [{ group, rows }, afterIndex, toIndex] = [copy, copy.applied.index, position.index];
     if (afterIndex >= toIndex) return true;
-    // A node before 0.1.0 would not know the query.
-    if (!remote.isHere(group) && engine.view(CLUSTER_GROUP).level < REVIEW_LEVEL) return false;
     const read = await reads.read(
       namespace,
       { type: 'touched', afterIndex, toIndex, rowsMax: Math.max(AUDIT_EVENTS_MIN, rows.length) },

@@ -13,7 +13,6 @@ import { narrowedCaller } from '../reauthorize.ts';
 import { StaleRefusal } from './fail-fast.ts';
 import type { RequestPlacement } from './placement.ts';
 import type { RemoteRequest, RemoteResponse } from './remote.ts';
-import { maxWaitOf } from './replica-reads.ts';
 import { proposeHere } from '../write/write-command.ts';
 
 /**
@@ -49,14 +48,14 @@ async function respond(
   };
   try {
     if (query !== undefined) {
-      const { rendered: _, ...read } = await replicas.scan(await placementOf(services, target, call), query, call);
+      const { rendered: _, ...read } = await replicas.scan(placementOf(services, target, call), query, call);
       // A caller who has lost only some permissions is checked by the requesting node, once that has the rules that this state has seen.
       narrowedCaller(services, call);
       return { kind: 'read', read: { ...read, replica: describeReplica(target.group, read.waitedMs, read.applied.index) } };
     }
     if (propose === undefined) throw new TypeError('neither a query nor a command was relayed');
     const deadlineMs = services.sources.monotonicMs() + propose.options.timeoutMs;
-    const placement = await placementOf(services, target, call);
+    const placement = placementOf(services, target, call);
     return { kind: 'proposed', outcome: await proposeHere(services, placement, propose.command, propose.options, call, deadlineMs) };
   } catch (error) {
     if (error instanceof GroupMoved) return { kind: 'moved' };
@@ -72,10 +71,7 @@ async function respond(
  * The placement as the requesting node has found it, because its registry may be newer than the one here. It has already turned unexplained
  * versions into a linearizable read.
  */
-async function placementOf({ placements, map, waits }: Services, target: RemoteRequest['target'], call: Call): Promise<RequestPlacement> {
-  const { group, namespace, appliedMin } = target;
-  const { token } = call.consistency;
-  if (appliedMin === undefined) await placements.waitForGroups(token, call, waits.monotonicMs() + maxWaitOf(call));
-  const demand = map.demand(group, namespace, call.consistency.mode === 'eventual' ? [] : token);
-  return { group, namespace, ...demand, appliedMin: appliedMin ?? demand.appliedMin, unexplained: [] };
+function placementOf({ map }: Services, target: RemoteRequest['target'], { consistency }: Call): RequestPlacement {
+  const { elements } = map.demand(target.group, target.namespace, consistency.mode === 'eventual' ? [] : consistency.token);
+  return { ...target, elements, unexplained: [] };
 }

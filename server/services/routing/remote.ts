@@ -21,8 +21,7 @@ const STATUS_MS = 1_000;
 
 /** A request to another node's replica, as JSON. */
 export interface RemoteRequest {
-  /** `appliedMin` is missing if the asking node runs an earlier version: the answering node then works it out from the token. */
-  readonly target: Pick<RequestPlacement, 'group' | 'namespace'> & Partial<Pick<RequestPlacement, 'appliedMin'>>;
+  readonly target: Pick<RequestPlacement, 'group' | 'namespace' | 'appliedMin'>;
   readonly requestId: string;
   readonly consistency: Omit<Call['consistency'], 'token'> & { readonly token: string };
   readonly query?: Query | undefined;

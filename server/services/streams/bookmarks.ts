@@ -1,6 +1,4 @@
 /** Bookmarks of all streams. They cost no query, and those of one position are encoded once. */
-import type { LogPosition } from '../../../lib/contract/model.ts';
-import { Backlog, isStale } from '../../engine/staleness.ts';
 import type { Routing } from '../routing/routing.ts';
 import type { Filter } from './audiences.ts';
 import { bookmarkEvent } from './change-events.ts';
@@ -22,20 +20,18 @@ export class Bookmarks {
   /** Time since which changes have waited for a move; null if none do. */
   blockedSinceMs: number | null = null;
   readonly #routing: Routing;
-  /** Per group without a replica here, the replica that was polled last. */
-  readonly #remotes = new Map<string, { readonly backlog: Backlog; readonly stale: boolean }>();
+  /** Groups without a replica here whose replica was stale when it was last polled. */
+  readonly #staleRemotes = new Set<string>();
   #lastBookmark: Bookmark | null = null;
 
   constructor(routing: Routing) {
     this.#routing = routing;
   }
 
-  /** @param replica its member of `X-Confman-Replica`. Up to 0.5.0, that of a stalled node has only a lag */
-  recordPoll(group: string, replica: string, { index }: LogPosition): void {
-    const nowMs = this.#routing.waits.monotonicMs();
-    const backlog = this.#remotes.get(group)?.backlog ?? new Backlog();
-    const sinceMs = backlog.update(index + Number(/;lag=(\d+)/.exec(replica)?.[1] ?? 0), index, nowMs) ?? nowMs;
-    this.#remotes.set(group, { backlog, stale: isStale(replica.includes(';stale='), nowMs - sinceMs) });
+  /** @param replica its member of `X-Confman-Replica` */
+  recordPoll(group: string, replica: string): void {
+    if (replica.includes(';stale=')) this.#staleRemotes.add(group);
+    else this.#staleRemotes.delete(group);
   }
 
   /** @param hasJoined false for a stream that has just read to the end of the state itself */
@@ -45,8 +41,7 @@ export class Bookmarks {
       namespacePrefix === null || subtree !== false ? map.groups.filter((group) => needed.needs(group)) : [map.groupOf(namespacePrefix)];
     const sinceMs = this.blockedSinceMs ?? (hasJoined ? this.backlogSinceMs : null);
     const isLate = sinceMs !== null && waits.monotonicMs() - sinceMs >= BOOKMARK_MS;
-    const stale =
-      isLate || groups.some((group) => (remote.isHere(group) ? engine.view(group).stale : this.#remotes.get(group)?.stale === true));
+    const stale = isLate || groups.some((group) => (remote.isHere(group) ? engine.view(group).stale : this.#staleRemotes.has(group)));
     if (this.#lastBookmark?.position !== position || this.#lastBookmark.stale !== stale)
       this.#lastBookmark = { position, stale, frames: framesOf(bookmarkEvent(position, stale)) };
     return this.#lastBookmark;

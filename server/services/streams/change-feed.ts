@@ -4,7 +4,6 @@
  *
  * The dispatcher has one feed for the whole node. A stream uses its own only to catch up.
  */
-import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import { DEFAULT_GROUP, REGISTRY_GROUP, type Token } from '../../../lib/contract/token.ts';
 import type { Query, StateReadResult } from '../../state/types.ts';
@@ -33,7 +32,7 @@ export interface FeedRound {
   /** Whether the changes of a group count as expired, because the feed has no position in it. */
   isUnknown?(group: string): boolean;
   /** Gets `GroupFacts.replica` of each page that another node has read. */
-  onRemote?(group: string, replica: string, applied: LogPosition): void;
+  onRemote?(group: string, replica: string): void;
   /** Gets the error of a group's read, after which the round continues with the next group. By default it is thrown. */
   readonly onFailure?: ((group: string, error: unknown) => void) | undefined;
 }
@@ -189,7 +188,7 @@ export class ChangeFeed {
       return;
     }
     const { data, applied, archived, replica, ownershipIndex = 0 } = page;
-    if (replica !== undefined) round.onRemote?.(group, replica, applied);
+    if (replica !== undefined) round.onRemote?.(group, replica);
     const blockedFrom = archived ? null : await this.#movedChanges.unexplainedFrom(group, ownershipIndex);
     if (blockedFrom === null) this.#blockedGroups?.delete(group);
     else (this.#blockedGroups ??= new Set()).add(group);
@@ -258,9 +257,7 @@ export class ChangeFeed {
     if (index <= at.index) return;
     // The term is not validated in a retired group, nor below the oldest one that is kept.
     let { term } = next;
-    // A node before 0.1.0 would not know the query.
-    const mayQuery = remote.isHere(group) || engine.view(DEFAULT_GROUP).level >= REVIEW_LEVEL;
-    if (!archived && mayQuery && at.term !== term) {
+    if (!archived && at.term !== term) {
       // An empty range, of which only the position at its end is wanted.
       const query = { type: 'touched', afterIndex: AFTER_ALL, toIndex: index, rowsMax: 0 } as const;
       const read = remote.isHere(group) ? engine.read(group, query) : await reads.readGroup(group, query, this.#call);

@@ -71,7 +71,7 @@ export class RefusalCollector {
         const { policy, confirm, deletions, commands } = extras;
         return { code, detail: message, key, operation: indexOf.get(key), errors: extras.errors, policy, confirm, deletions, commands };
       });
-    // Callers up to 0.6.0 take `review-required` as proof that the values could be proposed.
+    // A change request would not help with a bad value, so that comes first.
     const main = (NEEDS_REQUEST.has(first.code) ? errors.find(({ code }) => BAD_VALUE.has(code)) : undefined) ?? first;
     throw new ServiceError(main.code, main.message, { ...main.extras, refusals }, { read: main.read ?? undefined });
   }
