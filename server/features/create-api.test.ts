@@ -3,6 +3,7 @@ import { connect } from 'node:net';
 import { Writable } from 'node:stream';
 import { pino } from 'pino';
 import { describe, expect, test } from 'vitest';
+import { COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
 import { createApi } from './create-api.ts';
 import { HTTP_SERVER_OPTIONS } from '../http/limits.ts';
 import { LOG_REDACTION } from '../http/logging.ts';
@@ -120,7 +121,7 @@ describe('streams', () => {
     const actor = { keyId: '', name: 'confman' };
     for (const value of ['1', '2', '3']) await sendRequest(app, 'PUT', ENTRY, { value });
     cluster.append({
-      level: 1,
+      level: COMMAND_LEVEL_MAX,
       actor,
       requestId: '',
       idempotency: null,

@@ -14,9 +14,8 @@ test.each([
   ['access-rules/once', { ...RULE, role: 'viewer' }, { ...RULE, role: 'editor' }],
   ['namespaces/shop/policy', { protected: true }, {}],
 ])('%s replays each response, although its precondition no longer holds', async (name, created, changed) => {
-  const { api, apis } = fixture();
+  const { api } = fixture();
   const path = `/api/v1/${name}`;
-  apis.cluster.raiseLevel();
   for (const [step, send] of [
     async (headers: object) => api.put(path, created, { headers: { ...headers, 'if-none-match': '*' } }),
     async (headers: object) => api.put(path, changed, { headers: { ...headers, 'if-match': '"1"' } }),
@@ -31,7 +30,6 @@ test.each([
 
 test('a retry tells the other groups of a restriction that the first attempt could not', async () => {
   const { api, apis, urls } = fixture();
-  apis.cluster.raiseLevel();
   await api.put('/api/v1/namespaces/shop/config/k', { value: 'v' });
   const other = new SuiteApi({ name: 'n2', baseUrl: () => urls[1]!, adminKey: () => apis.adminKey });
   expect((await other.post('/api/v1/cluster/groups', { id: 'g' })).status).toBe(201);

@@ -15,7 +15,6 @@ const BRIEFLY = { 'x-confman-max-wait': '20ms' };
 async function twoGroups(hasCopy = true) {
   const { api, apis, urls } = nodes();
   const late = apis.cluster.engine('n3');
-  apis.cluster.raiseLevel();
   if (!hasCopy) late.missingGroups.add('g');
   await nodes().group('g');
   await nodes().routed('shop', 'g');
@@ -85,11 +84,10 @@ test('a dry run of a policy compares with a revision that the node has not appli
   expect(preview.json).toMatchObject({ revision: 2, weaker: [expect.any(String)] });
 });
 
-test('a write follows a move, and a rise of the level, that the node has not applied', async () => {
+test('a write follows a move that the node has not applied', async () => {
   const { api, apis, urls } = nodes();
   apis.cluster.engine('n3').pauseApply(true);
-  apis.cluster.raiseLevel();
-  expect((await api.put(entry('shop'), { value: 'old', description: 'Needs a level' }, { url: urls[2] })).status).toBe(201);
+  expect((await api.put(entry('shop'), { value: 'old' }, { url: urls[2] })).status).toBe(201);
   await nodes().group('g');
   await nodes().routed('shop', 'g');
   expect((await api.put(entry('shop'), { value: 'new' }, { url: urls[2] })).json['version']).toMatch(/^g=/);
@@ -120,7 +118,6 @@ test('a write that must not be forwarded is redirected', async () => {
 test('a leader that applies nothing hands over, except for a revoked key', async () => {
   const { api, apis } = nodes();
   const { cluster } = apis;
-  cluster.raiseLevel();
   const { id, secret } = (await api.post('/api/v1/keys', { name: 'ops', role: 'admin' })).json;
   const transfer = async () => api.post('/api/v1/cluster/groups/default/leader', { node: 'n2' }, { key: String(secret), headers: BRIEFLY });
   cluster.engine('n1').pauseApply(true);

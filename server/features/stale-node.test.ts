@@ -18,7 +18,6 @@ async function prepared(voterLimitMs = 0) {
   const sources = { ...SYSTEM_SOURCES, monotonicMs: () => performance.now() + clock.laterMs };
   const { app, apis } = start({ nodes: ['n1', 'n2'], sources, settings: { staleMsMax: { voter: voterLimitMs, readReplica: 0 } } });
   const [node, engine] = [apis.apps[1]!, apis.cluster.engine('n2')];
-  apis.cluster.raiseLevel();
   await Promise.all([sendRequest(app, 'PUT', ENTRY, { value: 'old' }), node.ready()]);
   const fail = async (fault: (typeof FAULTS)[number], forMs = BEHIND_MS_MAX): Promise<void> => {
     engine.pauseApply(true);

@@ -89,7 +89,7 @@ test('a dry run responds alike to a right and a wrong guess of a restricted valu
   }
 });
 
-test('a dry run with a change key checks that a consumer keeps its key, as the write does', async () => {
+test('a dry run checks that a consumer keeps its key, as the write does', async () => {
   const source = await make({ sharedWith: ['shop'] });
   const consumer = await make({ inherits: [source.name] });
   const { api } = source.fixture;
@@ -97,12 +97,11 @@ test('a dry run with a change key checks that a consumer keeps its key, as the w
   const keepResolvedAt = String((await api.put(`${consumer.path}/config/a`, { value: '2' })).json['updatedAt']);
   await expect.poll(() => Date.now()).toBeGreaterThan(Date.parse(keepResolvedAt));
   await api.delete(`${consumer.path}/config/a`);
-  const send = async (query: string, headers = {}): Promise<unknown> =>
-    (await api.post(`${source.path}/batch${query}`, { operations: [{ op: 'delete', key: 'a', keepResolvedAt }] }, { headers })).json;
-  expect([await send(''), await send('?dryRun=true', { 'x-confman-change-key': 'k' }), await send('?dryRun=true')]).toMatchObject([
+  const send = async (query: string): Promise<unknown> =>
+    (await api.post(`${source.path}/batch${query}`, { operations: [{ op: 'delete', key: 'a', keepResolvedAt }] })).json;
+  expect([await send(''), await send('?dryRun=true')]).toMatchObject([
     { code: 'link-conflict' },
     { refusals: [{ code: 'link-conflict', key: 'a' }] },
-    { dryRun: true },
   ]);
 });
 

@@ -10,7 +10,6 @@ let url = '';
 let namespaces = 0;
 
 beforeAll(async () => {
-  apis.cluster.raiseLevel();
   [url = ''] = await apis.listen();
 });
 afterAll(async () => apis.close());

@@ -22,8 +22,7 @@ const inChunks = (bytes: number, each: number): Buffer =>
 
 /** Starts the API on a port. The function opens a request whose body does not end, and resolves when the server has read it. */
 async function listening(): Promise<(head: string, chunks: Buffer) => Promise<Socket>> {
-  const { app, apis } = start();
-  apis.cluster.raiseLevel();
+  const { app } = start();
   await app.listen({ host: '127.0.0.1', port: 0 });
   return async (head, chunks) => {
     const accepted = once(app.server, 'connection') as Promise<[Socket]>;

@@ -1,14 +1,10 @@
 /** Checks before a credential or a grant is issued. */
-import { IDENTITY_LEVEL, REVIEW_LEVEL } from '../../lib/contract/command-levels.ts';
 import { matchesRule } from '../auth/access-rules.ts';
 import type { Principal } from '../auth/principal.ts';
 import { CLUSTER_GROUP } from './routing/placement.ts';
 import type { Services } from './context.ts';
 import { ServiceError } from './errors.ts';
 import { timeOf } from './rows.ts';
-import { hasWildcard } from '../../lib/contract/scope.ts';
-import type { Call } from './call.ts';
-import { requireCommandLevel } from './rules/documents.ts';
 
 const ADVICE = 'sign in as a user, or use an admin API key without expiry';
 
@@ -44,25 +40,14 @@ export function requireMayGrant(services: Services, principal: Principal, how: s
   const { vouched } = principal;
   const limitMs = expiryOf(services, principal);
   if (limitMs === null) return;
-  if (vouched !== undefined) {
-    // No rule can have `manageRules` before this command level, so a pipeline keeps working until it can be allowed to.
-    if (services.engine.view(CLUSTER_GROUP).level < IDENTITY_LEVEL) return;
-    if (services.accessRules.inForce().some((rule) => rule.manageRules === true && matchesRule(rule, vouched.issuer, vouched.claims)))
-      return;
-  }
+  if (
+    vouched !== undefined &&
+    services.accessRules.inForce().some((rule) => rule.manageRules === true && matchesRule(rule, vouched.issuer, vouched.claims))
+  )
+    return;
   const advice = vouched === undefined ? ADVICE : "an administrator can allow it with manageRules (--manage-rules) in this workload's rule";
   throw new ServiceError(
     'forbidden',
     `your credential expires at ${timeOf(limitMs)} and cannot grant access that lasts longer (${how}): ${advice}`,
   );
-}
-
-/** @throws ServiceError `level-too-low` for a scope with wildcards, or the reveal permission, while a member cannot evaluate them */
-export async function requireScopeLevel(
-  services: Services,
-  call: Call,
-  scope: readonly string[] | null | undefined,
-  reveal?: boolean,
-): Promise<void> {
-  if (reveal === true || scope?.some(hasWildcard) === true) await requireCommandLevel(services, call, REVIEW_LEVEL);
 }

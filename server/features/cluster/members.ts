@@ -8,8 +8,6 @@ import type {
   MemberRole,
   RemoveMemberAnswer,
 } from '../../../lib/contract/schemas/cluster.ts';
-import { READ_REPLICAS_LEVEL } from '../../../lib/contract/command-levels.ts';
-import { requireCommandLevel } from '../../services/rules/documents.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
 import { responseProof, isSameProof, requestProof } from '../../auth/join-proof.ts';
 import type { SignInLimit } from '../../auth/sign-in-limit.ts';
@@ -32,7 +30,6 @@ export interface AddedMember extends WriteResult<AddMemberAnswer> {
 export async function addMember(services: Services, call: WriteCall, body: AddMemberRequest): Promise<AddedMember> {
   requireCluster(call.principal);
   const { id, peer, url, replaces = null } = body;
-  if (body.readReplica === true) await requireCommandLevel(services, call, READ_REPLICAS_LEVEL);
   const outcome = await applyChange(services, call, {
     type: 'add',
     name: id,
@@ -60,7 +57,6 @@ export async function setMemberRole(
   { id, role }: Pick<MemberRole, 'id' | 'role'>,
 ): Promise<WriteResult<MemberRole>> {
   requireCluster(call.principal);
-  await requireCommandLevel(services, call, READ_REPLICAS_LEVEL);
   const outcome = await applyChange(services, call, { type: 'role', name: id, readReplica: role === 'read-replica' });
   return resultOf(outcome, { id, role, changed: !outcome.repeated, version: formatVersion(CLUSTER_GROUP, outcome.position) });
 }

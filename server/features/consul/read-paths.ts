@@ -1,5 +1,4 @@
 /** Reads entries by path: one entry, or all below a prefix, with the index that Consul's clients wait for. */
-import { PEOPLE_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { type EntryName, candidatesOf, namespacesAbove, pathOf } from '../../../lib/contract/paths.ts';
 import { ROOT_NAMESPACE } from '../../../lib/contract/hierarchy.ts';
 import { hasRightIn } from '../../auth/principal.ts';
@@ -8,7 +7,6 @@ import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireRight } from '../../services/guards.ts';
-import { waitForLevel } from '../../services/levels.ts';
 import { mergeReadFacts, fanOut } from '../../services/lists/fan-out.ts';
 import { GroupsOfNamespaces } from '../../services/lists/needed-groups.ts';
 import { narrowedCaller } from '../../services/reauthorize.ts';
@@ -34,19 +32,6 @@ export interface PathMatches {
   readonly index: number;
 }
 
-/** @throws ServiceError `level-too-low` until every node numbers changes */
-async function requirePathLevel(services: Services, call: Call): Promise<void> {
-  const { engine, map } = services;
-  const outdatedGroups = map.groups.filter((group) => engine.groups().includes(group) && engine.view(group).level < PEOPLE_LEVEL);
-  if (outdatedGroups.length === 0) return;
-  const reached = await Promise.all(outdatedGroups.map(async (group) => waitForLevel(services, call, group, PEOPLE_LEVEL)));
-  if (reached.every(Boolean)) return;
-  throw new ServiceError(
-    'level-too-low',
-    'paths get the numbers of their changes once every node runs this version: finish the upgrade first',
-  );
-}
-
 /** Runs all queries on one state of each group. */
 export async function readPaths(
   services: Services,
@@ -54,7 +39,6 @@ export async function readPaths(
   queries: readonly PathQuery[],
 ): Promise<ReadResult<readonly PathMatches[]>> {
   requireRight(call.principal, 'read');
-  await requirePathLevel(services, call);
   const names = queries.map((query) => (query.kind === 'entry' ? readableNames(call, query.path) : []));
   const asks = queries.map((query, at): PathLookup =>
     query.kind === 'entry' ? { names: names[at] ?? [] } : { prefix: query.prefix, values: query.values },

@@ -11,7 +11,6 @@ let urls: readonly string[];
 
 beforeAll(async () => {
   apis = startTestApis({ nodes: ['n1', 'n2', 'n3'] });
-  apis.cluster.raiseLevel();
   urls = await apis.listen();
 });
 

@@ -2,13 +2,10 @@
  * The requests that Traefik, Spring Cloud Consul, consul-template and python-consul make, in their order and with their parameters, on nodes that are
  * followers, while the namespace moves between groups.
  */
-import { beforeEach, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { shardsFixture } from '../shards/testing/shards-fixture.ts';
 
 const fixture = shardsFixture();
-beforeEach(() => {
-  fixture().apis.cluster.raiseLevel();
-});
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
 interface Pair {

@@ -13,7 +13,6 @@ import { requireNamespace, requireRight } from '../../services/guards.ts';
 import { withMode } from './blocking-read.ts';
 import { type PathEntry, readPaths } from './read-paths.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
-import { BATCH_OPERATIONS_MAX_V06 } from '../../../lib/contract/batch-limits.ts';
 
 /** Outcome of a write by path. */
 export interface PathWriteResult {
@@ -139,12 +138,15 @@ export async function deleteTree(services: Services, call: WriteCall, prefix: st
   }
 }
 
+/** Maximum number of keys that one command of a recursive deletion removes. */
+const DELETIONS_MAX = 128;
+
 function batchesOf(entries: readonly PathEntry[]): readonly (readonly [PathEntry, ...PathEntry[]])[] {
   const batches: [PathEntry, ...PathEntry[]][] = [];
   const openBatches = new Map<string, [PathEntry, ...PathEntry[]]>();
   for (const entry of entries) {
     const batch = openBatches.get(entry.namespace);
-    if (batch !== undefined && batch.length < BATCH_OPERATIONS_MAX_V06) {
+    if (batch !== undefined && batch.length < DELETIONS_MAX) {
       batch.push(entry);
       continue;
     }

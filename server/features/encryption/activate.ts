@@ -7,7 +7,7 @@ import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireCluster } from '../../services/guards.ts';
 import { propagateEpoch } from '../../services/rules/documents.ts';
-import { beginInDefault, requireEncryptionLevel } from './begin.ts';
+import { beginInDefault } from './begin.ts';
 import { isReachable } from './status.ts';
 
 async function requireDistributed({ engine }: Services, keyId: string): Promise<void> {
@@ -24,7 +24,6 @@ async function requireDistributed({ engine }: Services, keyId: string): Promise<
 
 export async function activateKey(services: Services, call: WriteCall, keyId: string): Promise<WriteResult<KeyActivated>> {
   requireCluster(call.principal);
-  await requireEncryptionLevel(services, call);
   const query = { type: 'encryption' } as const;
   // A retry succeeds even if a member has failed since the activation.
   if ((await services.reads.readCluster(query, linearizable(call))).data.keyId !== keyId) await requireDistributed(services, keyId);

@@ -1,10 +1,11 @@
 import { hash } from 'node:crypto';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { COMMAND_LEVEL_MAX } from '../../../lib/contract/command-levels.ts';
 import { idOfKey } from '../../libraries/encryption/keyring.ts';
 import { ANN, write } from '../../state/testing/harness.ts';
 import { EncryptionFixture, NEW_KEY, OLD_KEY } from './testing/encryption-fixture.ts';
 import { put } from '../change-requests/testing/review-fixture.ts';
-import { entry, ShardsFixture } from '../shards/testing/shards-fixture.ts';
+import { entry } from '../shards/testing/shards-fixture.ts';
 import { expectProblem } from '../../http/testing/suite-api.ts';
 
 const K = entry('shop');
@@ -16,17 +17,6 @@ test('activation needs a cluster administrator, and the key on every member', as
   t.fixture.apis.cluster.engine('n3').keyring.replace([NEW_KEY]);
   expect(expectProblem(await t.activate(OLD_KEY), 'key-not-distributed')['detail']).toContain(`n3 has only ${idOfKey(NEW_KEY)}`);
   expect(await t.status()).toMatchObject({ activeKeyId: null, phase: 'idle', keys: [{ missingOn: ['n3'] }, { missingOn: [] }] });
-});
-
-test('an activation and a purge are refused below their command level', async () => {
-  const fixture = await ShardsFixture.start();
-  onTestFinished(async () => fixture.apis.close());
-  const t = new EncryptionFixture(fixture, new Map(), 'shop');
-  t.distribute([OLD_KEY]);
-  await t.write('old', 'new');
-  const hurried = { headers: { 'x-confman-max-wait': '20ms' } };
-  expectProblem(await t.activate(OLD_KEY, hurried), 'level-too-low');
-  expectProblem(await t.purge([1], 'confirm=shop', hurried), 'level-too-low');
 });
 
 test('rewrites reach every table of every group although proposals fail, and change nothing that clients see', async () => {
@@ -160,7 +150,7 @@ test('the envelope of another entry gives an error, and stops a rotation until i
   await t.activate(OLD_KEY);
   const envelope = cluster.engine('n1').keyring.encrypt(idOfKey(OLD_KEY), { namespace: 'shop', key: 'other' }, 'secret').toString('base64');
   const body = write('shop', [{ op: 'put', key: 'k', value: '', type: null, validFor: ['text'], envelope }]);
-  cluster.append({ level: 5, actor: ANN, requestId: '', idempotency: null, epoch: cluster.commitIndex, body });
+  cluster.append({ level: COMMAND_LEVEL_MAX, actor: ANN, requestId: '', idempotency: null, epoch: cluster.commitIndex, body });
   expectProblem(await t.fixture.api.get(K), 'decryption-failed');
   await t.activate(NEW_KEY);
   await expect(t.step()).rejects.toThrow('cannot be decrypted');

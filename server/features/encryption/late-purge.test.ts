@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { COMMAND_LEVEL_MAX } from '../../../lib/contract/command-levels.ts';
 import { ANN } from '../../state/testing/harness.ts';
 import type { CommandBody } from '../../state/types.ts';
 import { EncryptionFixture } from './testing/encryption-fixture.ts';
@@ -16,7 +17,7 @@ async function withOpenRequest(): Promise<EncryptionFixture> {
 
 function append(t: EncryptionFixture, body: CommandBody): void {
   const { cluster } = t.fixture.apis;
-  cluster.append({ level: 5, actor: ANN, requestId: '', idempotency: null, epoch: cluster.commitIndex, body });
+  cluster.append({ level: COMMAND_LEVEL_MAX, actor: ANN, requestId: '', idempotency: null, epoch: cluster.commitIndex, body });
 }
 
 function duringAbortedMove(t: EncryptionFixture, bodies: readonly CommandBody[]): void {

@@ -11,7 +11,7 @@ import { linearizable } from '../../services/routing/linearizable.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/call.ts';
 import { Approvals } from '../change-requests/approvals.ts';
 import type { Services } from '../../services/context.ts';
-import { beginInDefault, requireEncryptionLevel } from './begin.ts';
+import { beginInDefault } from './begin.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
@@ -38,7 +38,6 @@ function describeDrafts(services: Services, drafts: readonly RequestHead[]): Pur
 /** A revision that was replaced never becomes live again, so the result still holds when the purge is applied. */
 async function planPurge(services: Services, call: Call, { namespace, key, revisions: requested }: PurgeTarget): Promise<ReadResult<Plan>> {
   requireNamespace(call.principal, 'admin', namespace);
-  await requireEncryptionLevel(services, call);
   const read = await services.reads.scan(namespace, { type: 'purgeFacts', namespace, key }, linearizable(call));
   const { newest, isLive, openRequests, finishedRequests } = must(read.data, 'a group that keeps a namespace knows its keys');
   const revisions = [...new Set(requested)].toSorted((a, b) => a - b);

@@ -2,7 +2,6 @@
  * Erases a text from messages, change requests and descriptions. The text must not be stored, so nobody can finish a redaction that fails:
  * its caller repeats it.
  */
-import { SECRETS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { GroupClient } from '../../jobs/group-client.ts';
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import { REDACTION_PLACES_MAX } from '../../../lib/contract/redaction.ts';
@@ -18,7 +17,6 @@ import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireCluster } from '../../services/guards.ts';
 import { requireStillAuthorized } from '../../services/reauthorize.ts';
-import { requireCommandLevel } from '../../services/rules/documents.ts';
 import { countOf } from '../../../lib/kernel/count-of.ts';
 
 /**
@@ -83,11 +81,8 @@ async function readGroups(services: Services, call: Call): Promise<ReadResult<{ 
 
 async function prepareRedaction(services: Services, call: Call): ReturnType<typeof readGroups> {
   requireCluster(call.principal);
-  await requireCommandLevel(services, call, SECRETS_LEVEL);
   await requireStillAuthorized(services, call);
-  const read = await readGroups(services, call);
-  for (const group of read.data.groups) if (services.remote.isHere(group)) await requireCommandLevel(services, call, SECRETS_LEVEL, group);
-  return read;
+  return readGroups(services, call);
 }
 
 /** Yields the pages of a group that have rows. */

@@ -10,7 +10,7 @@ import type { QueryResult, EncryptionState } from '../../state/types.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { requireRight } from '../../services/guards.ts';
-import { webhookRewriteStatus } from '../webhooks/reencrypt.ts';
+import { hasWebhooksToEncrypt } from '../webhooks/reencrypt.ts';
 
 /** The encryption state of each group; null if it could not be read. */
 export type GroupStates = ReadonlyMap<string, QueryResult<'encryption'> | null>;
@@ -88,8 +88,7 @@ export async function encryptionStatus(services: Services, call: Call): Promise<
     ),
   );
   const status = await engine.status();
-  const webhooks = webhookRewriteStatus(engine, keyId);
-  const isRewriting = cursor !== null || isPurging || webhooks === 'due';
+  const isRewriting = cursor !== null || isPurging || hasWebhooksToEncrypt(engine, keyId);
   const scrubOf = (node: NodeRow): EncryptionStatus['nodes'][number]['scrub'] => {
     const reportedScrub = isReachable(node) ? (node.encryption?.scrub ?? 'done') : 'done';
     return reportedScrub === 'done' && (isRewriting || !hasScrubbed(node, states)) ? 'queued' : reportedScrub;
@@ -102,7 +101,6 @@ export async function encryptionStatus(services: Services, call: Call): Promise<
   const waitingFor = [
     ...(isScrubDue ? status.cluster.reasons.filter(({ code }) => OBSTACLES.test(code)).map(({ text }) => text) : []),
     ...[...states].flatMap(([group, state]) => (state === null ? `Group ${group} cannot be reached.` : [])),
-    ...(webhooks === 'level-too-low' ? ['The URLs and signing secrets of webhooks stay unencrypted until every node is upgraded.'] : []),
     ...(await rewriteWaitReasons(groupClient, call, states)),
     ...unscrubbedNodes.flatMap((node) => scrubWaitReason(node, status) ?? []),
   ];

@@ -1,9 +1,8 @@
 import fc from 'fast-check';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { createClient } from '../../../lib/client/create-client.ts';
 import { byPath } from '../../../lib/contract/name-order.ts';
 import { covers } from '../../../lib/contract/scope.ts';
-import { Reads } from '../../services/routing/read.ts';
 import { shardsFixture } from '../shards/testing/shards-fixture.ts';
 
 const fixture = shardsFixture(() => ({ nodes: ['n1'] }));
@@ -17,50 +16,18 @@ test('sorts numbers by value across pages, and refuses a selection in byte order
   await expect(namespaces.list({ search: 'svc' }).page()).rejects.toMatchObject({ code: 'invalid-parameter' });
 });
 
-test('lists whole segments first across pages and groups, before and after an upgrade, within what the caller may read', async () => {
+test('lists whole segments first across pages and groups, within what the caller may read', async () => {
   await fixture().group('g');
   await fixture().routed('z', 'g');
   const admin = clientOf();
   const names = ['b/api/prod', 'z/api/prod', 'a/api-2/prod', 'a/api-3/prod', 'a/api-4/prod', 'a/api-10/prod', 'z/apis/preprod'];
   for (const name of [...names, 'b/api/dev', 'hidden/api/prod']) await admin.namespaces.put(name);
   const { namespaces } = clientOf((await admin.keys.create({ name: 'reader', role: 'viewer', scope: ['a', 'b', 'z'] })).data.secret ?? '');
-  const listed = async (): Promise<readonly string[]> =>
-    (await namespaces.list({ order: 'relevance', search: 'api prod', limit: 1 }).all()).map(({ namespace }) => namespace);
-  expect(await listed()).toEqual(names);
-  fixture().apis.cluster.raiseLevel();
-  expect(await listed()).toEqual(names);
-});
-
-test('uses only a query that 0.6.0 knows while such a node may serve the read', async () => {
-  const { namespaces } = clientOf();
-  for (const name of ['a/x10', 'a/x9', 'a/x9/deep', 'a/y', 'ab/x']) await namespaces.put(name);
-  const readGroup = vi.spyOn(Reads.prototype, 'readGroup');
-  onTestFinished(() => readGroup.mockRestore());
-  const listed = await namespaces.list({ order: 'natural', within: 'a', search: 'x', depth: 2, limit: 1 }).all();
-  expect(listed.map(({ namespace }) => namespace)).toEqual(['a/x9', 'a/x10']);
-  expect(new Set(readGroup.mock.calls.map(([, { type }]) => type))).toEqual(new Set(['namespaces']));
-});
-
-test('beside nodes of 0.6.0, lists each namespace once if a group needs several reads', async () => {
-  await fixture().group('g');
-  await fixture().routed('z', 'g');
-  const { namespaces } = clientOf();
-  // In byte order, `svc999` is beyond the first 1,000 rows. Both reads return the row of the other group.
-  const names = [...Array.from({ length: 1002 }, (_, at) => `svc${at}`), 'z/svc999'];
-  for (const namespace of names) {
-    const body = { type: 'put-namespace', namespace, description: null, owner: null } as const;
-    const command = { level: 1, actor: { name: 'test', keyId: '' }, requestId: '', idempotency: null, body };
-    fixture().apis.cluster.append(command, null, namespace.startsWith('z/') ? 'g' : 'default');
-  }
-  const readGroup = vi.spyOn(Reads.prototype, 'readGroup');
-  onTestFinished(() => readGroup.mockRestore());
-  const listed = await namespaces.list({ order: 'natural', limit: 500 }).all();
+  const listed = await namespaces.list({ order: 'relevance', search: 'api prod', limit: 1 }).all();
   expect(listed.map(({ namespace }) => namespace)).toEqual(names);
-  expect(readGroup.mock.calls.map(([, { type }]) => type)).not.toContain('naturalNamespaces');
 });
 
 test('pages of any selection equal the filtered list of what the caller may read, across groups', async () => {
-  fixture().apis.cluster.raiseLevel();
   await fixture().group('g');
   for (const path of ['a/a2', 'a10', 'a2/a']) await fixture().routed(path, 'g');
   const path = fc

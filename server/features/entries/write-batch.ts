@@ -13,11 +13,6 @@ import { requireKeptResolved } from '../undo/keep-resolved.ts';
 import { dryRunEntries } from './dry-run.ts';
 import { type OperationInput, writeEntries } from './write-entries.ts';
 import { RefusalCollector } from '../../services/write/check-runner.ts';
-import { CHANGES_LEVEL } from '../../../lib/contract/command-levels.ts';
-import { withRetypeMark } from '../../../lib/contract/text-v06.ts';
-import { hasLevel } from '../../services/routing/has-level.ts';
-import { requireLevelAt } from '../../services/rules/documents.ts';
-import { requireBatchSize } from '../../services/write/batch-size.ts';
 import { BATCH_BYTES_MAX } from '../../../lib/contract/batch-limits.ts';
 
 interface BatchInput {
@@ -29,8 +24,6 @@ const pointerTo = (at: number): string => `/operations/${at}/value`;
 
 async function operationInputsOf(services: Services, call: WriteCall, { namespace, body }: BatchInput): Promise<readonly OperationInput[]> {
   requireNamespace(call.principal, 'write', namespace);
-  await requireBatchSize(services, call, namespace, body.operations.length);
-  await requireConditionLevel(services, call, namespace, body.operations);
   checkKeys(body.operations);
   checkBytes(body.operations);
   const inputs: OperationInput[] = [];
@@ -47,8 +40,7 @@ export async function dryRunBatch(services: Services, call: WriteCall, input: Ba
   const { namespace, body } = input;
   const inputs = await operationInputsOf(services, call, input);
   const refusals = new RefusalCollector();
-  // The undo of 0.6.0 has no change key. It validates a deletion before it writes the entries that allow it, and would stop here.
-  if (call.write.changeKey !== undefined) await refusals.run(async () => requireKeptResolved(services, call, namespace, body.operations));
+  await refusals.run(async () => requireKeptResolved(services, call, namespace, body.operations));
   const read = await dryRunEntries(services, call, namespace, inputs, pointerTo, refusals);
   return { ...read, data: { dryRun: true, namespace, namespaceCreated: read.data.namespaceCreated, resolved: read.data.resolved } };
 }
@@ -57,26 +49,10 @@ export async function writeBatch(services: Services, call: WriteCall, input: Bat
   const { namespace, body } = input;
   const inputs = await operationInputsOf(services, call, input);
   await requireKeptResolved(services, call, namespace, body.operations);
-  const { message = '' } = body;
-  const needsMark = inputs.some((one) => one.op === 'put' && one.typeOrigin === 'file') && !hasLevel(services, namespace, CHANGES_LEVEL);
-  const storable = needsMark ? inputs.map((one) => ({ ...one, typeOrigin: undefined })) : inputs;
-  const written = await writeEntries(services, call, namespace, storable, {
-    message: needsMark ? withRetypeMark(message) : message,
-    pointerTo,
-  });
+  const written = await writeEntries(services, call, namespace, inputs, { message: body.message ?? '', pointerTo });
   const { changes, namespaceCreated } = written.data;
   const version = formatVersion(written.group, written.position);
   return { ...written, data: { version, namespace, namespaceCreated, changes: changes.map(toBatchChange) } };
-}
-
-/** @throws ServiceError `level-too-low` if a node could ignore `ifRestricted` or `ifChanged` */
-export async function requireConditionLevel(
-  services: Services,
-  call: WriteCall,
-  namespace: string,
-  operations: readonly object[],
-): Promise<void> {
-  if (operations.some((one) => 'ifRestricted' in one || 'ifChanged' in one)) await requireLevelAt(services, call, namespace, CHANGES_LEVEL);
 }
 
 export function checkKeys(operations: readonly { readonly key: string }[]): void {

@@ -1,5 +1,4 @@
 /** Writes entries of one namespace in one command. */
-import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type {
   Change,
   CheckOperation,
@@ -14,7 +13,6 @@ import type { Services } from '../../services/context.ts';
 import { type PutInput, revalidatePut, validatePut, withoutValue } from './validate-put.ts';
 import { refusalOf } from '../../services/write/refusals.ts';
 import { writeCommand, writeDeadline } from '../../services/write/write-command.ts';
-import { requireLevelAt } from '../../services/rules/documents.ts';
 import { type RunCheck, stopAtRefusal } from '../../services/write/check-runner.ts';
 
 export type OperationInput = ({ readonly op: 'put' } & PutInput) | DeleteOperation | CheckOperation | DescribeOperation;
@@ -69,8 +67,6 @@ export async function validateOperations(
   pointerTo: (operation: number) => string,
   run: RunCheck = stopAtRefusal,
 ): Promise<Operation[]> {
-  if (inputs.some((one) => 'description' in one && one.description !== undefined))
-    await requireLevelAt(services, call, namespace, REVIEW_LEVEL);
   // Only a proposal finds out that a type was guessed wrong, and each such guess costs an attempt.
   const mayGuess = run === stopAtRefusal && inputs.length === 1;
   const operations: Operation[] = [];

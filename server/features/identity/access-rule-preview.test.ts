@@ -62,15 +62,11 @@ test('sessions of users and tokens without expiry grant access', async () => {
     expect((await fixture.send(credential, `PUT /access-rules/r${at}`, RULE)).status).toBe(201);
 });
 
-test('a workload manages rules during the upgrade, and afterwards if its own rule allows that', async () => {
-  const fixture = await IdentityFixture.start({}, 5);
+test('a workload manages rules only if its own rule allows that', async () => {
+  const fixture = await IdentityFixture.start();
   await fixture.rule('admin');
   const workload = bearer(await fixture.token());
   const own = { issuer: fixture.issuer.url, when: [{ claim: 'groups', is: 'team' }], role: 'admin', manageRules: true };
-  await fixture.ok('PUT /access-rules/first', RULE, workload);
-  const early = await fixture.send({ ...fixture.admin, 'x-confman-max-wait': '50ms' }, 'PUT /access-rules/team', own);
-  expect(early.json['code']).toBe('level-too-low');
-  fixture.apis.cluster.raiseLevel();
   expect((await fixture.send(workload, 'PUT /access-rules/team', own)).text).toContain('manageRules');
   expect((await fixture.send(fixture.admin, 'PUT /access-rules/team', { ...own, role: 'editor' })).json['code']).toBe('invalid-body');
   await fixture.ok('PUT /access-rules/team', own);

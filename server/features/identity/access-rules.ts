@@ -1,5 +1,4 @@
 /** Access rules: they grant rights to people and workloads by what an issuer claims about them. For administrators of the whole cluster. */
-import { IDENTITY_LEVEL } from '../../../lib/contract/command-levels.ts';
 import {
   AccessRule,
   type AccessRuleChange,
@@ -24,8 +23,8 @@ import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { ServiceError, invalidField } from '../../services/errors.ts';
 import { requireCluster } from '../../services/guards.ts';
 import { timeOf } from '../../services/rows.ts';
-import { changeDocument, readChange, readDocument, requireCommandLevel } from '../../services/rules/documents.ts';
-import { requireMayGrant, requireScopeLevel } from '../../services/credential-guards.ts';
+import { changeDocument, readChange, readDocument } from '../../services/rules/documents.ts';
+import { requireMayGrant } from '../../services/credential-guards.ts';
 
 const RULES_MAX = 500;
 const RULES_QUERY = { type: 'documents', kind: 'access-rule' } as const;
@@ -77,17 +76,15 @@ export interface AccessRuleInput {
   readonly confirmed: boolean;
 }
 
-async function checkRule(services: Services, call: Call, rule: PutAccessRuleRequest | null): Promise<void> {
+function checkRule(call: Call, rule: PutAccessRuleRequest | null): void {
   requireCluster(call.principal);
-  await requireScopeLevel(services, call, rule?.namespaces, rule?.reveal);
-  if (rule?.manageRules !== true) return;
-  if (!mayAdminister([grantOf(rule)])) throw invalidField('/manageRules', 'manageRules needs the role admin in all namespaces');
-  await requireCommandLevel(services, call, IDENTITY_LEVEL);
+  if (rule?.manageRules === true && !mayAdminister([grantOf(rule)]))
+    throw invalidField('/manageRules', 'manageRules needs the role admin in all namespaces');
 }
 
 export async function putAccessRule(services: Services, call: WriteCall, input: AccessRuleInput): Promise<WriteResult<AccessRuleChange>> {
   const { name, body } = input;
-  await checkRule(services, call, body);
+  checkRule(call, body);
   const { message = '', ...rule } = body ?? { message: '' };
   const flags = { reveal: body?.reveal === true || undefined, manageRules: body?.manageRules === true || undefined };
   let widens: string[] = [];
@@ -105,7 +102,7 @@ export async function putAccessRule(services: Services, call: WriteCall, input: 
 /** Validates a change like `putAccessRule`, and saves nothing. */
 export async function previewAccessRule(services: Services, call: Call, input: AccessRuleInput): Promise<ReadResult<AccessRuleChange>> {
   const { name, body } = input;
-  await checkRule(services, call, body);
+  checkRule(call, body);
   const read = await readDocument(services, linearizable(call), 'access-rule', name);
   const [revision, version] = [(read.data.document?.revision ?? 0) + 1, formatVersion(CLUSTER_GROUP, read.applied)];
   const widens = validateChange(services, call.principal, input);

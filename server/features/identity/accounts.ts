@@ -1,5 +1,4 @@
 /** Invites, lists, changes, resets and removes users. For cluster administrators. */
-import { IDENTITY_LEVEL, REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { AccessRule } from '../../../lib/contract/schemas/people.ts';
 import type {
   ChangedUser,
@@ -16,7 +15,7 @@ import { namedUsers } from '../../auth/access-rules.ts';
 import { hashSecret, mintSecret } from '../../auth/secret.ts';
 import type { LocalUserRow, UserCommandBody } from '../../state/identity/users/types.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
-import { requireMayGrant, requireMayIssue, requireScopeLevel } from '../../services/credential-guards.ts';
+import { requireMayGrant, requireMayIssue } from '../../services/credential-guards.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { writeOrThrow } from '../../services/write/refusals.ts';
 import type { AppliedWrite } from '../../services/write/write-command.ts';
@@ -27,7 +26,7 @@ import { ServiceError, asServiceError } from '../../services/errors.ts';
 import { requireCluster } from '../../services/guards.ts';
 import { requireStillAuthorized } from '../../services/reauthorize.ts';
 import { mutableGrant, listAccessRules, putAccessRule } from './access-rules.ts';
-import { requireCommandLevel, propagateEpoch } from '../../services/rules/documents.ts';
+import { propagateEpoch } from '../../services/rules/documents.ts';
 import { listOwnedResources } from './owned-resources.ts';
 import { grantsOfUser, grantsOfUserAt, localUserId, requireLocalUsers, userStateOf } from './local-users.ts';
 import { pendingNodes } from './pending-nodes.ts';
@@ -65,15 +64,9 @@ export async function listUsers(services: Services, call: Call): Promise<ReadRes
 
 /** @param beginsEpoch whether the command begins a new epoch of the rules, which every group has to learn */
 async function writeUserCommand(services: Services, call: WriteCall, body: UserCommandBody, beginsEpoch: boolean): Promise<AppliedWrite> {
-  await requireCommandLevel(services, call, REVIEW_LEVEL);
   const written = await writeOrThrow(services, call, { namespace: null, body, frees: beginsEpoch });
   if (beginsEpoch) await propagateEpoch(services, call, written.position.index, written.deadlineMs);
   return written;
-}
-
-async function wasRemoved({ engine, reads }: Services, call: Call, person: string): Promise<boolean> {
-  const { data } = await reads.readCluster({ type: 'person', id: person }, linearizable(call));
-  return data !== null && engine.read(CLUSTER_GROUP, { type: 'localUser', person }).data === null;
 }
 
 /** Issues an invitation: for a new user, or with `reset` in place of a user's password. */
@@ -92,8 +85,6 @@ export async function issueInvitation(
   requireLocalUsers(services);
   requireMayIssue(services, call.principal, null);
   const [person, token] = [localUserId(username), mintSecret(services.sources.randomBytes, '')];
-  // Below this command level no removal is stored, so a new user would inherit from a removed one.
-  if (!reset && (await wasRemoved(services, call, person))) await requireCommandLevel(services, call, IDENTITY_LEVEL);
   const fields = { person, username, name: name ?? null, groups: groups ?? null, tokenHash: hashSecret(token), reset };
   const written = await writeUserCommand(services, call, { type: 'invite-user', ...fields }, reset);
   const isStored = !written.replayed || (await ifReadable(readUser(services, call, username)))?.secretHash === fields.tokenHash;
@@ -110,7 +101,6 @@ export async function updateUser(
   { name, groups }: ResetUserRequest,
 ): Promise<WriteResult<ChangedUser>> {
   requireCluster(call.principal);
-  await requireCommandLevel(services, call, IDENTITY_LEVEL);
   const before = await findUser(services, call, username);
   const joinedGroup = groups?.find((group) => !before.groups.includes(group));
   if (joinedGroup !== undefined) requireMayGrant(services, call.principal, `${username} joins the group ${joinedGroup}`);
@@ -128,7 +118,6 @@ export async function updateUser(
 /** Makes the pending invitation of a user expire. The account stays. */
 export async function revokeInvitation(services: Services, call: WriteCall, username: string): Promise<WriteResult<ChangedUser>> {
   requireCluster(call.principal);
-  await requireCommandLevel(services, call, IDENTITY_LEVEL);
   const user = await findUser(services, call, username);
   if (user.state === 'active')
     throw new ServiceError('version-conflict', `${username} has already accepted the invitation: reset or remove the user`);
@@ -165,7 +154,6 @@ export async function inviteUser(
 ): Promise<WriteResult<Invitation>> {
   const { username, role, namespaces, reveal } = body;
   requireCluster(call.principal);
-  await requireScopeLevel(services, call, namespaces, reveal);
   const name = `user-${username}`;
   const existingRule =
     role === undefined ? undefined : (await listAccessRules(services, linearizable(call))).data.items.find((one) => one.name === name);

@@ -1,5 +1,4 @@
 /** Lists, creates and revokes API keys. Only administrators of the whole cluster may do so. */
-import { PEOPLE_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { ApiKeyList, ApiKeysQuery, CreateKeyAnswer, CreateKeyRequest, RevokeKeyAnswer } from '../../../lib/contract/schemas/access.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
 import { BACKUP_SECRET_PREFIX, hashSecret, isBackupOnly, mintKeyId, mintSecret } from '../../auth/secret.ts';
@@ -16,7 +15,7 @@ import type { ApiKey } from '../../../lib/contract/model.ts';
 import type { Claims } from '../../auth/access-rules.ts';
 import { limitGrants, summaryOf, revealField } from '../../auth/principal.ts';
 import type { ApiKeyRow, QueryResult } from '../../state/types.ts';
-import { requireMayIssue, requireScopeLevel } from '../../services/credential-guards.ts';
+import { requireMayIssue } from '../../services/credential-guards.ts';
 import { pendingNodes } from './pending-nodes.ts';
 import { byKeyName, searchApiKeys } from '../../../lib/contract/api-key-search.ts';
 
@@ -107,7 +106,6 @@ export async function makeKey(
       errors: [{ pointer: '/expiresAt', detail: 'it must lie in the future' }],
     });
   }
-  await requireScopeLevel(services, call, body.scope, body.reveal);
   const secret = mintSecret(sources.randomBytes, body.backupOnly === true ? BACKUP_SECRET_PREFIX : undefined);
   const id = mintKeyId(sources.randomBytes);
   const command = {
@@ -138,7 +136,7 @@ export async function revokeKey(services: Services, call: WriteCall, id: string)
 export async function revokeAndPropagate(services: Services, call: WriteCall, id: string): Promise<WriteResult<RevokeKeyAnswer>> {
   const deadlineMs = writeDeadline(services, call);
   const written = await writeOrThrow(services, call, { namespace: null, body: { type: 'revoke-key', id }, frees: true }, deadlineMs);
-  if (services.engine.view(GROUP).level >= PEOPLE_LEVEL) await propagateEpoch(services, call, written.position.index, deadlineMs);
+  await propagateEpoch(services, call, written.position.index, deadlineMs);
   return {
     ...written,
     data: { version: formatVersion(GROUP, written.position), id, pendingNodes: await pendingNodes(services, written.position.index) },

@@ -43,7 +43,6 @@ async function startNode(groupsClaim: string): Promise<void> {
   const oidc = { issuer, clientId, clientSecret, scopes: 'openid profile email', groupsClaim, label: '', caFile: null };
   const apis = startTestApis({ nodes: ['n1'], settings: { oidc, allowedOrigins: [origin] } });
   onTestFinished(async () => apis.close());
-  apis.cluster.raiseLevel();
   await apis.listen([port]);
   for (const [role, condition] of Object.entries(RULES))
     expect(await send(apis.adminKey, 'PUT', `/access-rules/${role}`, { issuer, when: [condition], role })).toMatchObject({ revision: 1 });

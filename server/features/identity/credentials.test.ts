@@ -58,7 +58,6 @@ test('a backup-only key downloads backups and does nothing else', async () => {
   const fixture = await IdentityFixture.start();
   expect((await fixture.send(fixture.admin, 'POST /keys', { ...ADMIN, backupOnly: true })).json).toMatchObject({ code: 'invalid-body' });
   const { secret, backupOnly } = await fixture.ok('POST /keys', { name: 'nightly', role: 'viewer', backupOnly: true });
-  // Older versions reject every secret without this prefix.
   expect([backupOnly, String(secret).startsWith('confman_')]).toEqual([true, false]);
   const allowed: string[] = [];
   for (const { method, path, right } of [...routeTable(false), { method: 'GET', path: '/v1/kv/?recurse', right: 'read' }]) {

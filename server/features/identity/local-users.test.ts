@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto';
 import { expect, test, vi } from 'vitest';
+import { COMMAND_LEVEL_MAX } from '../../../lib/contract/command-levels.ts';
 import { Passwords } from '../../auth/passwords.ts';
 import { IdentityFixture, HOUR_MS, PASSWORD, type Reply } from './testing/identity-fixture.ts';
 
@@ -99,7 +100,13 @@ test('a password that is too common is refused without using up the invitation, 
   const passwordHash = await new Passwords().hash('password1234', Buffer.from('salt'));
   expect(passwordHash).toMatch(/^scrypt\$32768\$8\$3\$/);
   const body = { type: 'local-sign-in', person: String(id), secretIndex, passwordHash } as const;
-  fixture.apis.cluster.append({ level: 4, actor: { keyId: String(id), name: 'ana' }, requestId: '', idempotency: null, body });
+  fixture.apis.cluster.append({
+    level: COMMAND_LEVEL_MAX,
+    actor: { keyId: String(id), name: 'ana' },
+    requestId: '',
+    idempotency: null,
+    body,
+  });
   expect((await signIn(fixture, 'ana', 'password1234')).status).toBe(200);
 });
 

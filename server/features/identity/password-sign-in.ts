@@ -1,5 +1,4 @@
 /** Signs a local user in with a password, or with an invitation that sets one, and changes passwords. */
-import { IDENTITY_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { passwordError } from '../../../lib/contract/password-strength.ts';
 import type { Session } from '../../../lib/contract/schemas/access.ts';
 import type { ChangePasswordRequest, InvitationCheck, PasswordSignInRequest } from '../../../lib/contract/schemas/users.ts';
@@ -18,7 +17,7 @@ import { writeCommand } from '../../services/write/write-command.ts';
 import type { Call, WriteCall } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError, invalidField } from '../../services/errors.ts';
-import { requireCommandLevel, propagateEpoch } from '../../services/rules/documents.ts';
+import { propagateEpoch } from '../../services/rules/documents.ts';
 import { type CookieChange, type PeopleDependencies, sessionCookie } from './oidc-sign-in.ts';
 import { grantsOfUserAt, localUserId, requireLocalUsers, userStateOf } from './local-users.ts';
 
@@ -90,7 +89,6 @@ export class PasswordSignIn {
     const { data: account } = await services.reads.readCluster({ type: 'localUser', person: call.principal.keyId }, linearizable(call));
     narrowedCaller(services, call);
     if (account === null) throw new ServiceError('forbidden', 'only local users have a password here: sign in as one');
-    await requireCommandLevel(services, call, IDENTITY_LEVEL);
     checkNewPassword(newPassword, account, '/newPassword');
     if (newPassword === password) throw invalidField('/newPassword', 'the new password is the same as the current one');
     const body = { username: account.username, password };

@@ -40,7 +40,6 @@ beforeAll(async () => {
   };
   const allowedOrigins = ports.map((port) => `http://127.0.0.1:${port}`);
   apis = startTestApis({ nodes: ['n1', 'n2'], settings: { oidc, allowedOrigins }, sources, logged: (line) => logged.push(line) });
-  apis.cluster.raiseLevel();
   urls = await apis.listen(ports);
 });
 afterAll(async () => {

@@ -2,6 +2,7 @@
 import { beforeEach, expect, test, vi } from 'vitest';
 import { Passwords } from '../../auth/passwords.ts';
 import { IdentityFixture, type Credential, PASSWORD, bearer } from './testing/identity-fixture.ts';
+import { ADMIN, OldLog, type OldUser } from './testing/old-log.ts';
 import { ManualMover } from '../shards/testing/manual-mover.ts';
 
 const REQUESTS = '/namespaces/shop/change-requests';
@@ -76,32 +77,49 @@ test('a reset keeps drafts and approvals', async () => {
   expect([(await fixture.send(session, `GET ${draft}`)).status, await act(fixture, bo, approved)]).toEqual([200, 'published']);
 });
 
-test('a removal before the upgrade counts once the level has risen, and until then the name cannot be used again', async () => {
-  const fixture = await IdentityFixture.start({}, 5);
-  const left = await withRequests(fixture, await fixture.localUser('ana'));
-  await fixture.ok('PUT /access-rules/extra', rule('ana', 'admin'));
-  await fixture.ok('DELETE /users/ana');
-  const refused = await fixture.send({ ...fixture.admin, 'x-confman-max-wait': '50ms' }, 'POST /users', { username: 'ana' });
-  expect(refused.json['code']).toBe('level-too-low');
-  fixture.apis.cluster.raiseLevel();
+/** The same as `withRequests`, in a log of level 5. */
+function withOldRequests(log: OldLog, ana: OldUser): Awaited<ReturnType<typeof withRequests>> {
+  const bo = log.user('bo');
+  log.document(ADMIN, 'policy', 'shop', { review: { approvals: 1 } });
+  log.propose(ana, true);
+  log.propose(ana);
+  log.propose(bo);
+  log.approve(ana, 3);
+  return { bo: bo.session, draft: `${REQUESTS}/1`, own: `${REQUESTS}/2`, approved: `${REQUESTS}/3` };
+}
+
+test('a user of a log of level 5 keeps their session, draft and approval', async () => {
+  const log = await OldLog.start();
+  const ana = log.user('ana');
+  const { bo, draft, approved } = withOldRequests(log, ana);
+  const fixture = log.raise();
+  expect([(await fixture.send(ana.session, `GET ${draft}`)).status, await act(fixture, bo, approved)]).toEqual([200, 'published']);
+});
+
+test('a removal in a log of level 5 counts once the level has risen', async () => {
+  const log = await OldLog.start();
+  const removed = log.user('ana');
+  const left = withOldRequests(log, removed);
+  log.document(ADMIN, 'access-rule', 'extra', rule('ana', 'admin'));
+  log.remove(removed);
+  const fixture = log.raise();
   const ana = await fixture.localUser('ana');
+  expect((await fixture.send(removed.session, 'GET /session')).status).toBe(401);
   expect(await fixture.ok('GET /session', undefined, ana)).toMatchObject({ role: 'editor' });
   await expectNothingInherited(fixture, ana, left);
 });
 
-test('a user whom the previous release invited again loses what they inherited', async () => {
-  const fixture = await IdentityFixture.start({}, 5);
-  const left = await withRequests(fixture, await fixture.localUser('ana'));
-  const { id } = await fixture.ok('DELETE /users/ana');
-  const body = { type: 'invite-user', person: String(id), username: 'ana', name: null, groups: null, tokenHash: '', reset: false } as const;
-  fixture.apis.cluster.append({ level: 5, actor: { keyId: 'key_1', name: 'admin' }, requestId: '', idempotency: null, body });
-  await fixture.ok('PUT /access-rules/again', rule('ana'));
-  const { session } = await fixture.accept((await fixture.ok('POST /users/ana/reset', {}))['url'], PASSWORD);
-  const later = await propose(fixture, session, true);
-  fixture.apis.cluster.raiseLevel();
-  expect((await fixture.send(session, `GET ${later}`)).status).toBe(200);
-  await fixture.ok(`POST ${later}/close`, {}, session);
-  await expectNothingInherited(fixture, session, left);
+test('a user who was invited again in a log of level 5 loses what they inherited', async () => {
+  const log = await OldLog.start();
+  const removed = log.user('ana');
+  const left = withOldRequests(log, removed);
+  log.remove(removed);
+  const ana = log.user('ana');
+  log.propose(ana, true);
+  const fixture = log.raise();
+  expect((await fixture.send(ana.session, `GET ${REQUESTS}/4`)).status).toBe(200);
+  await fixture.ok(`POST ${REQUESTS}/4/close`, {}, ana.session);
+  await expectNothingInherited(fixture, ana.session, left);
 });
 
 test('a rule that names a removed user grants nothing until it is saved again', async () => {
@@ -135,8 +153,9 @@ test('a place among the approvers does not pass to a new user', async () => {
   expect(await act(fixture, session, await propose(fixture, bo), 'approve')).toBe('forbidden');
 });
 
-test.each([5, 6])('a removal lists what the user issued at level %i, also through a key of theirs', async (level) => {
-  const fixture = await IdentityFixture.start({}, level);
+/** Lets `ana` and others issue all kinds of things. `invitation` is her link for `cy`. */
+async function issued(): Promise<{ readonly fixture: IdentityFixture; readonly invitation: unknown }> {
+  const fixture = await IdentityFixture.start();
   const { session: ana } = await fixture.accept((await fixture.ok('POST /users', { username: 'ana', role: 'admin' }))['url'], PASSWORD);
   const key = bearer((await fixture.ok('POST /keys', { name: 'first', role: 'admin' }, ana))['secret']);
   await fixture.ok('POST /keys', { name: 'second', role: 'viewer' }, key);
@@ -150,8 +169,30 @@ test.each([5, 6])('a removal lists what the user issued at level %i, also throug
   await propose(fixture, ana, true);
   await propose(fixture, ana);
   await propose(fixture, fixture.admin);
-  fixture.apis.cluster.raiseLevel();
+  return { fixture, invitation: url };
+}
 
+async function issuedInOldLog(): ReturnType<typeof issued> {
+  const log = await OldLog.start();
+  const ana = log.user('ana', { role: 'admin' });
+  log.key(log.key(ana, 'first'), 'second');
+  log.append(ADMIN, { type: 'revoke-key', id: log.key(ana, 'revoked').keyId });
+  log.key(log.key(ADMIN, 'ana'), 'not hers');
+  log.invite(ana, 'cy', { role: 'admin' });
+  log.invite(ADMIN, 'di');
+  log.document(ana, 'webhook', 'chat', { url: 'https://chat.example.com/hook', state: 'active' });
+  log.document(ADMIN, 'access-rule', 'extra', rule('ana'));
+  log.propose(ana, true);
+  log.propose(ana);
+  log.propose(ADMIN);
+  return { fixture: log.raise(), invitation: 'https://confman.invalid/#user=cy&token=cy' };
+}
+
+test.each([
+  ['through the API', issued],
+  ['in a log of level 5', issuedInOldLog],
+])('a removal lists what the user issued %s, also through a key of theirs', async (_where, prepare) => {
+  const { fixture, invitation } = await prepare();
   const { leftovers } = await fixture.ok('DELETE /users/ana');
   const items = [
     { kind: 'key', text: expect.stringContaining('first') as unknown, revocable: true },
@@ -166,13 +207,15 @@ test.each([5, 6])('a removal lists what the user issued at level %i, also throug
   expect(leftovers).toMatchObject({ complete: true, items });
   expect(await fixture.ok('GET /users/ana/leftovers')).toEqual(leftovers);
   await fixture.ok('DELETE /users/cy/invitation');
-  expect((await fixture.accept(url, PASSWORD)).status).toBe(401);
+  expect((await fixture.accept(invitation, PASSWORD)).status).toBe(401);
   expect((await fixture.send(fixture.admin, 'GET /users/nobody/leftovers')).status).toBe(404);
 });
 
-test('a key whose creator is known only by name is listed, but not offered for revocation', async () => {
-  const fixture = await IdentityFixture.start({}, 5);
-  const { session } = await fixture.accept((await fixture.ok('POST /users', { username: 'ana', role: 'admin' }))['url'], PASSWORD);
-  await fixture.ok('POST /keys', { name: 'first', role: 'admin' }, session);
+test('a key whose creator is known only by name, since its audit event has expired, is listed, but not offered for revocation', async () => {
+  const log = await OldLog.start();
+  log.key(log.user('ana', { role: 'admin' }), 'first');
+  const others = { revisionsPerKey: 1, revisionsBeforeMs: 0, idempotencyBeforeMs: 0, idempotencyKeep: 0 };
+  log.append(ADMIN, { type: 'expire', ...others, auditBeforeMs: 2 ** 46, rowsMax: 1000 });
+  const fixture = log.raise();
   expect((await fixture.ok('DELETE /users/ana'))['leftovers']).toMatchObject({ items: [{ kind: 'key', revocable: false }] });
 });

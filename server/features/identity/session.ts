@@ -15,8 +15,7 @@ import type { LateRequest } from '../../services/late-credentials.ts';
 import { timeOf } from '../../services/rows.ts';
 import { mutableGrant } from './access-rules.ts';
 import type { SignInLinks } from '../../auth/sign-in-links.ts';
-import { batchOperationsMaxAt } from '../../../lib/contract/batch-limits.ts';
-import { CHANGES_LEVEL, QUEUE_LEVEL, STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { BATCH_OPERATIONS_MAX } from '../../../lib/contract/batch-limits.ts';
 
 export interface SessionTools {
   readonly authenticator: Authenticator;
@@ -30,13 +29,6 @@ export function clusterIdOf({ engine }: Pick<Services, 'engine'>): string | null
   return engine.identity(CLUSTER_GROUP)?.clusterId ?? null;
 }
 
-/** Issuer at which a user began this session; undefined for every other credential. */
-export function issuerOf({ engine }: Services, { by, keyId, issuer }: Principal): string | undefined {
-  if (by === undefined || !('signedInIndex' in by)) return undefined;
-  // A principal that a node up to 0.4.0 has relayed names no issuer.
-  return issuer ?? engine.read(CLUSTER_GROUP, { type: 'person', id: keyId }).data?.issuer;
-}
-
 /** The claim `groups` of a user; undefined for other callers. */
 export function groupsOf({ engine }: Services, { by, keyId }: Principal): string[] | undefined {
   const person = by === undefined ? null : engine.read(CLUSTER_GROUP, { type: 'person', id: keyId }).data;
@@ -47,32 +39,30 @@ export function groupsOf({ engine }: Services, { by, keyId }: Principal): string
 
 export function whoAmI(services: Services, principal: Principal): Session {
   const { keyId: id, name, grants } = principal;
-  // Once `default` has a level, every node knows it, and writes wait for the other groups to follow.
-  const { level } = services.engine.view(CLUSTER_GROUP);
   return {
     actor: { id, name, kind: actorKind(id) },
     grants: grants.map(mutableGrant),
     key: { id: principal.keyId, name: principal.name },
     role: principal.role,
     scope: principal.scope === null ? null : [...principal.scope],
-    issuer: issuerOf(services, principal),
+    issuer: principal.issuer,
     via: principal.via,
     expiresAt: principal.expiresAtMs === null ? null : timeOf(principal.expiresAtMs),
     node: services.engine.nodeId,
     cluster: clusterIdOf(services),
     lab: services.engine.lab !== null,
     capabilities: {
-      batchOperationsMax: batchOperationsMaxAt(level),
+      batchOperationsMax: BATCH_OPERATIONS_MAX,
       logBytesMax: services.settings.logBytesMax,
-      hasChangeRecords: level >= CHANGES_LEVEL,
-      hasRolloutQueue: level >= QUEUE_LEVEL,
-      // These store nothing, but only the level proves that no node of 0.7.0 gets the next request.
-      hasRejections: level >= QUEUE_LEVEL,
-      hasAllRulesInForce: level >= QUEUE_LEVEL,
-      hasReaderTotals: level >= QUEUE_LEVEL,
-      hasRankedNames: level >= QUEUE_LEVEL,
-      hasMetricWindows: level >= QUEUE_LEVEL,
-      hasStops: level >= STOPS_LEVEL,
+      // Clients of 0.9.0 take a missing field for a missing feature.
+      hasChangeRecords: true,
+      hasRolloutQueue: true,
+      hasRejections: true,
+      hasAllRulesInForce: true,
+      hasReaderTotals: true,
+      hasRankedNames: true,
+      hasMetricWindows: true,
+      hasStops: true,
     },
   };
 }

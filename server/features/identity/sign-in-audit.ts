@@ -1,7 +1,7 @@
 /**
  * Writes sign-ins to the audit that change nothing else in the state. Each is written once, however often the proposal has to be repeated.
  */
-import { PEOPLE_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { COMMAND_LEVEL_FLOOR } from '../../../lib/contract/command-levels.ts';
 import type { SignInBuffer, SignInsCommand } from '../../auth/sign-in-buffer.ts';
 import type { Engine } from '../../engine/types.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
@@ -25,7 +25,8 @@ export class SignInAudit {
   }
 
   async flush(): Promise<void> {
-    if (this.#engine.view(CLUSTER_GROUP).level < PEOPLE_LEVEL) return;
+    // Signing in works below the floor, where the cluster may not know this command yet.
+    if (this.#engine.view(CLUSTER_GROUP).level < COMMAND_LEVEL_FLOOR) return;
     if (this.#pending === null) {
       const body = this.#buffer.takeDue();
       if (body === null) return;

@@ -5,7 +5,6 @@ import type { WriteCall } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import type { PeopleDependencies } from './oidc-sign-in.ts';
 import { LOCAL_ISSUER } from '../../../lib/contract/users.ts';
-import { issuerOf } from './session.ts';
 
 /** Longest time that signing out waits for the audit event. */
 const AUDIT_MS_MAX = 2_000;
@@ -29,6 +28,6 @@ export async function signOutPerson(
   } catch {
     // The session ends even if the audit event could not be written.
   }
-  if (issuerOf(services, principal) === LOCAL_ISSUER) return { provider: null };
+  if (principal.issuer === LOCAL_ISSUER) return { provider: null };
   return { provider: (await provider?.signOutUrl(signInPage, idToken)) ?? null };
 }

@@ -60,8 +60,7 @@ function startTrusting(more = {}): FastifyInstance {
   const file = join(folder, 'issuers.json');
   writeFileSync(file, JSON.stringify([{ issuer: issuer.url, audience: AUDIENCE, ...more }]));
   const sources = { ...SYSTEM_SOURCES, wallMs: () => Date.now() + laterMs, monotonicMs: () => performance.now() + laterMs };
-  const { app, apis } = start({ settings: { trustedIssuersFile: file }, sources, logged: (line) => logged.push(line) });
-  apis.cluster.raiseLevel();
+  const { app } = start({ settings: { trustedIssuersFile: file }, sources, logged: (line) => logged.push(line) });
   return app;
 }
 

@@ -1,6 +1,7 @@
 /** The rules of links: consent, schemas, required keys, and no way around review. */
 import { MESSAGE_CHARS_MAX } from '../../../lib/contract/schemas/common.ts';
 import { expect, test } from 'vitest';
+import { COMMAND_LEVEL_MAX } from '../../../lib/contract/command-levels.ts';
 import type { Policy } from '../../../lib/contract/schemas/policies.ts';
 import { outagesAt } from '../watch/testing/outages.ts';
 import { linksFixture } from './testing/links-fixture.ts';
@@ -242,7 +243,7 @@ test('a source has at most 500 consumers, and a write to it is one log entry tha
     const expectedEpoch = cluster.engine('n1').read('default', { type: 'guard' }).data;
     const document = { kind: 'policy', name: `many/${at}`, content: JSON.stringify(policyOf(at)) } as const;
     const body = { type: 'put-document', ...document, expectedEpoch, message: '', weakens: false } as const;
-    cluster.append({ level: 5, actor: { keyId: '', name: 'confman' }, requestId: '', idempotency: null, body });
+    cluster.append({ level: COMMAND_LEVEL_MAX, actor: { keyId: '', name: 'confman' }, requestId: '', idempotency: null, body });
   }
   await save('many/499', policyOf(499));
   await expect(save('many/500', policyOf(500))).rejects.toMatchObject(refusal('link-conflict', '500 consumers'));

@@ -8,8 +8,7 @@ import { shardsFixture } from '../shards/testing/shards-fixture.ts';
 const fixture = shardsFixture(() => ({ nodes: ['n1'] }));
 
 async function save(path: string, policy: object, query = ''): Promise<readonly string[]> {
-  const { api, apis } = fixture();
-  apis.cluster.raiseLevel();
+  const { api } = fixture();
   const { json, status } = await api.put(`/api/v1/namespaces/${encodeURIComponent(path)}/policy${query}`, policy);
   expect(status).toBe(200);
   return (json as PolicyChange).weaker;

@@ -1,18 +1,16 @@
-/** The effect of a policy change in a cluster of several groups, and during a rolling upgrade. */
+/** The effect of a policy change in a cluster of several groups. */
 import { expect, test, vi } from 'vitest';
 import * as coverage from '../../../lib/contract/coverage.ts';
 import type { PolicyChange } from '../../../lib/contract/schemas/policies.ts';
 import { SYSTEM_SOURCES } from '../../services/settings.ts';
 import { entry, shardsFixture } from '../shards/testing/shards-fixture.ts';
-import { expectProblem } from '../../http/testing/suite-api.ts';
 
 // The clock stands still, so that no scan is cut short on a busy machine.
 const fixture = shardsFixture(() => ({ nodes: ['n1'], sources: { ...SYSTEM_SOURCES, monotonicMs: () => 0 } }));
 const at = (path: string): string => `/api/v1/namespaces/${encodeURIComponent(path)}`;
 
 test('patterns are counted, and requests held back, in every group', async () => {
-  const { api, apis } = fixture();
-  apis.cluster.raiseLevel();
+  const { api } = fixture();
   await fixture().group('g');
   await fixture().routed('shop/prod', 'g');
   const operations = Array.from({ length: 100 }, (_, n) => ({ op: 'put', key: `prod/n${n}/pin`, value: '1' }));
@@ -32,21 +30,8 @@ test('patterns are counted, and requests held back, in every group', async () =>
   }
 });
 
-test('what nodes before 0.2.0 do not enforce is refused or named', async () => {
-  const { api, apis } = fixture();
-  const body = { type: 'raise-level', level: 5 } as const;
-  apis.cluster.append({ level: 1, actor: { keyId: '', name: 'test' }, requestId: '', idempotency: null, body });
-  await api.put(entry('shop', 'prod%2Fpin'), { value: '1' });
-  await api.put(entry('shop/prod', 'token'), { value: '1' });
-  const { warnings } = (await api.put(`${at('shop/prod')}/policy`, { restricted: ['pin', 'token'] })).json as PolicyChange;
-  expect(warnings).toEqual([expect.stringMatching(/^restricted pin .*before 0\.2\.0/)]);
-  const policy = { review: { approvals: 1, except: ['shop/dev'] } };
-  expectProblem(await api.put(`${at('shop')}/policy?confirm=true`, policy, { headers: { 'x-confman-max-wait': '20ms' } }), 'level-too-low');
-});
-
 test('a stored value that is too slow to validate is named alike by a dry run and a save, and fails neither', async () => {
-  const { api, apis } = fixture();
-  apis.cluster.raiseLevel();
+  const { api } = fixture();
   await api.put(entry('shop', 'pin'), { value: '1' });
   const policy = { restricted: ['pin'], schemas: [{ keys: 'pin', schema: { $ref: '#' } }] };
   for (const query of ['?dryRun=true', '']) {
@@ -59,8 +44,7 @@ test('a stored value that is too slow to validate is named alike by a dry run an
 });
 
 test('the rules in force name no exempt path that the caller may not read', async () => {
-  const { api, apis } = fixture();
-  apis.cluster.raiseLevel();
+  const { api } = fixture();
   await api.put(`${at('shop')}/policy?confirm=true`, { review: { approvals: 1, except: ['shop/merger'] } });
   const key = String((await api.post('/api/v1/keys', { name: 'app', role: 'viewer', scope: ['shop/prod'] })).json['secret']);
   const { text } = await api.get(`${at('shop/prod')}/policy`, { key });
@@ -74,7 +58,6 @@ test.each([
   ['a schema', { restricted: ['k*'], schemas: [{ keys: 'k2', schema: { type: 'string' } }] }],
 ])('the work for %s grows in proportion to the services', async (_name, body) => {
   const { api, apis } = fixture();
-  apis.cluster.raiseLevel();
   const operations = ['k1', 'k2', 'k3'].map((key) => ({ op: 'put', key, value: '1' }));
   await api.put(`${at('org')}/policy`, { restricted: ['k3'] });
   const counted = [vi.spyOn(apis.cluster.engine('n1'), 'read'), vi.spyOn(coverage, 'isBelow'), vi.spyOn(coverage, 'matchesEntry')];

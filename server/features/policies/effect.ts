@@ -2,7 +2,6 @@
  * Reports what a change of a policy does to the entries, readers and requests that exist. A dry run and the change itself report the same.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { PATHS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { keyPrefixBelow, policyPaths } from '../../../lib/contract/coverage.ts';
 import { countText, namesText } from '../../../lib/contract/policy-text.ts';
 import { rolloutInForce } from '../../../lib/contract/rollouts.ts';
@@ -10,7 +9,6 @@ import type { PolicyChange, SchemaImpact } from '../../../lib/contract/schemas/p
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import { hasRightIn } from '../../auth/principal.ts';
 import type { RequestRow } from '../../state/types.ts';
-import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { asServiceError } from '../../services/errors.ts';
@@ -26,11 +24,8 @@ const NAMED_MAX = 50;
 
 type Effect = Pick<PolicyChange, 'weaker' | 'matches' | 'mismatches'> & { readonly warnings: string[] };
 
-function patternWarnings({ engine }: Services, { patterns, complete }: Matches): readonly string[] {
-  const isUpgrading = engine.view(CLUSTER_GROUP).level < PATHS_LEVEL;
-  return patterns.flatMap(({ field, pattern, count, nearMiss, byPath }) => {
-    if (isUpgrading && byPath === true)
-      return [`${field} ${pattern} matches some entries only by their path: nodes before 0.2.0 do not enforce that`];
+function patternWarnings({ patterns, complete }: Matches): readonly string[] {
+  return patterns.flatMap(({ field, pattern, count, nearMiss }) => {
     if (count > 0) return [];
     const comma = pattern.includes(',') ? '; a comma is part of a pattern, and does not separate two' : '';
     const hint = nearMiss === undefined ? comma : `; ${nearMiss.pattern} would match ${nearMiss.key}`;
@@ -139,7 +134,7 @@ export async function effectOf(
     warnings: [
       ...requestWarnings(call, stoppedRequests),
       ...exposureWarnings(edit, matches),
-      ...patternWarnings(services, matches),
+      ...patternWarnings(matches),
       ...(await accessWarnings(services, call, edit, matches).catch(onListError)),
       ...(await missingKeyWarnings(services, call, edit.path, edit.after)),
       ...linkWarnings(services, edit),

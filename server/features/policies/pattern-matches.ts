@@ -1,7 +1,6 @@
 /** Finds the stored entries that the patterns of a policy match, and those whose restriction it lifts. */
 import { isDeepStrictEqual } from 'node:util';
 import { isBelow, matchesEntry, policyPaths } from '../../../lib/contract/coverage.ts';
-import { isWithin } from '../../../lib/contract/hierarchy.ts';
 import type { EntryName } from '../../../lib/contract/paths.ts';
 import { matchesPattern } from '../../../lib/contract/patterns.ts';
 import { POLICY_SCAN_MS_MAX, type PolicyContent } from '../../../lib/contract/policy.ts';
@@ -32,8 +31,6 @@ type Tally = Pick<PatternMatch, 'count' | 'items'>;
 interface PatternTally extends PatternMatch {
   /** A wider pattern, and a key that it would match. */
   nearMiss?: { readonly pattern: string; readonly key: string };
-  /** Whether a match depends on the entry's path, and not on its key alone. */
-  byPath?: boolean;
 }
 
 export interface Matches {
@@ -61,7 +58,6 @@ function tallyIfMatching({ path, after }: PolicyEdit, tally: PatternTally, name:
   const matches = field === 'restricted' ? matchesRestricted : matchesPattern;
   if (matchesEntry(pattern, path, namespace, key, matches)) {
     addToTally(tally, name);
-    tally.byPath ||= (path !== '' && !isWithin(namespace, path)) || !matches(pattern, key);
   } else if (tally.count === 0 && tally.nearMiss === undefined) {
     const wider = pattern.includes('*') ? pattern.replaceAll(/\*+/g, '**') : `**/${pattern}`;
     if (matches(wider, key)) tally.nearMiss = { pattern: sign + wider, key };

@@ -1,14 +1,4 @@
 /** Policies of paths. A policy applies to a namespace and everything below it, in whatever group that is. */
-import {
-  CHANGES_LEVEL,
-  INHERITANCE_LEVEL,
-  METRICS_LEVEL,
-  PATHS_LEVEL,
-  PEOPLE_LEVEL,
-  REQUIRED_LEVEL,
-  REVIEW_LEVEL,
-  SERVICES_LEVEL,
-} from '../../../lib/contract/command-levels.ts';
 import { type PolicyContent, policyPaths } from '../../../lib/contract/policy.ts';
 import type {
   PolicyAnswer,
@@ -28,11 +18,10 @@ import type { Services } from '../../services/context.ts';
 import { ServiceError, invalidField } from '../../services/errors.ts';
 import { requireCluster, requireNamespace, requireRight } from '../../services/guards.ts';
 import { lintSchemas } from '../schemas/policy-schemas.ts';
-import { changeDocument, readChange, readDocument, requireCommandLevel } from '../../services/rules/documents.ts';
+import { changeDocument, readChange, readDocument } from '../../services/rules/documents.ts';
 import { displacedPlans } from './displaced-plans.ts';
 import { effectOf } from './effect.ts';
 import { checkMetrics, displacedMetrics } from '../rollouts/metrics/check-policy.ts';
-import { hasMinimum, needsServices } from '../rollouts/policy.ts';
 import { type PolicyEdit, newlyShared, weakeningsOf } from './weakened.ts';
 import { cancelAutoPublish, releasedRequests } from './cancel-auto-publish.ts';
 import { rulesInForce } from '../../../lib/contract/in-force.ts';
@@ -107,25 +96,9 @@ interface Findings {
   readonly shortage: string | null;
 }
 
-/** Checks that every node enforces what a policy asks for, and that its schemas are valid. */
+/** Checks the schemas and metrics of a policy, and counts its approvers. */
 async function validateContent(services: RolloutServices, call: Call, { path, body }: PutPolicyInput): Promise<Findings> {
-  const { schemas = [], review, emergency } = body ?? {};
-  await requireCommandLevel(
-    services,
-    call,
-    schemas.length > 0 || body?.rollout !== undefined || review !== undefined || emergency !== undefined ? REVIEW_LEVEL : PEOPLE_LEVEL,
-  );
-  if (review?.except !== undefined) await requireCommandLevel(services, call, PATHS_LEVEL);
-  const levels = [
-    [REQUIRED_LEVEL, (body?.required ?? []).length > 0],
-    [SERVICES_LEVEL, needsServices(body?.rollout)],
-    [INHERITANCE_LEVEL, isLinking(body)],
-    [REVIEW_LEVEL, hasRestrictions(body)],
-    [METRICS_LEVEL, body?.rollout?.metrics !== undefined],
-    [CHANGES_LEVEL, hasMinimum(body?.rollout)],
-  ] as const;
-  for (const [level, isNeeded] of levels)
-    for (const group of isNeeded ? services.engine.groups() : []) await requireCommandLevel(services, call, level, group);
+  const { schemas = [], review } = body ?? {};
   const warnings = [...(await lintSchemas(services, path, schemas)), ...(await checkMetrics(services, call, path, body ?? {}))];
   if (review === undefined) return { warnings, shortage: null };
   const approvers = await countApprovers(services, call, path, review);

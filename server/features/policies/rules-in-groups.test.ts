@@ -27,7 +27,6 @@ afterAll(async () => {
 const fixture = shardsFixture(() => ({ settings: { trustedIssuersFile: join(folder, 'issuers.json') } }));
 const late = () => fixture().apis.cluster.engine('n3');
 beforeEach(async () => {
-  fixture().apis.cluster.raiseLevel();
   await fixture().group('g');
   await fixture().routed('shop', 'g');
 });

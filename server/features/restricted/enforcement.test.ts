@@ -1,5 +1,6 @@
 /** Restricted values: who may reveal them, what would confirm a guess, and the audit. */
 import { expect, test } from 'vitest';
+import { COMMAND_LEVEL_MAX } from '../../../lib/contract/command-levels.ts';
 import { type TestNamespace, put, reviewFixture } from '../change-requests/testing/review-fixture.ts';
 import { EventReader } from '../../http/testing/sse.ts';
 import { expectProblem, uniqueName } from '../../http/testing/suite-api.ts';
@@ -139,7 +140,7 @@ test('many reveals do not hide the change that readers are compared with', async
   const actor = { keyId: 'k', name: 'app' };
   const read = { action: 'secret.revealed', actor, namespace: shop.name, key: 'password', revision: 1, message: '' } as const;
   const body = { type: 'audit-reads', reads: Array.from({ length: 200 }, () => read) } as const;
-  shop.fixture.apis.cluster.append({ level: 4, actor, requestId: '', idempotency: null, body });
+  shop.fixture.apis.cluster.append({ level: COMMAND_LEVEL_MAX, actor, requestId: '', idempotency: null, body });
   expect((await api.get(`/api/v1/readers?namespace=${shop.name}`)).json['counts']).toMatchObject({ has: 0, behind: 1 });
 });
 

@@ -17,7 +17,6 @@ async function moveShop(group: string): Promise<void> {
 /** Sets a policy and writes a value, while n3 applies nothing of `default`. */
 async function behind(policy: object) {
   const { api, apis, urls } = fixture();
-  apis.cluster.raiseLevel();
   await moveShop('g');
   const key = String((await api.post('/api/v1/keys', { name: 'viewer', role: 'viewer' })).json['secret']);
   const open = async (headers = {}) => EventReader.open(`${urls[2]}/api/v1/watch?values=true`, { 'x-api-key': key, ...headers });
@@ -56,34 +55,4 @@ test('a group that is created later guards its reads too', async () => {
   late.pauseApply(false);
   await moveShop('h');
   expect(late.read('h', { type: 'entry', namespace: 'shop', key: 'k' }).guard).toBe(late.read('default', { type: 'guard' }).data);
-});
-
-test('nothing can be restricted or granted during an upgrade', async () => {
-  const { api } = fixture();
-  const brief = { headers: { 'x-confman-max-wait': '20ms' } };
-  fixture().apis.cluster.append({
-    level: 1,
-    actor: { keyId: '', name: 'test' },
-    requestId: '',
-    idempotency: null,
-    body: { type: 'raise-level', level: 3 },
-  });
-  expectProblem(await api.put(`${SHOP}/policy`, { restricted: ['k'] }, brief), 'level-too-low');
-  expectProblem(await api.post('/api/v1/keys', { name: 'app', role: 'viewer', reveal: true }, brief), 'level-too-low');
-  expect((await api.put(`${SHOP}/policy`, { secret: ['k'] })).status).toBe(200);
-});
-
-test.for(['ifRestricted', 'ifChanged'])('%s is refused while a node could ignore it', async (condition) => {
-  const { api, apis } = fixture();
-  const brief = { headers: { 'x-confman-max-wait': '20ms' } };
-  apis.cluster.append({
-    level: 1,
-    actor: { keyId: '', name: 'test' },
-    requestId: '',
-    idempotency: null,
-    body: { type: 'raise-level', level: 9 },
-  });
-  const operations = [{ op: 'put', key: 'k', value: '1', [condition]: true }];
-  expectProblem(await api.post(`${SHOP}/batch`, { operations }, brief), 'level-too-low');
-  expectProblem(await api.post(`${SHOP}/change-requests`, { title: 'Change', operations }, brief), 'level-too-low');
 });

@@ -6,7 +6,6 @@ import { ReadAudit } from './read-audit.ts';
 test('reads of a service are recorded once per revision and day, also after a failed flush', async () => {
   const cluster = new TestCluster({ nodes: ['n1'] });
   onTestFinished(() => cluster.close());
-  cluster.raiseLevel();
   const engine = cluster.engine('n1');
   let nowMs = 0;
   const audit = new ReadAudit(engine, () => nowMs);

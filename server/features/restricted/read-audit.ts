@@ -3,7 +3,6 @@
  * reads are buffered, once per caller, value and day.
  */
 import { LRUCache } from 'lru-cache';
-import { SECRETS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { MonotonicMs } from '../../clock/clock.ts';
 import type { Engine } from '../../engine/types.ts';
 import type { AuditedRead } from '../../state/types.ts';
@@ -104,7 +103,7 @@ export class ReadAudit implements RevealAudit {
   }
 
   refuse(call: Call, action: string, namespace: string, key: string): ServiceError {
-    if (this.#refusals.note(call, action, namespace, key, this.#monotonicMs())) void this.#flushRefusals();
+    if (this.#refusals.note(call, action, namespace, key, this.#monotonicMs())) void this.#drain(this.#refusals.buffer, '', COMMIT_MS);
     return revealRequired(action, namespace, key);
   }
 
@@ -117,13 +116,7 @@ export class ReadAudit implements RevealAudit {
 
   /** Commits the buffer. What is not confirmed stays for the next flush, and may then be recorded twice. */
   async flush(): Promise<void> {
-    await Promise.all([this.#drain(this.#buffer, '', COMMIT_MS), this.#flushRefusals()]);
-  }
-
-  /** Refusals have a buffer of their own, in which they wait for the end of an upgrade without holding up reads. */
-  async #flushRefusals(): Promise<void> {
-    const { buffer } = this.#refusals;
-    if (buffer.length > 0 && this.#engine.view(CLUSTER_GROUP).level >= SECRETS_LEVEL) await this.#drain(buffer, '', COMMIT_MS);
+    await Promise.all([this.#buffer, this.#refusals.buffer].map(async (events) => this.#drain(events, '', COMMIT_MS)));
   }
 
   /** Commits events and removes them from the list. @returns whether none are left */

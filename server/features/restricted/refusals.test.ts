@@ -10,7 +10,6 @@ import { HOOKS, webhookFixture } from '../webhooks/testing/webhook-fixture.ts';
 const { fixture: bed, clock, subscribe, write } = webhookFixture();
 
 async function restrict(): Promise<void> {
-  bed().apis.cluster.raiseLevel();
   await write('shop', 'password');
   await bed().api.put('/api/v1/namespaces/shop/policy', { restricted: ['password*'] });
 }

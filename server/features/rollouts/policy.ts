@@ -2,16 +2,8 @@
 import { commandFor } from '../../../lib/contract/change-requests.ts';
 import { isAsStrict } from '../../../lib/contract/rollout-metrics.ts';
 import { MAX_UNAVAILABLE_DEFAULT, type MaxUnavailable, unavailableLimit } from '../../../lib/contract/instances.ts';
-import type { PolicyContent, RolloutRule } from '../../../lib/contract/policy.ts';
-import {
-  type Plan,
-  SERVICE_FIELDS,
-  completePlan,
-  type Metric,
-  isSamePlan,
-  isActive,
-  waivesMetrics,
-} from '../../../lib/contract/rollouts.ts';
+import type { PolicyContent } from '../../../lib/contract/policy.ts';
+import { type Plan, completePlan, type Metric, isSamePlan, isActive, waivesMetrics } from '../../../lib/contract/rollouts.ts';
 import { type Sentence, cliCommand, sentence } from '../../../lib/contract/sentence.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
@@ -104,16 +96,6 @@ export async function checkAdvance({ reads, rules }: Services, call: Call, { nam
       'rollout-required',
       `a policy of ${namespace} requires ${rule}: an administrator can end ${waives ? 'the stage' : 'it'} with an emergency reason`,
     );
-}
-
-/** Whether a plan or a policy's rule has a field that nodes below command level 7 would ignore. */
-export function needsServices(rule: Pick<RolloutRule, 'paceWrites' | (typeof SERVICE_FIELDS)[number]> = {}): boolean {
-  return rule.paceWrites !== undefined || SERVICE_FIELDS.some((field) => rule[field] !== undefined);
-}
-
-/** Whether a plan has a `min`, which nodes below command level 10 would ignore. */
-export function hasMinimum({ metrics = [] }: Pick<Plan, 'metrics'> = {}): boolean {
-  return metrics.some(({ min }) => min !== undefined);
 }
 
 /** A number and a percentage cannot be compared, so a change from one to the other counts. */

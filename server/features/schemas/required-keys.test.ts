@@ -10,7 +10,6 @@ const REQUIRED = { required: ['PORT', 'db/host'] };
 
 async function start(...keys: readonly string[]) {
   const { app, apis } = fixture();
-  apis.cluster.raiseLevel();
   for (const key of keys) await sendRequest(app, 'PUT', `${PROD}/config/${encodeURIComponent(key)}`, { value: '1' });
   const keysOf = async (namespace = PROD) =>
     (await sendRequest(app, 'GET', `${namespace}/config`)).json<{ items: { key: string }[] }>().items.map(({ key }) => key);
@@ -112,13 +111,6 @@ test('a policy names where a required key is missing, and what is no longer requ
   expect(await weaker({ required: ['db/host'] })).toEqual(['PORT is no longer required by the policy of shop']);
   expect(await weaker({ ...REQUIRED, except: ['shop/prod'] })).toEqual([expect.stringContaining('shop/prod')]);
   expect((await sendRequest(app, 'PUT', POLICY, { required: ['db/*'] })).body).toContain('not a pattern');
-});
-
-test('required keys are refused while a member might not enforce them', async () => {
-  const { app, apis } = fixture();
-  apis.cluster.raiseLevel(5);
-  expect(codeOf(await sendRequest(app, 'PUT', POLICY, REQUIRED, { 'x-confman-max-wait': '1ms' }))).toBe('level-too-low');
-  expect((await sendRequest(app, 'PUT', POLICY, { protected: true, required: [] })).statusCode).toBe(200);
 });
 
 test('a required key is kept in an encrypted cluster, before and after a move to another group', async () => {

@@ -2,11 +2,6 @@ import { describe, expect, test } from 'vitest';
 import { apiFixture, sendRequest, codeOf } from '../testing/api-fixture.ts';
 
 const fixture = apiFixture();
-function start() {
-  const started = fixture();
-  started.apis.cluster.raiseLevel();
-  return started;
-}
 
 const at = (namespace: string) => `/api/v1/namespaces/${encodeURIComponent(namespace)}`;
 const PROD = at('shop/prod');
@@ -15,14 +10,14 @@ const POOL = { schemas: [{ keys: 'pool*', schema: { type: 'integer', maximum: 10
 const number = (value: number) => ({ value: String(value), type: 'number' });
 
 async function withSchema(schema: unknown) {
-  const { app } = start();
+  const { app } = fixture();
   expect((await sendRequest(app, 'PUT', POLICY, { schemas: [{ keys: '**', schema }] })).statusCode).toBe(200);
   return async (type: string, value: string, key = 'k') => sendRequest(app, 'PUT', `${PROD}/config/${key}`, { type, value });
 }
 
 describe('schemas', () => {
   test('guard every way to store a value, and leave old entries readable', async () => {
-    const { app } = start();
+    const { app } = fixture();
     await sendRequest(app, 'PUT', `${PROD}/config/pool`, number(500));
     await sendRequest(app, 'PUT', POLICY, POOL);
     const batch = {
@@ -46,7 +41,7 @@ describe('schemas', () => {
   });
 
   test('accumulate along the path, apart from exceptions', async () => {
-    const { app } = start();
+    const { app } = fixture();
     await sendRequest(app, 'PUT', POLICY, { ...POOL, except: ['shop/dev'] });
     await sendRequest(app, 'PUT', `${PROD}/policy`, { schemas: [{ keys: 'pool', schema: { minimum: 10, maximum: 999 } }] });
     expect((await sendRequest(app, 'PUT', `${PROD}/config/pool`, number(500))).json()).toMatchObject({
@@ -97,17 +92,13 @@ describe('schemas', () => {
     expect(response.body).not.toMatch(/987654321|hunter/);
   });
 
-  test('are refused while a member might not enforce them', async () => {
-    expect(codeOf(await sendRequest(fixture().app, 'PUT', POLICY, POOL, { 'x-confman-max-wait': '1ms' }))).toBe('level-too-low');
-  });
-
   test('stop at a reference that never ends', async () => {
     const put = await withSchema({ $ref: '#' });
     expect(codeOf(await put('text', 'x'))).toBe('schema-too-slow');
   });
 
   test('are refused when invalid or unsupported', async () => {
-    const { app } = start();
+    const { app } = fixture();
     for (const [schema, text] of [
       [{ type: 'int' }, '/type must be one or several of'],
       [{ properties: { a: { maximum: '5' } } }, '/properties/a/maximum must be a number'],
@@ -126,7 +117,7 @@ describe('schemas', () => {
   });
 
   test('show typos, stored mismatches and what gets weaker before they are saved', async () => {
-    const { app } = start();
+    const { app } = fixture();
     for (const part of [0, 1])
       await sendRequest(app, 'POST', `${PROD}/batch`, {
         operations: Array.from({ length: 110 }, (_, n) => ({ op: 'put', key: `pool-${part}-${n}`, ...number(part * 110 + n) })),
@@ -146,7 +137,7 @@ describe('schemas', () => {
 });
 
 test('the dry run of a batch is refused exactly like the batch, and writes nothing', async () => {
-  const { app } = start();
+  const { app } = fixture();
   const keys = Array.from({ length: 11 }, (_, n) => `k${n}`);
   await sendRequest(app, 'POST', `${PROD}/batch`, { operations: keys.map((key) => ({ op: 'put', key, ...number(1) })) });
   await sendRequest(app, 'PUT', POLICY, { protected: true });
@@ -164,7 +155,7 @@ test('the dry run of a batch is refused exactly like the batch, and writes nothi
 });
 
 test('an editor restores a key into a deleted namespace right after a policy change', async () => {
-  const { app } = start();
+  const { app } = fixture();
   const { secret } = (await sendRequest(app, 'POST', '/api/v1/keys', { name: 'ed', role: 'editor' })).json<{ secret: string }>();
   await sendRequest(app, 'PUT', `${PROD}/config/k`, { value: 'v' });
   await sendRequest(app, 'DELETE', PROD);

@@ -9,8 +9,7 @@ const current = shardsFixture(() => ({ nodes: ['n1'] }));
 
 test('the largest batch of the longest keys is replayed after its namespace has moved', async () => {
   const fixture = current();
-  const { api, apis } = fixture;
-  apis.cluster.raiseLevel();
+  const { api } = fixture;
   // Each of these characters has four bytes.
   const keyAt = (at: number): string => String.fromCodePoint(0x2_00_00 + at).repeat(KEY_CHARS_MAX);
   const operations = Array.from({ length: BATCH_OPERATIONS_MAX }, (_, at) => put(keyAt(at), 'first'));

@@ -1,5 +1,4 @@
 /** Changes of where namespaces live. Each changes the registry, or returns the plan for that; the data then follows by moves. */
-import { SHARDS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { unreachable } from '../../../lib/kernel/assert.ts';
 import type {
   CreateGroupRequest,
@@ -121,12 +120,10 @@ async function changeRegistry(services: Services, call: WriteCall, dryRun: boole
     const desired = change(registry);
     const body = 'type' in desired ? desired : routesCommand(registry, desired);
     if (dryRun) {
-      await requireLevel(services);
       const refused = await predictRefusal(services, registry, body);
       if (refused !== null) throw refusalError(registry, { ...refused, epoch: registry.epoch });
       return { kind: 'plan', read: await planOf(services, call, { ...read, data: registry }, body) };
     }
-    if (attempt === 1) await raiseLevel(services, call, deadlineMs);
     const written = await writeCommand(services, callForAttempt(call, attempt), { namespace: null, body, frees: false }, deadlineMs);
     const { data } = written;
     services.map.refresh();
@@ -216,36 +213,4 @@ function refusalError(registry: Registry, { code, detail, epoch }: RefusedChange
     default:
       return unreachable(code);
   }
-}
-
-/**
- * Checks that all members run this version. From the first command about groups on, no member may run a program that does not know them.
- *
- * @returns whether the cluster's command level has yet to be raised
- */
-async function requireLevel({ engine, version }: Services): Promise<boolean> {
-  if (engine.view(CLUSTER_GROUP).level >= SHARDS_LEVEL) return false;
-  const { nodes } = await engine.status();
-  const mismatchedNode = nodes.find((node) => node.id !== engine.nodeId && node.version !== version);
-  if (mismatchedNode === undefined) return true;
-  const what = mismatchedNode.version === null ? 'cannot be reached' : `runs ${mismatchedNode.version}`;
-  throw new ServiceError('level-too-low', `the first group needs ${version} on every member, and ${mismatchedNode.id} ${what}`, {
-    node: mismatchedNode.id,
-  });
-}
-
-/** Raises the cluster's command level before the first command about groups. */
-async function raiseLevel(services: Services, call: WriteCall, deadlineMs: number): Promise<void> {
-  const { engine, sources } = services;
-  if (!(await requireLevel(services))) return;
-  const { keyId, name } = call.principal;
-  const timeoutMs = Math.max(1, deadlineMs - sources.monotonicMs());
-  const outcome = await engine.propose(
-    CLUSTER_GROUP,
-    { actor: { keyId, name }, requestId: call.requestId, idempotency: null, body: { type: 'raise-level', level: SHARDS_LEVEL } },
-    { timeoutMs, forward: 'always', frees: true, after: null },
-  );
-  if (outcome.kind !== 'applied')
-    throw new ServiceError('no-leader', 'no leader has raised the level of the cluster in time', { leader: null, retryAfterMs: 500 });
-  await engine.waitApplied(CLUSTER_GROUP, outcome.applied.position.index, { timeoutMs, signal: call.disconnectSignal() });
 }

@@ -379,7 +379,6 @@ describe('changes of the registry', () => {
 
 test('a changed rule names the groups that have not confirmed it', async () => {
   const { cluster } = fixture().apis;
-  cluster.raiseLevel();
   await fixture().group('g');
   const rule = { issuer: 'https://login.example.com', when: [{ claim: 'sub', is: 'ann' }], role: 'viewer' };
   cluster.fates.push('commit', 'lose');

@@ -17,6 +17,8 @@ export interface TestApis {
   close(): Promise<void>;
 }
 
+export const TEST_SESSION_SECRET = 'a secret of the test cluster';
+
 export const TEST_SETTINGS: ApiSettings = {
   defaultConsistency: 'eventual',
   valueBytesMax: 1024 * 1024,
@@ -56,7 +58,7 @@ export function startTestApis(options: TestApiOptions = {}): TestApis {
     const app = createApi({
       engine,
       settings,
-      sessionSecret: 'a secret of the test cluster',
+      sessionSecret: TEST_SESSION_SECRET,
       logger:
         options.logged === undefined
           ? pino({ level: 'silent' })

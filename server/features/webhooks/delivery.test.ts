@@ -1,5 +1,6 @@
 /** How webhooks treat their receivers: batches, Slack's rate limit, `Retry-After` and 410. */
 import { expect, test, vi } from 'vitest';
+import { COMMAND_LEVEL_MAX } from '../../../lib/contract/command-levels.ts';
 import { until } from '../../../testing/harness/until.ts';
 import { Lookups } from '../../services/outbound/lookups.ts';
 import { entry } from '../shards/testing/shards-fixture.ts';
@@ -131,7 +132,7 @@ test.each(['paused-after-410', 'paused-after-restore'])('an expiring key does no
     const stored = JSON.parse(engine.read('default', { type: 'documents', kind: 'webhook' }).data.rows[0]?.content ?? '') as object;
     const [content, expectedEpoch] = [JSON.stringify({ ...stored, history: 'earlier' }), engine.read('default', { type: 'guard' }).data];
     const body = { type: 'put-document', kind: 'webhook', name: 'hook', expectedEpoch, content, message: '', weakens: false } as const;
-    apis.cluster.append({ level: 5, actor: { keyId: '', name: 'confman' }, requestId: '', idempotency: null, body });
+    apis.cluster.append({ level: COMMAND_LEVEL_MAX, actor: { keyId: '', name: 'confman' }, requestId: '', idempotency: null, body });
   }
   await recorded((hook) => hook.state === state);
   receiver.status = 204;

@@ -1,5 +1,6 @@
 /** An encrypted cluster stores no URL and no signing secret of a webhook in plaintext. */
 import { expect, onTestFinished, test } from 'vitest';
+import { COMMAND_LEVEL_MAX } from '../../../lib/contract/command-levels.ts';
 import { idOfKey } from '../../libraries/encryption/keyring.ts';
 import { encryptWebhook } from './encryption.ts';
 import type { CommandBody } from '../../state/types.ts';
@@ -17,7 +18,13 @@ async function start() {
   /** Stores a revision of `hook` as it is. */
   const store = (content: string | null, expectedEpoch = engine.read('default', { type: 'guard' }).data): void => {
     const body: CommandBody = { type: 'put-document', kind: 'webhook', name: 'hook', expectedEpoch, content, message: '', weakens: false };
-    t.fixture.apis.cluster.append({ level: 5, actor: { keyId: '', name: 'confman' }, requestId: '', idempotency: null, body });
+    t.fixture.apis.cluster.append({
+      level: COMMAND_LEVEL_MAX,
+      actor: { keyId: '', name: 'confman' },
+      requestId: '',
+      idempotency: null,
+      body,
+    });
   };
   const content = (): string | null => engine.read('default', { type: 'documents', kind: 'webhook' }).data.rows[0]?.content ?? null;
   const plaintext = (): readonly string[] => ['hidden-path', 'whsec_'].flatMap((text) => t.tablesWith(text));
@@ -49,7 +56,7 @@ test('old, deleted and new revisions follow an activation and a rotation, and wo
   expect(plaintext()).toEqual([]);
 });
 
-test('plaintext that an older version has stored is encrypted and scrubbed, and the status is not idle before', async () => {
+test('stored plaintext is encrypted and scrubbed, and the status is not idle before', async () => {
   const { t, create, store, content, plaintext } = await start();
   await create();
   const old = content();

@@ -21,7 +21,7 @@ export interface StoredWebhook extends Pick<Webhook, 'namespaces' | 'events' | '
   readonly id: string;
   readonly url: string;
   readonly state: 'active' | 'paused' | 'paused-after-failures';
-  /** Whether the last pause after failures was for a 410. It is no state of its own, so that nodes before 0.2.0 can show the webhook. */
+  /** Whether the last pause after failures was for a 410. */
   readonly isGone?: boolean;
   readonly batch?: boolean | undefined;
   /** Cluster and lineage in which `state` was set. A restore begins another lineage, which pauses the webhook. */

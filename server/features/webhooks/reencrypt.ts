@@ -1,15 +1,13 @@
 /** Brings all revisions of all webhooks to the active key: after an activation, and after an upgrade or restore of an encrypted cluster. */
-import { WEBHOOKS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import { decryptWebhook, encryptWebhook } from './encryption.ts';
 import type { Engine } from '../../engine/types.ts';
 import type { EncryptionState } from '../../state/types.ts';
 import type { GroupClient } from '../../jobs/group-client.ts';
 
-/** Whether some webhook is not encrypted with the active key, and whether that has to wait for an upgrade. */
-export function webhookRewriteStatus(engine: Engine, keyId: string | null): 'done' | 'due' | 'level-too-low' {
-  if (keyId === null || engine.read(DEFAULT_GROUP, { type: 'webhooksToEncrypt', keyId }).data.length === 0) return 'done';
-  return engine.view(DEFAULT_GROUP).level < WEBHOOKS_LEVEL ? 'level-too-low' : 'due';
+/** Whether some webhook is not encrypted with the active key. */
+export function hasWebhooksToEncrypt(engine: Engine, keyId: string | null): boolean {
+  return keyId !== null && engine.read(DEFAULT_GROUP, { type: 'webhooksToEncrypt', keyId }).data.length > 0;
 }
 
 export class WebhookRewriter {
@@ -26,7 +24,7 @@ export class WebhookRewriter {
   /** Rewrites one page. @returns whether there was one */
   async step({ keyId, epoch }: EncryptionState): Promise<boolean> {
     const engine = this.#engine;
-    if (keyId === null || engine.view(DEFAULT_GROUP).level < WEBHOOKS_LEVEL) return false;
+    if (keyId === null) return false;
     const rulesEpoch = engine.read(DEFAULT_GROUP, { type: 'guard' }).data;
     if (rulesEpoch === this.#doneAtEpoch) return false;
     if (engine.read(DEFAULT_GROUP, { type: 'encryption' }).data.epoch !== epoch) return true;

@@ -1,5 +1,4 @@
 /** Reads and writes the documents of webhooks, which an encrypted cluster encrypts. */
-import { WEBHOOKS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { EncryptionError } from '../../libraries/encryption/envelope.ts';
 import { decryptWebhook, encryptWebhook } from './encryption.ts';
 import type { Engine } from '../../engine/types.ts';
@@ -26,7 +25,7 @@ export function decodeWebhook(engine: Engine, row: Row): StoredWebhook | null {
 export function encodeWebhook(engine: Engine, name: string, hook: StoredWebhook): string {
   const { keyId } = engine.read(CLUSTER_GROUP, { type: 'encryption' }).data;
   const json = JSON.stringify(hook);
-  return keyId === null || engine.view(CLUSTER_GROUP).level < WEBHOOKS_LEVEL ? json : encryptWebhook(engine.keyring, keyId, name, json);
+  return keyId === null ? json : encryptWebhook(engine.keyring, keyId, name, json);
 }
 
 /** Whether a user has paused a webhook; false if this node cannot decrypt it. */

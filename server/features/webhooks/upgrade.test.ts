@@ -1,40 +1,51 @@
-/** During a rolling upgrade, what older nodes would not understand is refused or held back. */
+/** Level 5 stored webhooks in plaintext, even in an encrypted cluster. */
 import { expect, onTestFinished, test } from 'vitest';
-import { until } from '../../../testing/harness/until.ts';
 import { idOfKey } from '../../libraries/encryption/keyring.ts';
+import type { CommandBody } from '../../state/types.ts';
 import { EncryptionFixture, OLD_KEY } from '../encryption/testing/encryption-fixture.ts';
-import { entry, ShardsFixture } from '../shards/testing/shards-fixture.ts';
-import { expectProblem } from '../../http/testing/suite-api.ts';
+import { ShardsFixture } from '../shards/testing/shards-fixture.ts';
+import type { StoredWebhook } from './model.ts';
 import { HOOK } from './testing/webhook-fixture.ts';
+import { WebhookReceiver } from './testing/webhook-receiver.ts';
 
-test('at level 5 webhooks stay readable and the status says so; level 6 encrypts them and audits earlier refusals', async () => {
-  const fixture = await ShardsFixture.start({ settings: { webhookAllow: ['127.0.0.1'] } });
+test('a webhook that was stored in plaintext after an activation is encrypted once the level has risen, and still signs', async () => {
+  const fixture = await ShardsFixture.start({ level: 5, settings: { webhookAllow: ['127.0.0.1'] } });
+  const receiver = await WebhookReceiver.start();
   onTestFinished(async () => fixture.apis.close());
-  const { api, apis, urls } = fixture;
-  const body = { type: 'raise-level', level: 5 } as const;
-  apis.cluster.append({ level: 1, actor: { keyId: '', name: 'confman' }, requestId: '', idempotency: null, body });
+  onTestFinished(() => receiver.stop());
+  const { cluster } = fixture.apis;
+  const append = (body: CommandBody): number =>
+    cluster.append({ level: 5, actor: { keyId: '', name: 'confman' }, requestId: '', idempotency: null, body });
   const t = new EncryptionFixture(fixture, new Map(), 'shop');
   t.distribute([OLD_KEY]);
-  expect((await t.activate(OLD_KEY)).json['keyId']).toBe(idOfKey(OLD_KEY));
-  expect((await api.put(HOOK, { url: 'http://127.0.0.1/hidden-path', paused: true })).status).toBe(201);
-  await t.settle();
-  const hurried = { headers: { 'x-confman-max-wait': '50ms' } };
-  for (const settings of [{ batch: true }, { events: ['secrets'] }, { events: ['secret.refused'] }])
-    expectProblem(await api.put(HOOK, settings, hurried), 'level-too-low');
-  expectProblem(await api.post('/api/v1/redactions?confirm=true', { text: 'hunter2' }, hurried), 'level-too-low');
-  expect((await t.status()).waitingFor.join()).toContain('webhooks stay unencrypted');
-  expect(t.tablesWith('hidden-path')).toEqual(['default.documents']);
-  await t.write('v');
-  await t.setPolicy({ restricted: ['k'] });
-  const refuse = async (): Promise<unknown> => api.get(entry('shop'), { key: (await api.key('viewer')).secret, url: urls[0] });
-  const refusals = async (): Promise<number> => ((await api.get('/api/v1/audit?action=secret.refused')).json['items'] as unknown[]).length;
-  await refuse();
-  expect(await refusals()).toBe(0);
+  const expectedEpoch = append({ type: 'activate-key', keyId: idOfKey(OLD_KEY) });
+  const hook: StoredWebhook = {
+    id: '5b6d1ef031c9937de02aa8c2e3315134',
+    secret: `whsec_${Buffer.alloc(32, 7).toString('base64')}`,
+    previous: null,
+    start: {},
+    url: receiver.url,
+    namespaces: [],
+    events: ['config.created'],
+    format: 'json',
+    state: 'paused',
+    history: 'earlier',
+  };
+  append({
+    type: 'put-document',
+    kind: 'webhook',
+    name: 'hook',
+    expectedEpoch,
+    content: JSON.stringify(hook),
+    message: '',
+    weakens: false,
+  });
+  const plaintext = (): readonly string[] => ['hidden-path', 'whsec_'].flatMap((text) => t.tablesWith(text));
 
-  apis.cluster.raiseLevel();
-  expect(await t.status()).toMatchObject({ phase: 'rewriting', waitingFor: [] });
+  cluster.raiseLevel();
+  expect([plaintext(), (await t.status()).phase]).toEqual([['default.documents', 'default.documents'], 'rewriting']);
   await t.settle();
-  expect(t.tablesWith('hidden-path')).toEqual([]);
-  await refuse();
-  await until('both refusals are audited', async () => (await refusals()) === 2);
+  expect([plaintext(), (await t.status()).phase]).toEqual([[], 'idle']);
+  expect((await fixture.api.post(`${HOOK}/test`, undefined)).json).toMatchObject({ ok: true });
+  expect(receiver.messages(hook.secret)).toHaveLength(1);
 });

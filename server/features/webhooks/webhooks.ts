@@ -1,5 +1,4 @@
 /** Manages webhooks, for cluster administrators. The URL is never returned, and a secret only by the change that creates it. */
-import { QUEUE_LEVEL, REVIEW_LEVEL, STOPS_LEVEL, WEBHOOKS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { PutWebhookRequest, Webhook, WebhookChange, WebhookDelivery, WebhookList } from '../../../lib/contract/schemas/webhooks.ts';
 import { covers } from '../../../lib/contract/scope.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
@@ -16,7 +15,7 @@ import { requireCluster } from '../../services/guards.ts';
 import { urlErrorOf } from '../../services/outbound/rules.ts';
 import { requireStillAuthorized } from '../../services/reauthorize.ts';
 import { timeOf } from '../../services/rows.ts';
-import { changeDocument, readChange, readDocument, requireCommandLevel } from '../../services/rules/documents.ts';
+import { changeDocument, readChange, readDocument } from '../../services/rules/documents.ts';
 import { deliver, SECRET_PREFIX } from './message.ts';
 import { type Cursors, DAY_MS, failureAt, progressOf, stateOf, type StoredWebhook, WEBHOOK_DOCUMENTS } from './model.ts';
 import { slackLine } from './slack.ts';
@@ -144,19 +143,11 @@ function sendsMore(before: StoredWebhook, after: StoredWebhook, history: string)
   );
 }
 
-/** Lowest command level at which every node knows the settings. */
-function levelOf({ batch, events = [] }: PutWebhookRequest): number {
-  if (events.some((event) => event.startsWith('stop.'))) return STOPS_LEVEL;
-  if (events.includes('rollout.waiting') || events.includes('request.kept')) return QUEUE_LEVEL;
-  return batch === true || events.some((event) => (topicOf(event) ?? event) === 'secrets') ? WEBHOOKS_LEVEL : REVIEW_LEVEL;
-}
-
 export async function putWebhook(services: Services, call: WriteCall, target: WebhookTarget, body: PutWebhookRequest): ChangeResult {
   requireCluster(call.principal);
   const { engine, settings } = services;
   const validationError = body.url === undefined ? null : urlErrorOf(body.url, settings.webhookAllow);
   if (validationError !== null) throw invalidField('/url', validationError);
-  await requireCommandLevel(services, call, levelOf(body));
   const storedHook = decodeWebhook(
     services.engine,
     (await readDocument(services, linearizable(call), 'webhook', target.name)).data.document,

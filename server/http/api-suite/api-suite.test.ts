@@ -7,7 +7,6 @@ const apis = startTestApis({ nodes: ['n1', 'n2', 'n3'], lab: true, runsJobs: tru
 let urls: readonly string[] = [];
 
 beforeAll(async () => {
-  apis.cluster.raiseLevel();
   urls = await apis.listen();
 });
 afterAll(async () => {

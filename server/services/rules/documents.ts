@@ -2,7 +2,6 @@
  * Documents: access rules, policies and webhooks. Group `default` keeps them. A change is validated here by the documents of one epoch. If
  * the epoch has changed when the command is applied, the state machine refuses it and the change is validated again.
  */
-import { PEOPLE_LEVEL, CHANGES_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { sentence } from '../../../lib/contract/sentence.ts';
 import type { DocumentKind, DocumentRow } from '../../state/types.ts';
 import { linearizable } from '../routing/linearizable.ts';
@@ -22,7 +21,7 @@ const ATTEMPTS_MAX = 8;
 export async function requireCommandLevel(
   services: Services,
   call: Call,
-  neededLevel: number = PEOPLE_LEVEL,
+  neededLevel: number,
   group: string = CLUSTER_GROUP,
 ): Promise<void> {
   if (services.engine.view(group).level < neededLevel) await services.lag.forwardIfBehind(call);
@@ -146,7 +145,6 @@ export async function changeDocument(
   { kind, name }: { readonly kind: DocumentKind; readonly name: string },
   prepare: (current: DocumentRow | null) => DocumentChange | Promise<DocumentChange | null>,
 ): Promise<WriteResult<DocumentChangeResult>> {
-  await requireCommandLevel(services, call);
   let deadlineMs = writeDeadline(services, call);
   const linearizableCall = linearizable(call);
   for (let attempt = 1; ; attempt += 1) {
@@ -167,7 +165,7 @@ export async function changeDocument(
       deadlineMs = writeDeadline(services, call);
       continue;
     }
-    const sharing = change.weakens && services.engine.view(CLUSTER_GROUP).level >= CHANGES_LEVEL ? change.sharing === true : undefined;
+    const sharing = change.weakens ? change.sharing === true : undefined;
     const body = { type: 'put-document', kind, name, expectedEpoch: epoch, ...change, sharing } as const;
     const written = await writeCommand(services, call, { namespace: null, body, frees: change.content === null }, deadlineMs);
     const { data } = written;

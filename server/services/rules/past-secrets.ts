@@ -1,5 +1,4 @@
 /** The secrets that only history knows of: replaced and deleted ones, and the values of keys that are no longer restricted. */
-import { CHANGES_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { Revision } from '../../../lib/contract/model.ts';
 import { policyPaths } from '../../../lib/contract/policy.ts';
 import { type Masks, masksAmong, mayContainSecret, secrecyOf } from '../../../lib/contract/secrets.ts';
@@ -9,7 +8,6 @@ import type { Query, QueryResult } from '../../state/types.ts';
 import type { Call } from '../call.ts';
 import type { Services } from '../context.ts';
 import { withRestricted } from '../reveal-permission.ts';
-import { CLUSTER_GROUP } from '../routing/placement.ts';
 import { type Moment, type PastRestrictions, pastRestrictions } from './past-restrictions.ts';
 
 type Names = Query<'shortValues'>['names'];
@@ -41,18 +39,15 @@ async function readLayer(services: Services, call: Call, past: PastRestrictions,
   return { rows: data.rows, masks: masksAmong(rules.inForce(namespace), known), isPartial: data.isPartial === true };
 }
 
-/** Covers a namespace and the sources that the caller may read. @returns null while a node that serves one of them cannot tell */
+/** Covers a namespace and the sources that the caller may read. */
 export async function readPastSecrets(
   services: Services,
   call: Call,
   past: PastRestrictions,
   namespace: string,
   names: Names,
-): Promise<PastSecrets | null> {
-  const { engine, map, remote, rules } = services;
-  const sources = rules.sources(namespace).filter((source) => hasRightIn(call.principal.grants, 'read', source));
-  if (engine.view(CLUSTER_GROUP).level < CHANGES_LEVEL && ![namespace, ...sources].every((one) => remote.isHere(map.groupOf(one))))
-    return null;
+): Promise<PastSecrets> {
+  const sources = services.rules.sources(namespace).filter((source) => hasRightIn(call.principal.grants, 'read', source));
   const own = await readLayer(services, call, past, namespace, names);
   const layers = [own, ...(await Promise.all(sources.map(async (source) => readLayer(services, call, past, source, []))))];
   return {
@@ -69,16 +64,14 @@ export async function readPastSecrets(
 export async function markSecrets(services: Services, call: Call, revisions: readonly Revision[]): Promise<readonly Revision[]> {
   if (call.restricted !== 'omit') return revisions;
   const past = pastRestrictions(services, call);
-  let search: Promise<PastSecrets | null> | undefined;
+  let search: Promise<PastSecrets> | undefined;
   const isSecret = async (revision: Revision): Promise<boolean> => {
     const { namespace, key, value } = revision;
     if (value === null || secrecyOf(services.rules.inForce(namespace), key, value) === 'whole') return false;
     if (await past.wasRestricted(namespace, key, momentOf(revision), 'since')) return true;
     if (!mayContainSecret(value)) return false;
     const found = await (search ??= readPastSecrets(services, call, past, namespace, []));
-    return (
-      found !== null && secrecyOf(found.isPartial ? { ...found.masks, containsSecret: () => true } : found.masks, key, value) === 'whole'
-    );
+    return secrecyOf(found.isPartial ? { ...found.masks, containsSecret: () => true } : found.masks, key, value) === 'whole';
   };
   return Promise.all(revisions.map(async (one) => ((await isSecret(one)) ? { ...one, secret: true } : one)));
 }

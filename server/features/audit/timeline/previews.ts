@@ -74,7 +74,6 @@ async function readPreviews(
 ): Promise<[Wanted, TimelinePreview | null][]> {
   const names = wanted.flatMap((one) => one.names);
   const found = await readPastSecrets(services, call, past, namespace, names);
-  if (found === null) return [];
   return Promise.all(
     wanted.map(async (one, at): Promise<[Wanted, TimelinePreview | null]> => {
       const secrets = {

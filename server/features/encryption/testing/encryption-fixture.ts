@@ -20,7 +20,6 @@ export class EncryptionFixture extends TestNamespace {
   static async start(options: TestApiOptions = {}): Promise<EncryptionFixture> {
     const fixture = await ShardsFixture.start(options);
     onTestFinished(async () => fixture.apis.close());
-    fixture.apis.cluster.raiseLevel();
     const started = new EncryptionFixture(fixture, new Map([['root', fixture.apis.adminKey]]), 'shop');
     started.distribute([OLD_KEY, NEW_KEY]);
     return started;

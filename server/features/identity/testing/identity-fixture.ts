@@ -56,6 +56,7 @@ export class IdentityFixture {
     };
     this.apis = startTestApis({
       nodes: ['n1', 'n2'],
+      level,
       settings: { oidc, trustedIssuersFile: join(this.#folder, 'issuers.json'), sessionMs: HOUR_MS, ...settings },
       sources: {
         ...SYSTEM_SOURCES,
@@ -63,13 +64,6 @@ export class IdentityFixture {
         wallMs: () => Date.now() + this.laterMs,
         monotonicMs: () => this.clock.monotonicMs() + this.laterMs,
       },
-    });
-    this.apis.cluster.append({
-      level: 1,
-      actor: { keyId: '', name: 'confman' },
-      requestId: '',
-      idempotency: null,
-      body: { type: 'raise-level', level },
     });
     this.admin = bearer(this.apis.adminKey);
   }

@@ -26,7 +26,6 @@ export function linksFixture(nodeCount: 1 | 2 | 3 = 3, api: TestApiOptions = {})
     return created;
   };
   beforeEach(async () => {
-    fixture().apis.cluster.raiseLevel();
     await fixture().group('g');
     await fixture().routed('shared', 'g');
     const { config, policies } = client();

@@ -18,7 +18,6 @@ export function webhookFixture() {
   });
 
   async function subscribe(body: PutWebhookRequest = {}, path = HOOK) {
-    fixture().apis.cluster.raiseLevel();
     const receiver = await WebhookReceiver.start();
     onTestFinished(() => receiver.stop());
     const created = await fixture().api.put(path, { url: receiver.url, events: ['config.created', 'config.updated'], ...body });
