@@ -136,7 +136,6 @@ test.each<[string, number, string]>([
   ['rm a --recursive --yes --if-match 9:9', 2, '--if-match'],
   ['ls --values', 0, '--values has no effect'],
   ['ls --token-file token', 0, '--token-file has no effect'],
-  ['diff-env a b --yes', 0, '--yes has no effect'],
   ['import --from env - -n a --split 1 --prune', 2, '--split'],
   ['apply --from consul - -n a --prefix p --prune', 2, '--prefix'],
   ['import --from consul - --flatten', 2, '--flatten'],

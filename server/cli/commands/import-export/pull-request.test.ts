@@ -268,7 +268,7 @@ test('a quote that spans lines does not delete the entry of a later line', async
   await ok(`apply ${line} -y`);
   const before = stored();
   write({ 'a.env': "x_password='abc\ny_password=def'\n" });
-  for (const command of [`apply ${line} -y`, `import ${line.replace('prune', 'delete')} -y`]) {
+  for (const command of [`apply ${line} -y`, `import ${line} -y`]) {
     const { code, stderr } = await confman(command);
     expect([code, stored()]).toEqual([1, before]);
     expect(stderr).toContain('a.env:1: x_password: its quotes enclose the line of y_password');
