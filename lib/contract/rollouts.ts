@@ -99,9 +99,17 @@ export interface Plan {
   readonly requireHealthCheck?: boolean | undefined;
 }
 
-/** Fields that need command level 7. */
-export const SERVICE_FIELDS = ['maxUnavailable', 'minInstances', 'requireHealthCheck'] as const;
-const PLAN_FIELDS = ['stages', 'bake', 'timeout', 'maxSilent', 'healthUrl', 'metrics', ...SERVICE_FIELDS] as const;
+const PLAN_FIELDS = [
+  'stages',
+  'bake',
+  'timeout',
+  'maxSilent',
+  'healthUrl',
+  'metrics',
+  'maxUnavailable',
+  'minInstances',
+  'requireHealthCheck',
+] as const;
 
 const DEFAULT_PLAN: Plan = { stages: [1, 10, 50, 100], bake: '2m', timeout: '5m', maxSilent: 5 };
 

@@ -294,7 +294,7 @@ export interface Queries
       readonly key: string | null;
       readonly actor: string | null;
       readonly action: string | null;
-      /** Id of a change. Nodes up to 0.6.0 ignore it. */
+      /** Id of a change. */
       readonly change?: string | undefined;
       readonly search: string | null;
       readonly fromMs: number | null;
@@ -322,7 +322,7 @@ export interface Queries
       readonly keyPrefix: string;
       readonly scope: Scope;
       readonly values: boolean;
-      /** Whether rollbacks count as changes. Nodes up to 0.4.0 ignore it. */
+      /** Whether rollbacks count as changes. */
       readonly rollbacks?: boolean | undefined;
       readonly rowsMax: number;
       readonly bytesMax: number;

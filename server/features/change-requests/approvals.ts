@@ -170,7 +170,7 @@ export class Approvals {
 
   /** A viewer who approves only for some keys sees the requests with such a key. Most finished ones list no keys, so a review counts too. */
   maySee(principal: Principal, row: RequestRow): boolean {
-    const { namespace, keys = [], reviews } = row;
+    const { namespace, keys, reviews } = row;
     if (row.isPrivate && !this.isOpenedBy(principal.keyId, row)) return false;
     if (hasRightIn(principal.grants, 'write', namespace) || this.mayReview(principal, { namespace, keys: ['', ...keys] })) return true;
     return reviews.some(({ id }) => id === principal.keyId) && this.maySeeAny(principal, namespace);

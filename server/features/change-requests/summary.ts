@@ -183,7 +183,7 @@ export function summaryOf(
     createdAt: timeOf(row.createdMs),
     updatedAt: timeOf(row.updatedMs),
     changeCount,
-    ...(row.keys !== undefined && (state === 'open' || state === 'draft') ? { keys: [...row.keys] } : {}),
+    ...(state === 'open' || state === 'draft' ? { keys: [...row.keys] } : {}),
     commentCount,
     reviews: approvals.reviewsOf(row).map((review) => toReview(review, approvalStatus)),
     requirements: approvalStatus.requirements,

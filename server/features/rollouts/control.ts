@@ -98,7 +98,7 @@ async function startBody(
   iteration: number,
   plan: Plan,
 ): Promise<StepBody> {
-  const { namespace, keys = [] } = request;
+  const { namespace, keys } = request;
   const body = stepBody(request, iteration, {
     kind: 'rollout-start',
     plan,

@@ -18,7 +18,7 @@ export async function requestsUnderWay(
 ): Promise<readonly NonNullable<QueryResult<'changeRequest'>>[]> {
   const query = { type: 'changeRequests', namespace, scope: null, among: 'active', before: null, rowsMax: OPEN_ROWS } as const;
   const rows = (await reads.scan(namespace, query, call)).data.rows.filter(
-    (row) => row.number !== except && (row.whenApproved !== null || isActive(row.rollout?.state)) && row.keys?.some((key) => keys.has(key)),
+    (row) => row.number !== except && (row.whenApproved !== null || isActive(row.rollout?.state)) && row.keys.some((key) => keys.has(key)),
   );
   const found = await mapConcurrently(rows, CONCURRENT_READS, async ({ number }) =>
     reads.scan(namespace, { type: 'changeRequest', namespace, number, detail: 'changes' }, call),

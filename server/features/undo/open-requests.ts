@@ -22,7 +22,7 @@ export async function openRequests(planner: Planner, paths: readonly string[] | 
   return [...new Map(rows.map((row) => [nameOf(row.namespace, row.number), row])).values()].toSorted((a, b) => a.number - b.number);
 }
 
-function reasonToLeave(planner: Planner, { namespace, keys = [] }: RequestRow): string | null {
+function reasonToLeave(planner: Planner, { namespace, keys }: RequestRow): string | null {
   if (!may(planner, 'write', namespace)) return `you may not change ${namespace}`;
   const wanted = keys.filter((key) => isKeyWanted(planner, key));
   if (wanted.length === 0 && planner.keys !== undefined) return 'it changes other keys';
@@ -30,7 +30,7 @@ function reasonToLeave(planner: Planner, { namespace, keys = [] }: RequestRow): 
 }
 
 /** A request cannot end in part. Names the keys that end with it although the caller has not asked for them. */
-function otherKeysText(planner: Planner, { keys = [] }: RequestRow): string {
+function otherKeysText(planner: Planner, { keys }: RequestRow): string {
   const others = keys.filter((key) => !isKeyWanted(planner, key));
   return others.length === 0 ? '' : `. It ends as a whole, so ${joinTruncated(others, NAMED_MAX)} will not be published either`;
 }
@@ -43,7 +43,7 @@ function dependenciesText({ dependsOn = [] }: RequestRow): string {
 
 /** @param unrelated why the undo does not concern the request; null if it does */
 function decide(planner: Planner, row: RequestRow, action: 'close' | 'roll back', unrelated: string | null): UndoRequest {
-  const { namespace, number, iteration, keys = [] } = row;
+  const { namespace, number, iteration, keys } = row;
   const reason = unrelated ?? reasonToLeave(planner, row);
   const rollout = isRollingOut(row) ? (row.rollout?.id ?? null) : null;
   const closes = reason === null && (action === 'close' || rollout === null);
@@ -75,7 +75,7 @@ function inOrderOfEnding(requests: readonly UndoRequest[]): UndoRequest[] {
 }
 
 /** Whether a request changes a namespace at or below some paths, or a key that one of them would inherit. */
-async function reaches(planner: Planner, { namespace, keys = [] }: RequestRow, paths: readonly string[]): Promise<boolean> {
+async function reaches(planner: Planner, { namespace, keys }: RequestRow, paths: readonly string[]): Promise<boolean> {
   const { services, past } = planner;
   const isNamed = (one: string): boolean => may(planner, 'read', one) && paths.some((path) => isWithin(one, path));
   if (isNamed(namespace)) return true;

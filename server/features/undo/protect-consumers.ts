@@ -43,7 +43,7 @@ async function needOfRequest(
   if (fallback?.after !== null) return null;
   const { key } = fallback;
   const requests = await past.openRequests(namespace);
-  if (!requests.some(({ number, keys = [] }) => !closed.includes(number) && keys.includes(key))) return null;
+  if (!requests.some(({ number, keys }) => !closed.includes(number) && keys.includes(key))) return null;
   const detail = `${consumerName(call, namespace)} has an open change request for ${key}, which may rely on inheriting it: publish or close that first`;
   return { blocks: fallback, reason: 'consumer', detail };
 }

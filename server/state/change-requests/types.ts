@@ -269,8 +269,8 @@ export interface RequestRow extends RequestHead {
   readonly outOfDate: readonly string[];
   /** Those of `outOfDate` whose entries are as proposed already, at their current revisions. This includes restricted keys. */
   readonly equal?: readonly { readonly key: string; readonly revision: number }[] | undefined;
-  /** Keys that it changes; empty once it is finished, except by an emergency. Nodes before 0.2.0 leave them out. */
-  readonly keys?: readonly string[] | undefined;
+  /** Keys that it changes; empty once it is finished, except by an emergency. */
+  readonly keys: readonly string[];
   /** Number of the request with the part before, while that is not published. */
   readonly waitsFor?: number | undefined;
   /** Set if the changes of the open request were edited after the start of its latest rollout. */
