@@ -63,13 +63,11 @@ async function main(): Promise<number> {
       members: { type: 'boolean' },
       'read-replicas': { type: 'boolean' },
       'external-log': { type: 'string' },
-      // Its name in version 0.1.0.
-      'shared-log': { type: 'string' },
       without: { type: 'string' },
       help: { type: 'boolean' },
     },
   });
-  const requested = values['external-log'] ?? values['shared-log'];
+  const requested = values['external-log'];
   const world = LOG_WORLDS.find((each) => each === requested);
   const without = (values.without ?? '').split(',').filter((word) => word !== '');
   if (values.rollouts === true && values.help !== true) return fleet(values, without);

@@ -41,7 +41,7 @@ describe.each(SEEDS)('seed %i', (seed) => {
 
   test('without a quorum subscribers stay calm, and then leave the node that is still cut off', async () => {
     const subscribers = await runOutage('cut off', false, seed);
-    // A view of 0.5.0 with three endpoints opens about 34 in these five minutes. Jitter adds up to a tenth.
+    // The budget for these five minutes is 34 connections, and a tenth for jitter.
     expect(subscribers.filter(({ address, connections }) => address !== 'requests' && connections > 37)).toEqual([]);
     expect(subscribers.filter(({ tookMs }) => tookMs > 30_000)).toEqual([]);
   });

@@ -137,8 +137,8 @@ export const CALLERS: Readonly<Record<string, Caller>> = {
   },
 };
 
-/** Clients up to 0.5.0 behind one address. They keep a connection until it ends, so only the node can make them leave. */
-export const CALLERS_V05: Readonly<Record<string, Caller>> = {
+/** Plain HTTP clients behind one address. They keep a connection until it ends, so only the node can make them leave. */
+export const PLAIN_CALLERS: Readonly<Record<string, Caller>> = {
   poller: (scene) => {
     const get = plainClient(scene);
     const read = async (): Promise<unknown> => (await get(entryPath(scene.namespace, 'v'), 10_000))?.text();

@@ -1,6 +1,6 @@
 /** Runs the callers at every kind of address against one fault of a cluster of three. */
 import { kernel } from '../rollouts/system/kernel.ts';
-import { CALLERS, CALLERS_V05, SUBSCRIBERS } from './callers.ts';
+import { CALLERS, PLAIN_CALLERS, SUBSCRIBERS } from './callers.ts';
 import { HURRIED_CALLERS } from './hurried-callers.ts';
 import { type Caller, RECOVERY_MS } from './scene.ts';
 import { BALANCERS, FAULTS, type Fault, OUTAGES, type Outage, type Role, type Trace, type World, simulate } from './world.ts';
@@ -14,7 +14,7 @@ const RUN_MS_MAX = 400_000;
 function callersByAddress(fault: Fault): Readonly<Record<string, Readonly<Record<string, Caller>>>> {
   return {
     list: { ...CALLERS, ...HURRIED_CALLERS },
-    'round-robin': { ...CALLERS, ...HURRIED_CALLERS, ...CALLERS_V05 },
+    'round-robin': { ...CALLERS, ...HURRIED_CALLERS, ...PLAIN_CALLERS },
     requests: { ...SUBSCRIBERS, ...HURRIED_CALLERS },
     // Hedges try three connections, so each further one to a silent node costs a timeout. A frozen node fails its readiness probe too, so
     // no balancer keeps choosing it.

@@ -127,26 +127,17 @@ test('a writer that has moved acknowledges nothing while a peer still confirms r
   expect(await world.read(two)).not.toBe('ok');
 });
 
-test.each(['this release', '0.7.0'])(
-  'writes that only nodes of %s at the old system had are reported when those are gone',
-  async (peers) => {
-    const { world, one, two } = await movedWorld();
-    for (const { node } of peers === '0.7.0' ? [one, two] : []) {
-      const check = must(node?.replica?.peers, 'the node serves');
-      const [ownReport, receive] = [check.ownReport.bind(check), check.receive.bind(check)];
-      check.ownReport = () => ({ ...ownReport(), system: undefined });
-      check.receive = (name, report) => receive(name, report && { ...report, system: undefined });
-    }
-    const lines: string[] = [];
-    const three = await world.add('n3', undefined, { trace: (line) => void lines.push(line()) });
-    const logged = (): number => lines.filter((line) => line.startsWith('n3 error writes-lost')).length;
-    expect([await world.serves(three), logged()]).toEqual([NOTHING, 0]);
-    for (const node of [one, two]) node.restart('kill', NEVER_MS);
-    await world.pass(8_000);
-    expect((await world.status(three)).reasons).toContain('writes-lost');
-    expect([await world.write(three), logged()]).toEqual(['applied', 1]);
-  },
-);
+test('writes that only nodes at the old system had are reported when those are gone', async () => {
+  const { world, one, two } = await movedWorld();
+  const lines: string[] = [];
+  const three = await world.add('n3', undefined, { trace: (line) => void lines.push(line()) });
+  const logged = (): number => lines.filter((line) => line.startsWith('n3 error writes-lost')).length;
+  expect([await world.serves(three), logged()]).toEqual([NOTHING, 0]);
+  for (const node of [one, two]) node.restart('kill', NEVER_MS);
+  await world.pass(8_000);
+  expect((await world.status(three)).reasons).toContain('writes-lost');
+  expect([await world.write(three), logged()]).toEqual(['applied', 1]);
+});
 
 test.each([
   ['may not insert', true, 'timeout'],

@@ -1,4 +1,5 @@
 /** One process of a simulated node as clients see it, with its driver of moves. It uses the real routing, reads and shard job. */
+import { COMMAND_LEVEL_FLOOR } from '../../../lib/contract/command-levels.ts';
 import type { ConsensusNode } from '../../../server/replica/consensus-node.ts';
 import { type Routing, createRouting } from '../../../server/services/routing/routing.ts';
 import type { MoveProgress } from '../../../server/features/shards/move-attempt.ts';
@@ -51,5 +52,10 @@ export class Gateway {
       if (this.engine.alive) node.run(drive, STEP_MS);
     };
     later();
+  }
+
+  /** A new group takes requests once its level has been raised. */
+  serves(group: string): boolean {
+    return this.engine.view(group).level >= COMMAND_LEVEL_FLOOR;
   }
 }

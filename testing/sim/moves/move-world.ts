@@ -109,7 +109,7 @@ export class MoveWorld {
 
   #operate(): void {
     const gateway = this.#anyGateway();
-    if (gateway === null || gateway.engine.view('default').level < 2) return;
+    if (gateway?.serves('default') !== true) return;
     const body = this.#change(gateway.map.registry);
     if (body === null) return;
     const { trace } = this.#context;

@@ -2,7 +2,6 @@
  * Clients who edit, review and publish change requests while their namespace moves. They decide by the state of any replica and do not wait
  * for each other, so their commands race. Only the state machine stands between them and a wrong publication.
  */
-import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { assert, must } from '../../../lib/kernel/assert.ts';
 import { ReplicaUnavailableError } from '../../../server/engine/types.ts';
 import { ServiceError } from '../../../server/services/errors.ts';
@@ -42,7 +41,7 @@ export class RequestClients {
 
   #send(node: Gateway): void {
     const group = node.map.groupOf(namespace);
-    if (node.engine.view(group).level < REVIEW_LEVEL) return;
+    if (!node.serves(group)) return;
     this.#sent += 1;
     const tag = `request-${this.#sent}`;
     const body = this.#choose(node, group, tag);

@@ -2,7 +2,6 @@
  * Rollouts while their namespace moves. Two drivers run the real decisions on the state of any replica, and race with each other, with
  * rejections and with writes.
  */
-import { SERVICES_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { completePlan, isActive } from '../../../lib/contract/rollouts.ts';
 import { assert, must } from '../../../lib/kernel/assert.ts';
 import { ReplicaUnavailableError } from '../../../server/engine/types.ts';
@@ -63,8 +62,7 @@ export class RolloutClients {
     if (node === null) return;
     const { engine, map } = node;
     const group = map.groupOf(namespace);
-    const read =
-      engine.view(group).level < SERVICES_LEVEL ? null : engine.read(group, { type: 'rollout', namespace, number: null, known: null }).data;
+    const read = node.serves(group) ? engine.read(group, { type: 'rollout', namespace, number: null, known: null }).data : null;
     if (read === null) return;
     const { rollout } = read;
     const revision = engine.read(group, { type: 'entryHeads', namespace, keys: [key] }).data[0]?.revision ?? 0;
@@ -129,9 +127,10 @@ export class RolloutClients {
     this.#send(node, decision.kind === 'publish' ? { type: 'publish-change', ...publication } : stepOf(rollout, decision));
   }
 
-  #send({ engine, map }: Gateway, body: CommandBody): void {
+  #send(node: Gateway, body: CommandBody): void {
+    const { engine, map } = node;
     const group = map.groupOf(namespace);
-    if (engine.view(group).level < SERVICES_LEVEL) return;
+    if (!node.serves(group)) return;
     const command = { actor: { keyId: 'rollout', name: 'rollout' }, requestId: 'rollout', idempotency: null, body };
     void engine.propose(group, command, { timeoutMs: 1_000, forward: 'always', frees: false, after: null }).then((outcome) => {
       const isAccepted = outcome.kind === 'applied' && outcome.applied.result?.kind === 'request';

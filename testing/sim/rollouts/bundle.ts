@@ -34,7 +34,7 @@ export const simulatedSystem: Plugin = {
   },
 };
 
-/** Lets a source and its consumer roll out at once. Instances still meet that on 0.6.0 nodes, and if a link is made during rollouts. */
+/** Lets a source and its consumer roll out at once. Instances meet that if a link is made during rollouts. */
 export const LINKED_OVERLAPS: Change = {
   name: 'linked rollouts that overlap',
   file: 'server/features/change-requests/queue.ts',

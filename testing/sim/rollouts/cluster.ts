@@ -30,7 +30,6 @@ export class Cluster {
   #isFaulty = false;
 
   constructor() {
-    this.log.raiseLevel();
     kernel().after(0, this.process, () => NODES.forEach((node) => this.#start(node)));
   }
 

@@ -88,7 +88,7 @@ export class Ending {
     for (const program of this.#lagging()) {
       const { name, service } = program.pod;
       const hasCandidate = history.active.some(({ key, value }) => program.values?.[key] === value);
-      if (!program.isServing || service.driver === 'v02' || hasCandidate) continue;
+      if (!program.isServing || hasCandidate) continue;
       const conditions = data.instances.filter((one) => one.name === name).map(({ condition }) => condition);
       // A pod that has been killed, or keeps exiting, is down too, until its lease has expired.
       const sinceMs = kernel().nowMs - EXIT_LEASE_MS - REPORT_MS;

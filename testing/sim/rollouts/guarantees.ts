@@ -86,11 +86,8 @@ export class Guarantees {
     const { nowMs } = kernel();
     const decidedMs = nowMs - lagMs(service);
     if (network.hadOutage(decidedMs - PATIENCE_MS) || this.forcedMs > decidedMs - SILENT_MS) return;
-    // Clients of 0.2.0 take no permits, so only their stages are paced.
-    if (service.driver === 'v02' && (scenario.steps.some(({ action }) => action.type === 'write') || this.#hasEndedRollout())) return;
     const deployment = this.#deploymentOf(service);
-    const isKnown = ({ seenDownMs }: Program): boolean =>
-      service.driver !== 'v02' && seenDownMs + TRANSIT_MS <= decidedMs && !network.wasDisturbed(decidedMs);
+    const isKnown = ({ seenDownMs }: Program): boolean => seenDownMs + TRANSIT_MS <= decidedMs && !network.wasDisturbed(decidedMs);
     // A new leader learns of a permit only from its holder.
     const isUnseen = (other: Program): boolean =>
       nowMs >= cluster.electedMs + RENEWAL_MS &&
@@ -98,7 +95,7 @@ export class Guarantees {
       (deployment.instanceOf(other.pod)?.cutUntilMs ?? 0) > cluster.electedMs;
     const others = deployment.programs.filter((other) => other !== program && !other.hasReportedExit && !isUnseen(other));
     const down = others.filter((other) => !other.isServing && (other.isInterrupted || isKnown(other)));
-    if (down.length >= unavailableLimit(scenario.plan.maxUnavailable, this.#sizeSince(service, decidedMs - SILENT_MS)))
+    if (down.length >= unavailableLimit(scenario.plan.maxUnavailable, deployment.podsSince(decidedMs - SILENT_MS).length))
       kernel().fail(`availability: ${name} is stopped while these are down: ${namesOf(down)}`);
   }
 
@@ -185,7 +182,7 @@ export class Guarantees {
     const { deployments, network } = this.#fleet;
     const sinceMs = kernel().nowMs - REPORT_MS;
     for (const { service, programs, allPods } of deployments) {
-      const isReached = (namespace === SOURCE || namespace === service.namespace) && key !== service.ignores && service.driver !== 'v02';
+      const isReached = (namespace === SOURCE || namespace === service.namespace) && key !== service.ignores;
       if (!isReached || network.wasDisturbed(sinceMs) || allPods.some(({ name }) => selectedMs.has(name))) continue;
       if (programs.some(({ isServing, passingMs }) => isServing && passingMs < sinceMs))
         kernel().fail(`containment: ${value} is published, and ${service.name} has not tested it`);
@@ -205,13 +202,10 @@ export class Guarantees {
   }
 
   /** Whether Confman cannot tell what has happened to a pod from the effect of the values that it got at `sinceMs`. */
-  #isSuspect({ troubleMs, leftMs, service }: Pod, sinceMs: number): boolean {
+  #isSuspect({ troubleMs, leftMs }: Pod, sinceMs: number): boolean {
     const { network } = this.#fleet;
     const hasLeftUnseen = leftMs >= sinceMs - VERDICT_MS && network.wasDisturbed(leftMs, leftMs + REPORT_MS);
-    // A client of 0.2.0 says nothing about its health before a candidate, and reports neither a failure nor a shutdown.
-    const isUnknown =
-      service.driver === 'v02' && (troubleMs > -Infinity || Math.abs(leftMs - sinceMs) < TRANSIT_MS || network.wasDisturbed(sinceMs));
-    return troubleMs >= sinceMs - VERDICT_MS || hasLeftUnseen || isUnknown || network.hadOutage(sinceMs);
+    return troubleMs >= sinceMs - VERDICT_MS || hasLeftUnseen || network.hadOutage(sinceMs);
   }
 
   #checkHeld(program: Program, values: Values): void {
@@ -246,8 +240,7 @@ export class Guarantees {
       return;
     }
     record.before = null;
-    // A client of 0.2.0 takes every write without waiting.
-    if (service.driver === 'v02' || this.#triesFix(program)) return;
+    if (this.#triesFix(program)) return;
     if (before === null || !program.isHarmed || this.#candidatesIn(program, running).length === 0) return;
     // An instance that has waited for its permit follows a rollback, and has not rejected anything.
     if (record.grantedMs > program.takenMs || this.harmOf(program.pod, before.values) !== null) return;
@@ -266,12 +259,12 @@ export class Guarantees {
     if (!program.wasServing || program.isHarmed || program.values?.[key] === value || !this.#harmsAll(service, { [key]: value })) return;
     this.#reached.set(value, (this.#reached.get(value) ?? new Set()).add(program));
     const rollout = [...history.rollouts.values()].find((one) => one.value === value);
-    const size = this.#sizeSince(service, Math.min(...(rollout?.selectedMs.values() ?? [])) - SILENT_MS);
+    const size = this.#deploymentOf(service).podsSince(Math.min(...(rollout?.selectedMs.values() ?? [])) - SILENT_MS).length;
     const tested = this.#tested(value);
     const endMs = rollout?.firstStageEndMs ?? Infinity;
     const hasBaked = ({ name }: Pod): boolean => endMs - (rollout?.selectedMs.get(name) ?? Infinity) >= planMs(scenario.plan.bake);
     if (tested.some(({ hungMs, pod }) => hungMs <= endMs && hungMs > endMs - HANG_MS && hasBaked(pod))) this.#late.add(value);
-    if (this.#late.has(value) || (endMs < Infinity && this.#sharesName(service))) return;
+    if (this.#late.has(value)) return;
     // Each consumer has its own canaries, which follow the one instance that bakes a shared value first.
     const [first = ''] = rollout?.firstSelectedMs.keys() ?? [];
     if (service.hosts === 'inheriting' && !first.startsWith(service.name)) return;
@@ -288,24 +281,8 @@ export class Guarantees {
     return Object.entries(values).filter(([key, value]) => this.#fleet.history.publishedMs(pod.service.namespace, key, value) === Infinity);
   }
 
-  #hasEndedRollout(): boolean {
-    const { history } = this.#fleet;
-    return history.rollouts.size > 1 || history.active.length === 0;
-  }
-
   #harmsAll(service: Service, values: Values): boolean {
     return this.harmOf({ service, number: 0 }, values) !== null;
-  }
-
-  /** Whether another program may pass the first stage in the place of a service. */
-  #sharesName(service: Service): boolean {
-    return service.driver === 'v02' && this.#fleet.scenario.services.some((other) => other !== service && other.driver === 'v02');
-  }
-
-  /** Clients of 0.2.0 name no service, so they count as one. */
-  #sizeSince(service: Service, sinceMs: number): number {
-    const isSame = (other: Service): boolean => other === service || (other.driver === 'v02' && service.driver === 'v02');
-    return this.#fleet.deployments.reduce((sum, one) => sum + (isSame(one.service) ? one.podsSince(sinceMs).length : 0), 0);
   }
 
   #podsIn(text: string): readonly Pod[] {

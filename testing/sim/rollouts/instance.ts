@@ -15,7 +15,6 @@ import type { Random } from '../random.ts';
 import { ENDPOINTS } from './cluster.ts';
 import type { Link, Network } from './network.ts';
 import { type Pod, Program, type ProgramListener, type Values } from './program.ts';
-import { asClientV02 } from './client-v02.ts';
 import { KEYS, SOURCE, type Service, describe, follows, hostOf, keysOf } from './scenario.ts';
 import { type Handler, type Headers, type Reply, collect } from './system/http.ts';
 import { Process, kernel } from './system/kernel.ts';
@@ -336,10 +335,9 @@ export class Instance implements Link {
   /** A program with the client library. `apply` returns once it has started with the values, and throws if they crash it at once. */
   async #subscribe(): Promise<number> {
     const { program } = this;
-    const { name, driver, fallback, startMs, restarts, startupTimeoutMs } = this.#service;
-    const fetch = driver === 'v02' ? asClientV02(this.#fetch) : this.#fetch;
+    const { name, fallback, startMs, restarts, startupTimeoutMs } = this.#service;
     const headers = { 'x-confman-client': program.pod.name };
-    const client = createClient({ endpoints: this.#endpoints, key: TEST_ADMIN_SECRET, fetch, headers });
+    const client = createClient({ endpoints: this.#endpoints, key: TEST_ADMIN_SECRET, fetch: this.#fetch, headers });
     const { signal } = this.#interrupted;
     const apply = async ({ entries }: Snapshot): Promise<void> => {
       const values = valuesOf((key) => entries.get(key)?.value);

@@ -10,9 +10,9 @@ import { type Query, WINDOW_MS } from './prometheus.ts';
 import { hostOf } from './scenario.ts';
 import { kernel } from './system/kernel.ts';
 
-/** Each consumer's services count separately, and clients of 0.2.0 name none. */
+/** Each consumer's services count separately. */
 function serviceOf({ pod: { service, number } }: Program): string {
-  return `${service.driver === 'v02' ? '' : service.name}@${service.hosts === 'inheriting' ? hostOf(service, number) : service.namespace}`;
+  return `${service.name}@${service.hosts === 'inheriting' ? hostOf(service, number) : service.namespace}`;
 }
 
 export class MetricRule {

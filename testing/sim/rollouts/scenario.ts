@@ -20,8 +20,7 @@ export interface Service {
   readonly size: number;
   /** When its instances start. Before 0, the fleet is settling. */
   readonly fromMs: number;
-  /** `v02` is a view that acts like one of version 0.2.0: it declares nothing, takes no permit and names no failure. */
-  readonly driver: 'run' | 'render' | 'agent' | 'subscribe' | 'v02';
+  readonly driver: 'run' | 'render' | 'agent' | 'subscribe';
   /** Whether it has a health check. Without one, its programs fail only by exiting. */
   readonly checked: boolean;
   readonly fallback: boolean;
@@ -132,7 +131,7 @@ export interface Scenario {
 export const SETTLE_MS = 15_000;
 
 function drawService(random: Random, name: string, namespace: string, isFirst: boolean): Service {
-  const driver = random.pick(['run', 'run', 'run', 'run', 'agent', 'agent', 'agent', 'subscribe', 'subscribe', 'v02'] as const);
+  const driver = random.pick(['run', 'run', 'run', 'run', 'agent', 'agent', 'agent', 'subscribe', 'subscribe', 'subscribe'] as const);
   const isCli = driver === 'run' || driver === 'agent';
   const checked = driver !== 'run' || random.chance(0.85);
   const liveness = { signal: random.pick(['SIGTERM', 'SIGTERM', 'SIGKILL'] as const), afterMs: random.pick([12_000, 30_000]) };
@@ -143,7 +142,7 @@ function drawService(random: Random, name: string, namespace: string, isFirst: b
     fromMs: isFirst || random.chance(0.7) ? -SETTLE_MS : random.int(40_000),
     driver,
     checked,
-    fallback: driver !== 'v02' && random.chance(0.3),
+    fallback: random.chance(0.3),
     ignores: isCli && !isFirst && random.chance(0.4) ? random.pick(['pool', 'broker']) : null,
     startMs: random.pick([300, 2000, 7000]),
     restarts: driver === 'run' || random.chance(0.7),
@@ -257,7 +256,6 @@ export function drawScenario(seed: number): Scenario {
 
 function variedService(service: Service, { inherits, services }: Scenario, random: Random): Service {
   const { driver, checked, pollMs } = service;
-  if (driver === 'v02') return service;
   // A namespace that hosts inherit cannot inherit the source for another service.
   const inheriting = inherits && services.length > 1 ? undefined : 'inheriting';
   if (driver === 'subscribe') return { ...service, hosts: random.pick([undefined, inheriting] as const) };
