@@ -207,19 +207,6 @@ describe('several endpoints', () => {
     expect([server.requests.length, other.requests.length]).toEqual([1, 1]);
   });
 
-  test('puts names into the path once a node has refused them in the query', async () => {
-    server.script(({ path }) => (path.includes('~') ? problem('invalid-name') : versioned(`${history}/1:1`, entry)));
-    const { config } = client({ retry: { attemptsMax: 1 } });
-    await config.get('app', 'a/b');
-    await config.put('app', 'a/b', { value: '1' }, { ifMatch: '"5:42"' });
-    expect(server.requests.slice(1).map(({ path }) => path)).toEqual(
-      Array.from({ length: 2 }, () => '/api/v1/namespaces/app/config/a%2Fb'),
-    );
-    expect(server.requests[2]?.headers['if-match']).toBe('"5:42"');
-    server.script(() => problem('invalid-name'));
-    expect((await failure(config.get('app', 'a//b'))).code).toBe('invalid-name');
-  });
-
   test('follows a redirect to the leader with the key, but never to where it would be readable', async () => {
     server.script(({ path }) => ({ status: 307, headers: { location: `${other.url}${path}` } }));
     other.script(() => versioned(`${history}/1:1`, entry));
@@ -283,7 +270,7 @@ describe('the error of a write', () => {
   });
 
   test('is a conflict of an entry after a lost response, because the log would have replayed a success', async () => {
-    const conflict = problem('version-conflict', { current: null });
+    const conflict = problem('version-conflict', { current: null, recorded: true });
     server.script((_, number) => (number === 1 ? cut : conflict));
     const error = await failure(client().config.put('app', 'k', { value: '1' }, { ifMatch: '1:1' }));
     expect(error).toMatchObject({ code: 'version-conflict', outcomeUnknown: false });

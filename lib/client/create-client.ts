@@ -8,10 +8,9 @@ import { Exchange } from './transport/exchange.ts';
 import { namespacePath } from '../contract/api-paths.ts';
 import type { Timeline, TimelineChange } from '../contract/schemas/timeline.ts';
 import type { TimelineExtra } from '../contract/timeline.ts';
-import { withOptionalParameter } from './optional-parameter.ts';
 import { Listing, type PageOptions } from './listing.ts';
 import { query } from './transport/request.ts';
-import { type NamespaceFilter, matchesFilter, subtreeParameter, withSubtreeFallback } from './subtree.ts';
+import { type NamespaceFilter, subtreeParameter } from './subtree.ts';
 import { Cluster, Keys, Lab } from './resources/cluster.ts';
 import type { PermitOptions, Permits } from './instance/permits.ts';
 import { AccessRules, OwnKeys, People } from './resources/people.ts';
@@ -30,7 +29,7 @@ import type { AuditAction } from '../contract/model.ts';
 
 interface TimelineOptions extends ReadOptions, PageOptions {
   readonly subtree?: boolean | undefined;
-  /** Further kinds of rows, and values. Nodes up to 0.6.0 leave them out. */
+  /** Further kinds of rows, and values. */
   readonly include?: readonly TimelineExtra[] | undefined;
 }
 
@@ -54,7 +53,7 @@ export interface AuditOptions extends ReadOptions, PageOptions, NamespaceFilter 
   readonly to?: string | undefined;
   /** Text to find in action, actor, namespace, key, message and request id, without regard to case. */
   readonly search?: string | undefined;
-  /** Adds short values to the latest writes of a page. Nodes up to 0.8.0 refuse it. */
+  /** Adds short values to the latest writes of a page. */
   readonly previews?: true | undefined;
 }
 
@@ -120,29 +119,27 @@ export class ConfmanClient extends CoreClient {
   /** Lists the audit events, newest first. */
   audit(options: AuditOptions = {}): Listing<AuditEvent, AuditList> {
     const { limit, previews } = options;
-    return new Listing(async (cursor) => {
-      const response = await withSubtreeFallback(options, async (subtree) =>
+    const subtree = subtreeParameter(options);
+    return new Listing(
+      async (cursor) =>
         this.read<AuditList>(`/api/v1/audit${query({ ...auditFilter(options), subtree, previews, limit, cursor })}`, {
           options,
           expects: 'nextCursor',
         }),
-      );
-      const items = response.data.items.filter(({ namespace }) => matchesFilter(options, namespace));
-      return { ...response, data: { ...response.data, items } };
-    }, options.cursor);
+      options.cursor,
+    );
   }
 
   /** Lists the own and inherited changes of a namespace, and of those below it unless `subtree` is false, newest first. */
   timeline(namespace: string, options: TimelineOptions = {}): Listing<TimelineChange, Timeline> {
     const { subtree, limit } = options;
+    const include = options.include?.join();
     return new Listing(
       async (cursor) =>
-        withOptionalParameter('include', options.include?.join(), async (include) =>
-          this.read<Timeline>(`${namespacePath(namespace)}/timeline${query({ subtree, include, limit, cursor })}`, {
-            options,
-            expects: 'nextCursor',
-          }),
-        ),
+        this.read<Timeline>(`${namespacePath(namespace)}/timeline${query({ subtree, include, limit, cursor })}`, {
+          options,
+          expects: 'nextCursor',
+        }),
       options.cursor,
     );
   }

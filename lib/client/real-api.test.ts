@@ -4,7 +4,6 @@ import * as z from 'zod';
 import { startTestApis } from '../../server/features/testing/test-api.ts';
 import { type ConfmanClient, createClient } from './create-client.ts';
 import { undiciFetch } from './node/undici-fetch.ts';
-import { problem } from './testing/scripted-server.ts';
 import type { Notice } from './types.ts';
 
 const apis = startTestApis({ nodes: ['n1', 'n2', 'n3'] });
@@ -112,19 +111,9 @@ describe('the client on the API', () => {
     expect(streams).toBeGreaterThan(1);
   });
 
-  /** Imitates a node of an earlier version, which has no parameter `subtree`. */
-  const earlier: typeof node.fetch = async (url, init) => {
-    if (!url.includes('subtree=')) return node.fetch(url, init);
-    const { status, headers, body } = problem('invalid-parameter', { errors: [{ parameter: 'subtree', detail: 'not known here' }] });
-    return new Response(JSON.stringify(body), { status: status ?? 400, headers: { ...headers } });
-  };
-
-  test.each([
-    ['a node of this version', node.fetch],
-    ['an earlier one', earlier],
-  ])('means one namespace by a namespace, and its subtree where that is asked for, at %s', async (_name, fetch) => {
-    const confman = client([0], fetch);
-    const own = `team-${_name.length}`;
+  test('means one namespace by a namespace, and its subtree where that is asked for', async () => {
+    const confman = client([0]);
+    const own = 'team';
     const start = (await confman.config.put(own, 'foo', { value: '1' })).meta.token ?? '';
     await confman.config.put(`${own}/a`, 'foo', { value: '2' });
     await confman.config.put(own, 'foo', { value: '3' });

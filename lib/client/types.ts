@@ -80,7 +80,7 @@ export interface ReplicaReport {
 export interface AnswerMeta {
   /** With a namespace or its list of entries: the sources from which it inherits values, if it has any. */
   readonly inherits?: readonly string[] | undefined;
-  /** With a write: the id of its change. Absent below command level 10. */
+  /** With a write: the id of its change. */
   readonly change?: string | undefined;
   /** HTTP status; 304 for `getIfChanged` without a change. */
   readonly status: number;

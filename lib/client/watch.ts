@@ -8,7 +8,7 @@ import { parseReplicas, staleNodeOf } from './transport/meta.ts';
 import { acceptsStale, query } from './transport/request.ts';
 import { type ServerEvent, readEvents } from './transport/sse.ts';
 import { NEW_STREAM, type StreamState, afterCurrentHeartbeat, afterStaleHeartbeat, avoids } from './transport/failover/stale-stream.ts';
-import { type NamespaceFilter, withSubtreeFallback, matchesFilter } from './subtree.ts';
+import { type NamespaceFilter, subtreeParameter } from './subtree.ts';
 import type { WatchBookmark, WatchCompacted, WatchEvent } from '../contract/schemas/audit.ts';
 import type { Exchange } from './transport/exchange.ts';
 import type { FetchAnswer } from './transport/fetch.ts';
@@ -192,7 +192,7 @@ async function* watchOnce(exchange: Exchange, options: LiveOptions, state: Watch
       }
       const links = linksOf(event);
       if (links !== null) return yield { type: 'relinked', ...links };
-      const item = filterItem(toItem(event, position, exchange), options);
+      const item = toItem(event, position, exchange);
       if (item === null) continue;
       yield item;
       if (item.type === 'compacted') return;
@@ -244,13 +244,12 @@ async function openWatch(
   // A resume point is a demand of its own.
   const session = resume === null && since === undefined && exchange.session.required.length > 0;
   const readOptions = { session, consistency, restricted: options.restricted, minVersion, maxWaitMs };
-  return withSubtreeFallback(options, async (subtree) => {
-    const path = `/api/v1/watch${query({ namespace, subtree, prefix, values, since, via })}`;
-    const request = { kind: 'read', method: 'GET', path, headers, options: readOptions } as const;
-    return exchange.stream(request, lifetime, isReconnect ? 'wait' : 'hedge', {
-      left: 'left' in failover ? failover.left : [],
-      avoids: (node) => avoids(failover, node, staleNodes.add(node).size > 1),
-    });
+  const subtree = subtreeParameter(options);
+  const path = `/api/v1/watch${query({ namespace, subtree, prefix, values, since, via })}`;
+  const request = { kind: 'read', method: 'GET', path, headers, options: readOptions } as const;
+  return exchange.stream(request, lifetime, isReconnect ? 'wait' : 'hedge', {
+    left: 'left' in failover ? failover.left : [],
+    avoids: (node) => avoids(failover, node, staleNodes.add(node).size > 1),
   });
 }
 
@@ -269,14 +268,6 @@ function linksOf(event: ServerEvent): Links | null {
   if (event.event !== 'compacted') return null;
   const { inherits, token } = parseData(event) as WatchCompacted;
   return inherits === undefined ? null : { inherits, token };
-}
-
-/** Returns the item without the changes of other namespaces; null if none are left. */
-function filterItem(item: WatchItem | null, filter: NamespaceFilter): WatchItem | null {
-  if (item?.type !== 'change') return item;
-  const changes = item.change.changes.filter(({ namespace }) => matchesFilter(filter, namespace));
-  if (changes.length === item.change.changes.length) return item;
-  return changes.length === 0 ? null : { ...item, change: { ...item.change, changes } };
 }
 
 function toItem(event: ServerEvent, position: Position, exchange: Exchange): WatchItem | null {

@@ -389,7 +389,7 @@ export class Permits {
   async #request(request: PermitRequest & Target, signal: AbortSignal): Promise<Permit | null> {
     const { subject, changed = [], wasHeld = false, ...body } = request;
     const revisions = subject && withHeldKeys(changed, this.#heldKeys, subject);
-    const sender = { id: this.id, service: this.#options.service, wasHeld, heldKeys: this.#heldKeys };
+    const sender = { id: this.id, service: this.#options.service, wasHeld };
     const response = await requestPermit(this.#exchange, sender, { ...body, revisions }, signal);
     this.#heldKeys = response?.heldKeys ?? this.#heldKeys;
     if (response?.heldKeys !== undefined) this.#keepProving().catch(() => undefined);

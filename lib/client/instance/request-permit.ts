@@ -1,14 +1,11 @@
-/** One request about a restart permit, in the form that the node's version understands. */
+/** One request about a restart permit. */
 import { SERVICE_HEADER } from '../../contract/instances.ts';
-import { REVISIONS_MAX_V06, PERMIT_POLL_MS, WAS_HELD_HEADER, isAvailability } from '../../contract/restarts.ts';
+import { PERMIT_POLL_MS, WAS_HELD_HEADER } from '../../contract/restarts.ts';
 import { INSTANCE_HEADER } from '../../contract/rollouts.ts';
 import type { Permit, PermitRequest } from '../../contract/schemas/restarts.ts';
-import { isNotFound } from '../errors.ts';
 import type { Exchange } from '../transport/exchange.ts';
-import { isUnknownField } from '../view/reporter.ts';
-import { revisionsV06 } from './switch.ts';
 
-type Sender = Readonly<{ id: string; service: string | undefined; wasHeld: boolean; heldKeys: Permit['heldKeys'] }>;
+type Sender = Readonly<{ id: string; service: string | undefined; wasHeld: boolean }>;
 
 /** Time for a renewal, and for final reports before the caller goes on. */
 export const requestMs = 3000;
@@ -31,14 +28,7 @@ export async function requestPermit(exchange: Exchange, sender: Sender, body: Pe
   const call = { kind: 'write', method: 'POST', path: '/api/v1/permits', expects: 'state', repeatable: 'always' } as const;
   try {
     return (await exchange.call<Permit>({ ...call, headers, body, lasting, options: { signal, retry: false, ...limits } })).data;
-  } catch (error) {
-    if (body.revisions !== undefined && body.revisions.length > REVISIONS_MAX_V06 && isUnknownField(error))
-      return requestPermit(exchange, sender, { ...body, revisions: revisionsV06(body.revisions, sender.heldKeys) }, signal);
-    // Nodes up to 0.5.0 take no revisions.
-    if (body.revisions !== undefined && isUnknownField(error))
-      return requestPermit(exchange, sender, { ...body, revisions: undefined, condition: undefined, healthyMs: undefined }, signal);
-    // Nodes up to 0.2.0 do not have the route, and those up to 0.4.0 take no availability.
-    const isUnknown = isUnknownField(error) && isAvailability(body.status);
-    return isUnknown || isNotFound(error) ? { state: 'none' } : null;
+  } catch {
+    return null;
   }
 }

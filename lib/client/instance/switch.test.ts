@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { revisionsV06, changedRevisions, changedSince, digestOf, pacedParts, provableIn, withHeldKeys } from './switch.ts';
+import { changedRevisions, changedSince, digestOf, pacedParts, provableIn, withHeldKeys } from './switch.ts';
 import { mergeLayers } from '../view/merge.ts';
 import type { Snapshot } from '../view/state.ts';
 
@@ -69,14 +69,10 @@ test('a large change in one namespace leaves room for the keys of another', () =
   expect(changed).toContainEqual({ namespace: 'shop', key: 'a', revision: 2, previous: 1 });
 });
 
-test('a switch names all keys of a full batch, and to a node of 0.6.0 still the held ones', () => {
+test('a switch names all keys of a full batch', () => {
   const large = published(Object.fromEntries(Array.from({ length: 1000 }, (_, at) => [`k${at}`, 1])), 1, 'bulk');
   const changed = changedRevisions({ from: [published({}, 0, 'bulk'), BASE], to: [large, published({ a: 2, b: 1 }, 1)] });
   expect(changed).toHaveLength(1001);
-  expect(revisionsV06(changed, [{ namespace: 'bulk', key: 'k999' }]).slice(64)).toEqual([
-    { namespace: 'shop', key: 'a', revision: 2, previous: 1 },
-    { namespace: 'bulk', key: 'k999', revision: 1 },
-  ]);
 });
 
 test('the rollback of a shared value to saved values is paced', () => {

@@ -1,12 +1,5 @@
 /** Describes a program's switch from one state of its namespaces to another, for a request for a permit. Pure. */
-import {
-  HELD_KEYS_MAX_V06,
-  REVISIONS_MAX_V06,
-  HELD_KEYS_MAX,
-  REVISIONS_MAX,
-  SWITCH_KEYS_MAX,
-  SWITCH_NAMESPACES_MAX,
-} from '../../contract/restarts.ts';
+import { HELD_KEYS_MAX, REVISIONS_MAX, SWITCH_KEYS_MAX, SWITCH_NAMESPACES_MAX } from '../../contract/restarts.ts';
 import type { KeyRevision, NamespaceSwitch, Permit } from '../../contract/schemas/restarts.ts';
 import { groupBy } from '../../kernel/group-by.ts';
 import type { Snapshot } from '../view/state.ts';
@@ -136,13 +129,13 @@ export function changedRevisions({ from, to, uses }: Switch): readonly KeyRevisi
       return { namespace, key, revision: revisionOf(namespace, key), previous: before?.namespace === namespace ? before.revision : 0 };
     });
   });
-  return limitChanges(changes, HELD_KEYS_MAX);
+  return limitChanges(changes);
 }
 
 /** Each namespace keeps a share, or one of them could get no hold. */
-function limitChanges(changes: readonly KeyRevision[], max: number): readonly KeyRevision[] {
+function limitChanges(changes: readonly KeyRevision[]): readonly KeyRevision[] {
   const layers = [...groupBy(changes, ({ namespace }) => namespace).values()];
-  return changes.length <= max ? changes : layers.flatMap((own) => own.slice(0, Math.max(1, max / layers.length)));
+  return changes.length <= HELD_KEYS_MAX ? changes : layers.flatMap((own) => own.slice(0, Math.max(1, HELD_KEYS_MAX / layers.length)));
 }
 
 /** The keys that change under a permit. A rollback that ends where the candidate's permit began still changes the candidate's keys. */
@@ -167,18 +160,6 @@ export function withHeldKeys(
     return { namespace, key, revision: found.find((revision) => revision !== 'unused') ?? ('unused' as const) };
   });
   return [...new Map([...changed, ...held, ...changed].map((one) => [idOf(one), one])).values()].slice(0, REVISIONS_MAX);
-}
-
-/** Those of a request's revisions that a client of 0.6.0 would name. */
-export function revisionsV06(revisions: readonly KeyRevision[], heldKeys: Permit['heldKeys'] = []): KeyRevision[] {
-  const changed = limitChanges(
-    revisions.filter(({ previous }) => previous !== undefined),
-    HELD_KEYS_MAX_V06,
-  );
-  const unnamed = new Set(heldKeys.map(idOf));
-  for (const one of changed) unnamed.delete(idOf(one));
-  const held = revisions.filter((one) => unnamed.has(idOf(one))).map(({ namespace, key, revision }) => ({ namespace, key, revision }));
-  return [...changed, ...held].slice(0, REVISIONS_MAX_V06);
 }
 
 export const namespacesOf = (all: Switch['to']): NamespaceSwitch[] =>

@@ -29,7 +29,7 @@ export interface RequestName {
 export interface ListRequestsOptions extends ReadOptions, PageOptions {
   /** Only the requests of this namespace. */
   readonly namespace?: string | undefined;
-  /** Without `namespace`: only namespaces whose names start with this. Nodes up to 0.4.0 refuse it. */
+  /** Without `namespace`: only namespaces whose names start with this. */
   readonly prefix?: string | undefined;
   readonly state?: RequestState | undefined;
   /** `me`: only requests on which the caller has to act. */

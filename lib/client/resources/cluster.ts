@@ -109,7 +109,7 @@ export class Cluster extends Resource {
 
 /** Methods of `/keys`, for administrators. */
 export class Keys extends Resource {
-  /** With `search` or `active`, which nodes up to 0.6.0 refuse, keys are sorted by name. */
+  /** With `search` or `active`, keys are sorted by name. */
   list(
     options: ReadOptions & PageOptions & { readonly search?: string | undefined; readonly active?: boolean | undefined } = {},
   ): Listing<ApiKey, ApiKeyList> {

@@ -158,7 +158,7 @@ export class Config extends Resource {
     return this.write('POST', path, { body, options, expects: 'dryRun', repeatable: 'always' });
   }
 
-  /** Applies all operations or none: at most 1,000 operations (128 up to 0.6.0) and 4 MiB. */
+  /** Applies all operations or none: at most 1,000 operations and 4 MiB. */
   async batch(namespace: string, body: BatchRequest, { confirm, ...options }: ConfirmedWriteOptions = {}): Promise<Answer<BatchAnswer>> {
     return this.write('POST', `${namespacePath(namespace)}/batch${query({ confirm })}`, {
       body,

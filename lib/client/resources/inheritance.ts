@@ -8,7 +8,7 @@ import type { ConsumerFilter } from '../../contract/consumer-filter.ts';
 
 interface ReachOptions extends ReadOptions {
   readonly keys?: readonly string[] | undefined;
-  /** Nested, because callers share their options with lists, where `limit` is the size of a page. Nodes of 0.6.0 refuse it. */
+  /** Nested, because callers share their options with lists, where `limit` is the size of a page. */
   readonly filter?: Partial<ConsumerFilter> | undefined;
 }
 

@@ -21,7 +21,7 @@ export interface CompareOptions extends ReadOptions, PageOptions {
 interface ListNamespacesOptions extends ReadOptions, PageOptions {
   readonly prefix?: string | undefined;
   /**
-   * `natural` sorts `svc20` before `svc100`. The following options require it. Nodes up to 0.6.0 refuse all of them. `relevance` puts the
+   * `natural` sorts `svc20` before `svc100`. The following options require it. `relevance` puts the
    * best matches of `search` first, and needs the capability `hasRankedNames`.
    */
   readonly order?: 'bytes' | 'natural' | 'relevance' | undefined;

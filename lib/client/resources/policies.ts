@@ -32,7 +32,7 @@ function policyPath(path: string): string {
 
 /** Methods of `/policies` and `/namespaces/{path}/policy`: settings that apply to a path and everything below it. */
 export class Policies extends Resource {
-  /** Lists the policies that concern any namespace the caller may read. Nodes up to version 0.6.0 refuse the filters. */
+  /** Lists the policies that concern any namespace the caller may read. */
   async list({ paths, namespaces, consumersOf, sharedWith, ...options }: ReadOptions & PolicyFilters = {}): Promise<Answer<PolicyList>> {
     const filters = {
       paths: paths?.join(),

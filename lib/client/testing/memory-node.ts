@@ -5,18 +5,13 @@ import type { PermitRequest } from '../../contract/schemas/restarts.ts';
 import { pause, systemEnvironment } from '../environment.ts';
 import type { Fetch, FetchAnswer, FetchInit } from '../transport/fetch.ts';
 import { entry } from './samples.ts';
-import { eventText, problem } from './scripted-server.ts';
+import { eventText } from './scripted-server.ts';
 
 export class MemoryNode {
   readonly watches: FetchInit['headers'][] = [];
   readonly reports: ReportReaderRequest[] = [];
   readonly availabilities: PermitRequest[] = [];
   readonly permits: PermitRequest[] = [];
-  /** Whether it lacks permits and refuses the newer fields of reports, as a node before 0.3.0 does. */
-  isV02 = false;
-  /** Whether it has the capability `hasRejections`, and accepts `rejected` in reports. */
-  knowsRejections = true;
-  refusedReportCount = 0;
   /** Response to requests for a permit. */
   permit: PermitState = 'granted';
   /** Whether it says that the other instances use up the limit. */
@@ -45,8 +40,6 @@ export class MemoryNode {
       await pause(systemEnvironment, 86_400_000, init.signal);
     }
     if (pathname.endsWith('/readers')) return this.#report(JSON.parse(init.body ?? '') as ReportReaderRequest);
-    if (pathname.endsWith('/session'))
-      return this.#respond(200, { role: 'viewer', capabilities: this.isV02 ? undefined : { hasRejections: this.knowsRejections } });
     const items = [{ ...entry, key: 'a', value: this.#value, revision: this.#revision, version: `1:${this.#revision}` }];
     return this.#respond(200, { items, nextCursor: null });
   };
@@ -107,17 +100,11 @@ export class MemoryNode {
   }
 
   #report(report: ReportReaderRequest): FetchAnswer {
-    const unknownFields = this.isV02 ? ['failure', 'fallback', 'rejected'] : this.knowsRejections ? [] : ['rejected'];
-    if (unknownFields.some((field) => field in report)) {
-      this.refusedReportCount += 1;
-      return this.#respond(422, problem('invalid-parameter').body);
-    }
     this.reports.push(report);
     return this.#respond(200, { name: '' });
   }
 
   async #permit(request: PermitRequest, { signal }: FetchInit): Promise<FetchAnswer> {
-    if (this.isV02) return this.#respond(404, problem('not-found').body);
     if (isAvailability(request.status)) {
       this.availabilities.push(request);
       return this.#respond(200, { state: 'none' });

@@ -21,8 +21,6 @@ export class Channel {
   readonly timeouts: Timeouts & { readonly hedgeMs: number };
   readonly retry: Backoff;
   readonly fetch: Fetch;
-  /** Endpoints that accept names only in the path. */
-  readonly pathOnlyEndpoints = new Set<string>();
   readonly #headers: ClientOptions['headers'];
   readonly #lifetime = new AbortController();
 

@@ -298,10 +298,7 @@ export class Exchange {
       const { value, isInDoubt }: RaceResult<T> = await race(this.channel, plan, deadline, wasInDoubt);
       if (!(value instanceof ConfmanError)) return value;
       const attempt = failed.get(value);
-      if (
-        attempt === undefined ||
-        !(dropRefused(this.#dependencies, this.#options, request, attempt, value) || this.#fallBackToPathNames(request, attempt, value))
-      )
+      if (attempt === undefined || !dropRefused(this.#dependencies, this.#options, request, attempt, value))
         throw retries.explain(value, isInDoubt);
       wasInDoubt = isInDoubt;
     }
@@ -340,7 +337,7 @@ export class Exchange {
     return {
       method: request.method,
       endpoint,
-      path: this.channel.pathOnlyEndpoints.has(endpoint) ? request.path : withNamesInQuery(request.path),
+      path: withNamesInQuery(request.path),
       headers,
       updateMinVersion: request.kind === 'read' && request.options.session !== false ? updateHeaders : undefined,
       timeoutMs: (attemptMsOf(request) ?? this.timeouts.attemptMs) + (request.options.maxWaitMs ?? WAIT_MS_DEFAULT),
@@ -349,18 +346,6 @@ export class Exchange {
       connectMs,
       deadline,
     };
-  }
-
-  /**
-   * Handles endpoints with a version before 0.2, which accept names only in the path and treat the `~` there as a name.
-   *
-   * @returns whether to repeat the request; true at most once for each endpoint and request
-   */
-  #fallBackToPathNames(request: Request, { endpoint, path }: Attempt, error: ConfmanError): boolean {
-    // Several requests may find this out at the same time.
-    if (error.code !== 'invalid-name' || path === request.path) return false;
-    this.channel.pathOnlyEndpoints.add(endpoint);
-    return true;
   }
 }
 

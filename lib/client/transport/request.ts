@@ -56,7 +56,7 @@ export interface WriteScope {
 
 export type Request = ReadRequest | WriteRequest;
 
-/** Names a field that every response of the type `T` has, in every release. See `attemptOnce`. */
+/** Names a field that every response of the type `T` has. See `attemptOnce`. */
 export interface Expecting<T = Record<string, unknown>> {
   readonly expects: { [K in keyof T & string]: Pick<T, K> extends Required<Pick<T, K>> ? K : never }[keyof T & string];
 }

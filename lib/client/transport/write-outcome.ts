@@ -28,12 +28,9 @@ export function mayHaveTakenEffect({ problem, code, status, cause }: ConfmanErro
   return !hasNeverConnected(cause);
 }
 
-/**
- * Whether the log has stored a refusal under the request's idempotency key, so that every other attempt gets it too. Nodes up to 0.7.0 do
- * not say so, but their conflict of an entry comes from the log.
- */
+/** Whether the log has stored a refusal under the request's idempotency key, so that every other attempt gets it too. */
 export function isRecorded({ problem }: ConfmanError): boolean {
-  return problem !== null && (problem.recorded === true || problem.current !== undefined);
+  return problem?.recorded === true;
 }
 
 /**

@@ -29,7 +29,7 @@ export function instanceId({ subscriptions, environment }: Exchange, namespace: 
   return identity.id;
 }
 
-/** The header of the traits is never left out, because it tells this client from those before 0.3.0. */
+/** The header of the traits is never left out, because the cluster judges a client with neither service nor traits by the gaps in its reports. */
 export function instanceHeaders(id: string, { service, canary, checked, processId }: IdentityOptions): Readonly<Record<string, string>> {
   const traits: Trait[] = [];
   if (canary === true) traits.push('canary');

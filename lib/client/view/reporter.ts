@@ -3,7 +3,6 @@ import type { Rejection } from '../../contract/schemas/readers.ts';
 import { isConfmanError } from '../errors.ts';
 import type { Exchange } from '../transport/exchange.ts';
 import { type ReaderUsage, Readers } from '../resources/readers.ts';
-import { SignIn } from '../resources/sign-in.ts';
 import type { NamespaceState } from './state.ts';
 
 interface ReporterDependencies {
@@ -19,19 +18,11 @@ export type UsageReport = ReaderUsage & { readonly version: string };
 /** Nodes hold reports in memory only, so they are resent. */
 const reportMs = 10_000;
 
-/** Whether a node may have refused a report for a field that its release does not have. */
-export function isUnknownField(error: unknown): boolean {
-  return isConfmanError(error) && [400, 413, 422].includes(error.status);
-}
-
 export class Reporter {
   readonly #dependencies: ReporterDependencies;
   #cancel: (() => void) | null = null;
   #usage: UsageReport = { version: '0:0' };
   #rejected: Rejection | undefined;
-  /** Whether the cluster is known to have that capability. */
-  #hasRejections = false;
-  #sendCount = 0;
 
   constructor(dependencies: ReporterDependencies) {
     this.#dependencies = dependencies;
@@ -67,22 +58,12 @@ export class Reporter {
     const reached = prefix !== undefined && version === state.changeToken ? (state.head.token ?? version) : version;
     const options = { signal: closed, retry: false };
     const { namespace } = state.head;
-    const sendCount = ++this.#sendCount;
-    if (this.#rejected !== undefined && !this.#hasRejections) {
-      const session = await new SignIn(exchange).whoAmI({ ...options, session: false }).catch(() => null);
-      this.#hasRejections ||= session?.data.capabilities?.hasRejections === true;
-      // A newer report has taken the place of this one.
-      if (sendCount !== this.#sendCount) return;
-    }
-    const rejected = this.#hasRejections ? this.#rejected : undefined;
-    const report = { keys: prefix === undefined ? undefined : [`${prefix}*`], ...usage, rejected, ...options };
+    const report = { keys: prefix === undefined ? undefined : [`${prefix}*`], ...usage, rejected: this.#rejected, ...options };
     try {
       await readers.report(namespace, reached, report);
     } catch (error) {
-      if (!isUnknownField(error)) return;
-      // The cluster may have been restored to an older release. Nodes of every release accept a version alone.
-      this.#hasRejections = false;
-      await readers.report(namespace, usage.pinned?.version ?? version, options);
+      // Many long keys exceed the size of a request.
+      if (isConfmanError(error) && error.status === 413) await readers.report(namespace, usage.pinned?.version ?? version, options);
     }
   }
 }

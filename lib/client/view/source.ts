@@ -180,20 +180,8 @@ export class SnapshotSource {
 
   async #resolvedKeys(options: ReadOptions): Promise<{ readonly items: readonly Entry[]; readonly token: string | null }> {
     const path = `${namespacePath(this.#namespace)}/inherited${query({ prefix: this.#options.prefix, values: false, layers: true })}`;
-    try {
-      const { data, meta } = await this.#exchange.call<InheritedList>({
-        kind: 'read',
-        method: 'GET',
-        path,
-        options,
-        expects: 'nextCursor',
-      });
-      return { items: data.items, token: meta.token };
-    } catch (error) {
-      // Nodes of version 0.4.0 lack the parameter.
-      if (isConfmanError(error, 'invalid-parameter')) return { items: [], token: null };
-      throw error;
-    }
+    const { data, meta } = await this.#exchange.call<InheritedList>({ kind: 'read', method: 'GET', path, options, expects: 'nextCursor' });
+    return { items: data.items, token: meta.token };
   }
 
   async #listLayers(options: ReadOptions, restarts = 0): Promise<LoadedSnapshot> {

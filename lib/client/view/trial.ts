@@ -6,7 +6,6 @@ import { pauseBefore } from '../transport/backoff.ts';
 import { pause } from '../environment.ts';
 import { isConfmanError } from '../errors.ts';
 import type { Exchange } from '../transport/exchange.ts';
-import { isUnknownField } from './reporter.ts';
 import type { NamespaceState } from './state.ts';
 
 /** Short enough for a further report before the instance counts as silent, if a balancer sends three to a frozen node. */
@@ -109,9 +108,6 @@ export class Trial {
       });
       return true;
     } catch (error) {
-      // For nodes before 0.3.0, `applying` would start the bake time again, whereas a missing report only keeps it from ending.
-      if (report.failure !== undefined && isUnknownField(error))
-        return (report.status === 'applying' && this.#isAccepted) || this.#send({ ...report, failure: undefined }, signal);
       if (!isConfmanError(error) || !error.retryable) return true;
       if (exchange.channel.endpoints.count > 1) onUnavailable();
       return false;

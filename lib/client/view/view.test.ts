@@ -179,20 +179,6 @@ describe('a candidate', () => {
       ['applying', 'left'],
     ]);
   });
-
-  test('is reported to an earlier release without causes, and not at all while it fails after acceptance', async () => {
-    node.isV02 = true;
-    const view = await open({ healthy });
-    await offer('new');
-    applied.push('sick');
-    await pass(5000);
-    expect(statuses().slice(0, 2)).toEqual(['applying', 'accepted']);
-    node.reports.length = 0;
-    await pass(5000);
-    view.close();
-    await pass();
-    expect(statuses()).toEqual(['rejected']);
-  });
 });
 
 describe('last known good', () => {
@@ -368,15 +354,5 @@ describe('fallback', () => {
     await offer('fixed');
     await write('fixed');
     expect([applied, saved(), view.stale]).toEqual([['good', 'bad', 'good', 'fix', 'good', 'fixed', 'fixed'], 'fixed', false]);
-  });
-
-  test('reports the version in use to an earlier release', async () => {
-    node.isV02 = true;
-    await open({ fallback: true });
-    node.reports.length = 0;
-    await write('bad');
-    // The rejection and the fallback are reported one after the other.
-    const report = { namespace: 'app', version: '1:1' };
-    expect(node.reports).toEqual([report, report]);
   });
 });

@@ -116,7 +116,6 @@ test('--signal spares workers, and readers confirm only what they use', async ()
 });
 
 test('clients shows which values an instance has rejected and why, until it takes others', async () => {
-  nodes().apis.cluster.raiseLevel();
   await client.config.put('b', 'x', { value: '1' });
   const statusIn = async (words: string): Promise<unknown> => /^web +(.*?) {2}/m.exec((await cli(`clients ${words}`)).stdout)?.[1];
   const validate = 'cat {} >&2; ! grep -q hunter2 {}';

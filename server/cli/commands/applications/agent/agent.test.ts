@@ -24,7 +24,6 @@ let key: { readonly id: string; readonly secret: string | null };
 
 beforeEach(async () => {
   apis = startTestApis({ nodes: ['n1', 'n2'], runsJobs: true });
-  apis.cluster.raiseLevel();
   const [leader = '', follower = ''] = await apis.listen();
   workspace = new TestWorkspace();
   line = new BreakableConnection(() => follower);

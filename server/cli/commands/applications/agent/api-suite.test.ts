@@ -12,7 +12,6 @@ const agents = new Map<string, TestAgent>();
 let url = '';
 
 beforeAll(async () => {
-  apis.cluster.raiseLevel();
   [url = ''] = await apis.listen();
 });
 afterEach(async () => {

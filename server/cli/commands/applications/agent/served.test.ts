@@ -8,7 +8,6 @@ import { ServedStates, type State } from './served.ts';
 /** Serves `shop` after a write to it and a later one to its source. */
 async function afterWrites(isLagging: boolean) {
   const apis = startTestApis({ nodes: ['n1', 'n2'] });
-  apis.cluster.raiseLevel();
   const [leader = '', follower = ''] = await apis.listen();
   const admin = createClient({ endpoints: [leader], key: apis.adminKey });
   const put = async (namespace: string, key: string, value: string) => (await admin.config.put(namespace, key, { value })).meta.token!;

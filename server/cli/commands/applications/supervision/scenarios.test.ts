@@ -305,21 +305,4 @@ describe.each([
     const { rejected } = node.reports.findLast(({ status }) => status === undefined) ?? {};
     expect(rejected && `${rejected.first} ${rejected.last}`).toBe(versions);
   });
-
-  test('rejections are reported only while the cluster has that capability', async () => {
-    await start(true);
-    await pass(60_000);
-    node.knowsRejections = false;
-    node.write('bad');
-    await pass(30_000);
-    expect(node.reports.at(-1)).toMatchObject({ version: '1:1', fallback: expect.anything() as unknown });
-    expect(node.reports.at(-1)).not.toHaveProperty('rejected');
-    expect(node.refusedReportCount).toBe(0);
-    for (const knowsRejections of [true, false]) {
-      node.knowsRejections = knowsRejections;
-      await pass(30_000);
-      expect(node.reports.at(-1)).toHaveProperty('fallback');
-      expect(node.reports.at(-1)?.rejected !== undefined).toBe(knowsRejections);
-    }
-  });
 });
