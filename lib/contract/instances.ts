@@ -44,7 +44,7 @@ export interface Failure {
   readonly timedOut?: boolean | undefined;
 }
 
-/** These texts are stored in audit events, and are part of command level 7. */
+/** Replicas store these texts in audit events, so a change needs a new command level. */
 const SOURCE_LABELS: Readonly<Record<Exclude<FailureSource, keyof typeof SENTENCES>, string>> = {
   program: 'the program',
   apply: 'apply',

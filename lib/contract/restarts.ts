@@ -22,11 +22,8 @@ export function isAvailability(status: SwitchStatus | Availability): status is A
 export const UNAVAILABLE_STATES = ['failing', 'unready', 'switching'] as const;
 export type UnavailableState = (typeof UNAVAILABLE_STATES)[number];
 
-/** From clients up to 0.5.0: with commas, the digests of earlier writes that the requested values still contain. */
-export const CONTAINS_HEADER = 'x-confman-contains';
 /** `true` if the instance has been held back since its last switch. An immediate rollback then does not end the pacing of writes. */
 export const WAS_HELD_HEADER = 'x-confman-was-held';
-export const CONTAINS_MAX = 8;
 export const DIGEST = /^[\w-]{1,64}$/;
 
 /** `none`: the switch needs no permit, or has ended. */
@@ -54,9 +51,6 @@ export const SWITCH_NAMESPACES_MAX = 64;
 export const HELD_KEYS_MAX = 2 * BATCH_OPERATIONS_MAX;
 /** Maximum number of revisions in a request: those that change, and those of a hold. */
 export const REVISIONS_MAX = 2 * HELD_KEYS_MAX;
-/** Both limits in clients and nodes of 0.6.0. */
-export const HELD_KEYS_MAX_V06 = 128;
-export const REVISIONS_MAX_V06 = 512;
 /** Time after a switch in which a failure is blamed on it. */
 export const BLAME_MS = 300_000;
 
@@ -69,7 +63,7 @@ interface HoldSummary {
   readonly keys?: readonly { readonly key: string }[] | undefined;
 }
 
-/** These texts are stored in audit events, and are part of command levels 7 and 9. */
+/** Replicas store these texts in audit events, so a change needs a new command level. */
 const CAUSES: Readonly<Record<HoldCause, string>> = {
   failed: 'failed',
   silent: 'stopped reporting',

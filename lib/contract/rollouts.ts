@@ -49,12 +49,11 @@ export interface DirectWait {
   readonly namespace: string;
   /** Number of that request, or of the required instances; null if it is unknown, or the cause has none. */
   readonly number: number | null;
-  /** Needs command level 12. */
   readonly kind?: (typeof WAIT_KINDS)[number] | undefined;
 }
 
 export interface Wait extends DirectWait {
-  /** With the cause `queue`: what the requests in front wait for. Needs command level 12. */
+  /** With the cause `queue`: what the requests in front wait for. */
   readonly first?: DirectWait | undefined;
 }
 
@@ -76,9 +75,9 @@ export const SILENT_MS = 30_000;
 /** Consecutive failed health checks, or values beyond a metric's limit, that end a rollout. */
 export const HEALTH_FAILURES_MAX = 3;
 export const METRIC_INTERVAL_MS = 10_000;
-/** Part of command level 4. */
+/** A change needs a new command level. */
 export const SELECTED_MAX = 10_000;
-/** Maximum number of active rollouts in a group. Part of command level 4. */
+/** Maximum number of active rollouts in a group. A change needs a new command level. */
 export const ACTIVE_MAX = 100;
 /** How often a rollout resumes by itself. */
 export const RESUMES_MAX = 3;

@@ -68,7 +68,7 @@ export type ReaderStates = z.infer<typeof ReaderStates>;
 const ReaderTotal = z.object({
   count: z.int(),
   states: ReaderStates.optional().meta({
-    description: 'For a set of one namespace, with its sources. Absent if its latest change cannot be read, or if a node runs 0.8.0',
+    description: 'For a set of one namespace, with its sources. Absent if its latest change cannot be read',
   }),
   sources: z.array(NamespaceName).optional().meta({ description: 'With `states`: the sources whose changes count too' }),
   inherited: z

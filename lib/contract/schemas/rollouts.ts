@@ -40,7 +40,7 @@ const Metric = z
       maxLength: 2000,
     }),
     max: z.number().optional().meta({ description: 'Highest value that passes' }),
-    min: z.number().optional().meta({ description: 'Lowest value that passes. Needs command level 10' }),
+    min: z.number().optional().meta({ description: 'Lowest value that passes' }),
   })
   .refine(({ min, max }) => (min ?? max) !== undefined, 'a metric needs max, min or both')
   .refine(({ min = -Infinity, max = Infinity }) => min <= max, 'min may not be above max')
@@ -91,7 +91,10 @@ const FullPlan = z.strictObject({
       UNAVAILABLE_RULE,
     )
     .optional()
-    .meta({ description: 'Instances of a service that may switch at once, as a number or a percentage. Absent below command level 7' }),
+    .meta({
+      description:
+        'Instances of a service that may switch at once, as a number or a percentage. Absent if the rollout started below command level 7',
+    }),
   minInstances: z
     .int(MIN_INSTANCES_RULE)
     .min(1, MIN_INSTANCES_RULE)
@@ -253,7 +256,7 @@ export const RolloutPreview = z
     required: z.boolean(),
     instances: z.int().meta({ description: 'Connected readers that take part in rollouts' }),
     otherReaders: z.int().meta({ description: 'Known readers that get a change only at its publication' }),
-    coverage: RolloutCoverage.optional().meta({ description: 'Absent below command level 7' }),
+    coverage: RolloutCoverage.optional(),
     latest: z
       .object({ id: RolloutId, number: z.int(), state: z.enum(ROLLOUT_STATES), keys: z.array(KeyName) })
       .nullable()

@@ -12,7 +12,7 @@ import type { Call } from '../../services/call.ts';
 import type { ApiRequest } from '../../http/exchange.ts';
 import { INSTANCE_HEADER } from '../../../lib/contract/rollouts.ts';
 import { FIRST_KEY_HEADER, SERVICE_HEADER } from '../../../lib/contract/instances.ts';
-import { REVISIONS_MAX, CONTAINS_HEADER, WAS_HELD_HEADER } from '../../../lib/contract/restarts.ts';
+import { REVISIONS_MAX, WAS_HELD_HEADER } from '../../../lib/contract/restarts.ts';
 import { Permit, PermitRequest } from '../../../lib/contract/schemas/restarts.ts';
 import { requestPermit } from '../rollouts/permits/service.ts';
 import { type InstanceCaller, instanceOf } from '../rollouts/instances.ts';
@@ -123,7 +123,6 @@ export const readerRoutes = [
       'X-Confman-Instance': 'Random id of the instance',
       ...FIRST_KEY_DOC,
       'X-Confman-Service': 'Its service; by default `unnamed`',
-      'X-Confman-Contains': 'From clients up to 0.5.0: digests of earlier writes that `values` still contain',
       'X-Confman-Was-Held': '`true` if the instance has been held back since its last switch',
       'X-Confman-Client': 'Its name; by default that of its API key',
     },
@@ -131,8 +130,8 @@ export const readerRoutes = [
     handle: async ({ api, call, body, request }) => {
       const declared = { service: header(request.raw, SERVICE_HEADER) };
       const instance = instanceOf(ownerOf(api, request, call), header(request.raw, INSTANCE_HEADER), readerName(request, call), declared);
-      const holds = { contained: header(request.raw, CONTAINS_HEADER), wasHeld: header(request.raw, WAS_HELD_HEADER) === 'true' };
-      return plainResponse(await requestPermit(api.services, call, instance, body, holds));
+      const wasHeld = header(request.raw, WAS_HELD_HEADER) === 'true';
+      return plainResponse(await requestPermit(api.services, call, instance, body, wasHeld));
     },
   }),
 ];

@@ -1,38 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { PermitAgent } from './agent.ts';
-import type { SwitchRequest, Batch, BatchResponse } from './messages.ts';
-
-test('a coordinator up to 0.4.0 gets no report of availability, which it would take for the return of a permit', async () => {
-  const stopping = new AbortController();
-  const received: SwitchRequest['status'][] = [];
-  const send = ({ asks }: Batch): Promise<BatchResponse> => {
-    received.push(...asks.map(([, { status }]) => status));
-    return Promise.resolve({ epoch: 'e', verdicts: asks.map(([id]) => [id, 'granted']) });
-  };
-  const dependencies = {
-    id: 'n1',
-    hasLeader: () => true,
-    isHeld: () => false,
-    monotonicMs: () => 0,
-    openMax: 10,
-    onChange: () => undefined,
-  };
-  const agent = new PermitAgent({ ...dependencies, send, stopping: stopping.signal });
-  const request = async (status: SwitchRequest['status'], sequence: number): Promise<string> => {
-    const switchRequest = { instance: 'i', name: 'web-1', callerId: 'k', service: 'web', values: 'new', claims: [], status, sequence };
-    return agent.request({
-      switchRequest,
-      waitMs: 60_000,
-      signal: stopping.signal,
-      returning: [],
-      subject: '',
-      claims: () => Promise.resolve([]),
-    });
-  };
-  expect([await request('switching', 1), await request('unready', 2)]).toEqual(['granted', 'none']);
-  expect(new Set(received)).toEqual(new Set(['switching']));
-  stopping.abort();
-});
 
 test('names the namespaces of an instance that begins and stops to wait', async () => {
   const stopping = new AbortController();
@@ -87,7 +54,7 @@ test('an instance is listed between two requests for its permit, until the next 
     send: ({ asks }) => Promise.resolve({ epoch: 'e', verdicts: asks.map(([id]) => [id, 'waiting']) }),
     onChange: () => undefined,
   });
-  const instance = { instance: 'i', name: 'web-1', callerId: 'k', service: 'web' };
+  const instance = { instance: 'i', name: 'web-1', callerId: 'k', service: 'web', layers: [] };
   const switchRequest = { ...instance, values: 'new', claims: [], status: 'waiting', sequence: 1 } as const;
   const claims = () => Promise.resolve([]);
   const state = agent.request({ switchRequest, waitMs: 300, signal: stopping.signal, returning: [], subject: '', claims });

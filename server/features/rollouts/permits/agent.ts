@@ -121,7 +121,7 @@ export class PermitAgent {
   }
 
   #reportChange({ switchRequest }: OpenRequest): void {
-    this.#dependencies.onChange(switchRequest.layers ?? []);
+    this.#dependencies.onChange(switchRequest.layers);
   }
 
   /** Keeps an instance in the status between two of its requests. */
@@ -179,8 +179,6 @@ export class PermitAgent {
     }
     if (response === null) return false;
     this.#epoch = response.epoch;
-    // A coordinator up to 0.4.0 has no verdicts for reports of availability.
-    for (const [id] of availabilities) this.#pending.get(id)?.settle('none');
     for (const [id, state, isAtLimit, heldKeys] of response.verdicts) {
       const pending = this.#pending.get(id);
       if (pending === undefined) continue;

@@ -1,5 +1,6 @@
-/** Permits through the API, on the node that does not coordinate. The requests name no revisions, like those of version 0.5.0. */
+/** Permits through the API, on the node that does not coordinate. Most requests leave out the optional `revisions`. */
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { REVISIONS_MAX } from '../../../../lib/contract/restarts.ts';
 import type { NamespaceSwitch, Restarts } from '../../../../lib/contract/schemas/restarts.ts';
 import { type RolloutFixture, rolloutFixture } from '../testing/rollout-fixture.ts';
 
@@ -190,9 +191,9 @@ test('a write names the hold that keeps it from instances, unless it ends that h
   expect(await warningOf('a')).toBeNull();
   await expect.poll(async () => fixture.until({}).then(async () => (await restarts(fixture)).holds), { timeout: 20_000 }).toEqual([]);
   expect(await audit(fixture, 'restart.released')).toMatchObject([{ message: 'web may restart again: a held key was written' }]);
-  const outdated = { values: 'newer', headers: { 'x-confman-contains': 'bad' } };
-  expect(await sendStatus(fixture, 'instance-2', 'requested', outdated)).toBe('waiting');
-  expect(await sendStatus(fixture, 'instance-2', 'requested', { values: 'fixed' })).toBe('granted');
+  expect(await sendStatus(fixture, 'instance-2', 'requested', { values: 'bad' })).toBe('waiting');
+  const ignored = { 'x-confman-contains': 'bad' };
+  expect(await sendStatus(fixture, 'instance-2', 'requested', { values: 'fixed', headers: ignored })).toBe('granted');
   await sendStatus(fixture, 'instance-2', 'cancelled', { values: 'fixed' });
 });
 
@@ -240,8 +241,9 @@ test('a hold covers every key of a full batch, and a write of the last one ends 
   const stateWith = async (named: readonly object[]): Promise<unknown> =>
     sendStatus(fixture, 'instance-2', 'requested', { ...change, values: `other-${sequence}`, revisions: named });
   expect(await stateWith([...unused.slice(0, -1), ...revisions.slice(-1)])).toBe('held');
-  // A client of 0.6.0 cannot name more.
-  expect(await stateWith(unused.slice(0, 512))).toBe('held');
+  // A full request has no room for the held keys.
+  const others = Array.from({ length: REVISIONS_MAX }, (_, at) => ({ namespace, key: `other${at}`, revision: 'unused' }));
+  expect(await stateWith(others)).toBe('held');
   expect(await stateWith(unused)).toBe('granted');
   await sendStatus(fixture, 'instance-2', 'cancelled');
 

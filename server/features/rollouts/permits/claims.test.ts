@@ -1,12 +1,10 @@
 import { expect, test } from 'vitest';
-import { SERVICES_LEVEL } from '../../../../lib/contract/command-levels.ts';
 import { claimsOf } from './claims.ts';
 
 const plan = { maxUnavailable: 1, timeout: '1m' };
 
 /** A namespace with paced writes, whose rollout has been rolled back immediately. */
 const dependencies = {
-  engine: { view: () => ({ level: SERVICES_LEVEL }) },
   rules: { sources: () => [], folders: () => [], pacing: () => 1, rollout: () => ({ plan }) },
   selections: { headOf: async () => ({ plan, immediate: true }) },
 } as unknown as Parameters<typeof claimsOf>[0];

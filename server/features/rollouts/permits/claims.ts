@@ -4,18 +4,16 @@
  *
  * In the examples, the instance reads `shop`, which inherits from `base`.
  */
-import { SERVICES_LEVEL } from '../../../../lib/contract/command-levels.ts';
 import { MAX_UNAVAILABLE_DEFAULT, type MaxUnavailable } from '../../../../lib/contract/instances.ts';
 import { isAvailability } from '../../../../lib/contract/restarts.ts';
 import { planMs } from '../../../../lib/contract/rollouts.ts';
 import type { NamespaceSwitch } from '../../../../lib/contract/schemas/restarts.ts';
 import type { Services } from '../../../services/context.ts';
-import { CLUSTER_GROUP } from '../../../services/routing/placement.ts';
 import type { Hold } from '../../../state/types.ts';
 import type { Selections } from '../selections.ts';
 import { type SwitchRequest, type Claim, NO_LIMIT } from './messages.ts';
 
-type ClaimDependencies = Pick<Services, 'engine' | 'rules'> & { readonly selections: Selections };
+type ClaimDependencies = Pick<Services, 'rules'> & { readonly selections: Selections };
 
 /** The instance that asks for a permit, or reports its state. */
 interface Claimant {
@@ -103,8 +101,6 @@ export async function claimsOf(
   requested: readonly NamespaceSwitch[],
   claimant: Claimant,
 ): Promise<readonly Claim[]> {
-  // A node before 0.3.0 could be the coordinator, and knows no permits.
-  if (dependencies.engine.view(CLUSTER_GROUP).level < SERVICES_LEVEL) return [];
   const switches = followsHeldWrite(claimant) ? withUnnamedWrites(dependencies, requested) : requested;
   const namespaces = new Set(switches.map(({ namespace }) => namespace));
   const sources = [...new Set([...namespaces].flatMap((one) => dependencies.rules.sources(one)))].filter((one) => !namespaces.has(one));
@@ -123,8 +119,8 @@ export async function claimsOf(
 }
 
 /**
- * Derives the revisions that a client up to 0.5.0 switches to, because it sends none. Such a client names an inherited key twice: `pool` in
- * `base` and in `shop` counts for `base` only. It names no keys of a candidate, so those come from the rollout.
+ * Derives the revisions of a switch whose request has none. A request names an inherited key twice: `pool` in `base` and in `shop` counts
+ * for `base` only. It names no keys of a candidate, so those come from the rollout.
  */
 export async function assumedRevisions(
   { rules, selections }: ClaimDependencies,

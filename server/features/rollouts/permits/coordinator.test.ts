@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { PermitState } from '../../../../lib/contract/restarts.ts';
+import { HELD_KEYS_MAX, type PermitState } from '../../../../lib/contract/restarts.ts';
 import { REPORT_MS, SILENT_MS } from '../../../../lib/contract/rollouts.ts';
 import { Coordinator, GRACE_MS } from './coordinator.ts';
 import type { SwitchRequest, Claim } from './messages.ts';
@@ -38,11 +38,12 @@ class Fleet {
         ...mode(2),
       };
       const before = this.#requests.get(id) ?? first;
-      const request = { ...before, status, sequence: before.sequence + 1, ...more };
+      const layers = (more.claims ?? before.claims).map(({ namespace }) => namespace);
+      const request = { ...before, status, sequence: before.sequence + 1, layers, ...more };
       this.#requests.set(id, request);
       return [id, request] as const;
     });
-    for (const [id, state] of this.coordinator.exchange({ agent, asks }, this.#nowMs)) this.states.set(id, state);
+    for (const [id, state] of this.coordinator.exchange({ agent, asks, availabilities: [] }, this.#nowMs)) this.states.set(id, state);
   }
 
   in(state: PermitState): readonly number[] {
@@ -271,7 +272,7 @@ test('an instance on its fallback tries held revisions only together with a writ
 
 test('a hold without keys stops every write, until an instance works with what the others wait for', () => {
   const fleet = new Fleet('write', 4);
-  fleet.say([0], 'failed', { revisions: undefined });
+  fleet.say([0], 'failed', { revisions: undefined, assumed: [{ namespace: 'shop', key: '', revision: 'latest' }] });
   fleet.say([1, 2], 'requested', { values: 'newer', ...mode(3) });
   fleet.say([3], 'requested', { values: 'candidate', claims: [claim('candidate')] });
   fleet.say([4], 'proven', { values: 'older', claims: [claim('unchanged')] });
@@ -316,7 +317,7 @@ const change = (key: string, namespace = 'shop') => ({ namespace, key, revision:
 test.each([
   ['another key', [change('banner')], 'granted'],
   ['an override of the held key', [{ ...change('mode', 'host'), revision: 0 }], 'held'],
-  ['as many keys as a client of 0.6.0 can name', range(128).map((at) => change(`k${at}`)), 'held'],
+  ['as many keys as a client can name', range(HELD_KEYS_MAX).map((at) => change(`k${at}`)), 'held'],
 ])('a switch that names a held revision as unchanged, and changes %s', (_, changes, state) => {
   const fleet = new Fleet('write', 2);
   for (const status of ['failed', 'stopped'] as const) fleet.say([0], status);
@@ -334,7 +335,7 @@ test('a write that fails on an instance which ran the held revisions gets a hold
 test.each([
   ['the retry of its report', 'failed', { sequence: 2 }, true],
   ['a second failure', 'failed', {}, false],
-  ['the exit of its next process, which names no digest', 'stopped', { ...DOWN, instance: 'next' }, false],
+  ['the exit of its next process', 'stopped', { ...DOWN, values: 'new', instance: 'next' }, false],
 ] as const)('whether the failed instance can end its hold after %s', (_, status, more, isProven) => {
   const fleet = new Fleet('write', 2);
   fleet.say([0], 'failed');

@@ -95,7 +95,7 @@ export class Coordinator {
   }
 
   /** Takes the requests of a node. A failure is `waiting` until its holds are stored, and has to be sent again. */
-  exchange({ agent, asks, availabilities = [] }: Batch, nowMs: MonotonicMs): readonly Verdict[] {
+  exchange({ agent, asks, availabilities }: Batch, nowMs: MonotonicMs): readonly Verdict[] {
     this.#advanceClock(nowMs);
     const all = [...availabilities, ...asks];
     const states = all.map(([id, request]) => [id, { request, state: this.#receive(request, [agent, id]) }] as const);
@@ -357,7 +357,7 @@ export class Coordinator {
     }
   }
 
-  /** A failure returns the permit, and may overtake the report that the instance is down. Clients up to 0.4.0 send none. */
+  /** A failure returns the permit, and may overtake the report that the instance is down. */
   #assumeDown(failed: SwitchRequest, replyTo: Ticket['replyTo']): void {
     const previous = this.#tickets.get(availabilityKey(failed.instance));
     const sequence = previous?.request.sequence ?? 0;

@@ -8,7 +8,7 @@ test('an exit is listed beyond its lease, until a new instance has lasted or it 
   let nowMs = 0;
   const say = (name: string, status: SwitchRequest['status'], more: Partial<SwitchRequest> = {}) => {
     const request = { instance: name, name, callerId: 'k', service: 'web', values: '-', claims, sequence: 1, status, ...more };
-    coordinator.exchange({ agent: 'n1', asks: [[0, request]] }, nowMs);
+    coordinator.exchange({ agent: 'n1', asks: [], availabilities: [[0, { ...request, layers: ['shop'] }]] }, nowMs);
   };
   const pass = (seconds: number) => {
     for (let second = 0; second < seconds; second += 1) coordinator.tick((nowMs += 1000));

@@ -1,12 +1,5 @@
 /** What a hold stops and what proves it wrong, and the holds that a coordinator knows. Pure. */
-import {
-  HELD_KEYS_MAX_V06,
-  REVISIONS_MAX_V06,
-  BLAME_MS,
-  HELD_KEYS_MAX,
-  type HoldCause,
-  REVISIONS_MAX,
-} from '../../../../lib/contract/restarts.ts';
+import { BLAME_MS, HELD_KEYS_MAX, type HoldCause, REVISIONS_MAX } from '../../../../lib/contract/restarts.ts';
 import { REPORT_MS, SILENT_MS } from '../../../../lib/contract/rollouts.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import type { MonotonicMs } from '../../../clock/clock.ts';
@@ -32,14 +25,8 @@ type Match = 'same' | 'omitted' | 'fixed' | 'other' | 'unknown';
 
 export const holdId = ({ namespace, values, service }: Hold): string => `${namespace} ${values} ${service}`;
 
-export function concerns(hold: Hold, { service, layers, claims }: SwitchRequest): boolean {
-  return hold.service === service && (layers ?? claims.map(({ namespace }) => namespace)).includes(hold.namespace);
-}
-
-/** Whether a request has as many revisions as its client can name. */
-function isFull(revisions: SwitchRequest['revisions'] = []): boolean {
-  if (revisions.length !== REVISIONS_MAX_V06) return revisions.length === REVISIONS_MAX;
-  return revisions.filter(({ previous }) => previous !== undefined).length <= HELD_KEYS_MAX_V06;
+export function concerns(hold: Hold, { service, layers }: SwitchRequest): boolean {
+  return hold.service === service && layers.includes(hold.namespace);
 }
 
 /** Every decision compares the waiting requests with the holds again, and both may have thousands of keys. */
@@ -64,7 +51,7 @@ function comparisonOf(hold: Hold, request: SwitchRequest): Comparison {
 export const matchesOf = (hold: Hold, request: SwitchRequest): readonly Match[] => comparisonOf(hold, request).matches;
 
 function compareKeys({ namespace, keys = [] }: Hold, { revisions, assumed = [] }: SwitchRequest): readonly Match[] {
-  const unnamed = isFull(revisions) ? 'omitted' : 'unknown';
+  const unnamed = revisions?.length === REVISIONS_MAX ? 'omitted' : 'unknown';
   const named = new Map((revisions ?? assumed).filter((one) => one.namespace === namespace).map(({ key, revision }) => [key, revision]));
   return keys.map(({ key, revision: held }) => {
     const revision = named.get(key) ?? named.get('') ?? (revisions === undefined ? 'unused' : undefined);
@@ -75,25 +62,22 @@ function compareKeys({ namespace, keys = [] }: Hold, { revisions, assumed = [] }
   });
 }
 
-/** Clients up to 0.5.0 name digests instead of revisions. */
-const namesDigest = (hold: Hold, { values, contains = [] }: SwitchRequest): boolean => [values, ...contains].includes(hold.values);
-
 /** Whether the requested values contain those that have failed. The hold of a rollback concerns only the instances that return. */
 export function isContained(hold: Hold, request: SwitchRequest): boolean {
-  const { claims, revisions } = request;
+  const { claims, revisions, values } = request;
   const isSameKind = claims.some(({ namespace, kind }) => namespace === hold.namespace && kind === hold.kind);
   const changesNamespace = revisions?.some(({ namespace, previous }) => namespace === hold.namespace && previous !== undefined) === true;
-  if (hold.keys === undefined) return isSameKind || (hold.kind === 'write' && changesNamespace) || namesDigest(hold, request);
+  if (hold.keys === undefined) return isSameKind || (hold.kind === 'write' && changesNamespace) || values === hold.values;
   const matches = matchesOf(hold, request);
   if (matches.includes('fixed') || (hold.kind === 'rollback' && !isSameKind)) return false;
-  return matches.includes('same') || matches.includes('omitted') || (revisions === undefined && namesDigest(hold, request));
+  return matches.includes('same') || matches.includes('omitted') || (revisions === undefined && values === hold.values);
 }
 
 /** Whether a client may have left out changes. It gives each namespace an equal share of its limit. */
 function mayBeTruncated(changed: NonNullable<SwitchRequest['revisions']>): boolean {
   const layers = [...groupBy(changed, ({ namespace }) => namespace).values()];
-  const shares = new Set([HELD_KEYS_MAX_V06, HELD_KEYS_MAX].map((max) => Math.max(1, Math.floor(max / layers.length))));
-  return layers.some(({ length }) => shares.has(length));
+  const share = Math.max(1, Math.floor(HELD_KEYS_MAX / layers.length));
+  return layers.some(({ length }) => length === share);
 }
 
 /** Whether a switch leaves all held keys as they are. A change in any namespace counts, because it may remove an override. */
@@ -142,14 +126,14 @@ export function proofOf({ values, revisions = [] }: SwitchRequest, { namespace, 
 
 /** The holds that a failed switch can cause: one in each namespace whose own keys it has changed. A candidate is left to its rollout. */
 export function holdsFor(request: SwitchRequest, cause: HoldCause): readonly Hold[] {
-  const { instance, name, callerId, service, values, claims, layers, revisions, assumed = [], failure = null, healthyMs = 0 } = request;
+  const { instance, name, callerId, service, values, claims, revisions, assumed = [], failure = null, healthyMs = 0 } = request;
   if (claims.some(({ kind }) => kind === 'candidate')) return [];
   const changed = (revisions?.filter(({ previous }) => previous !== undefined) ?? assumed).slice(0, HELD_KEYS_MAX);
   const facts = { instance, name, callerId, service, values, cause, failure, changedMs: null, healthyMs: Math.min(healthyMs, BLAME_MS) };
   return claims.flatMap(({ namespace, kind }) => {
     const own = changed.filter((one) => one.namespace === namespace && one.revision !== 'unused' && one.revision !== 'candidate');
-    // Only clients and nodes up to 0.5.0 can change keys without naming them.
-    const namesKeys = (kind === 'rollback' ? revisions : layers) !== undefined;
+    // Without `revisions`, the keys of a rollback may be unknown.
+    const namesKeys = kind !== 'rollback' || revisions !== undefined;
     if ((kind !== 'rollback' && kind !== 'write') || (own.length === 0 && namesKeys)) return [];
     const keys = own.map(({ key, revision, previous = null }) => ({
       key,
@@ -197,7 +181,7 @@ export class Holds {
     this.#holdsById.set(holdId(hold), { hold, isStored: false, isProven: false, provers: new Provers(hold) });
   }
 
-  /** Takes over the replicated holds. Below command level 9, their keys are only in memory. @returns whether any has begun or ended */
+  /** Takes over the replicated holds. @returns whether any has begun or ended */
   sync(rows: readonly HoldRow[]): boolean {
     const stored = new Map(rows.map((row) => [holdId(row), row]));
     const ended = [...this.#holdsById].filter(([id, { isStored }]) => isStored && !stored.has(id));

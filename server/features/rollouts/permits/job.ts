@@ -1,5 +1,4 @@
 /** Runs the coordinator on the leader of `default`: it supplies the holds and the sizes of services, and stores what it decides. */
-import { CHANGES_LEVEL, HELD_KEYS_LEVEL, SERVICES_LEVEL } from '../../../../lib/contract/command-levels.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import type { GroupClient } from '../../../jobs/group-client.ts';
 import type { Services } from '../../../services/context.ts';
@@ -94,8 +93,8 @@ export class PermitJob {
 
   async #beginTerm(): Promise<TermState | null> {
     const { engine, sources } = this.#dependencies;
-    const { term, level } = engine.view(CLUSTER_GROUP);
-    if (this.#term !== null || !this.leads() || level < SERVICES_LEVEL) return null;
+    const { term } = engine.view(CLUSTER_GROUP);
+    if (this.#term !== null || !this.leads()) return null;
     // After this read, the replica has every hold of earlier leaders.
     if ((await this.#groupClient.readLatest(CLUSTER_GROUP, { type: 'guard' })) === null) return null;
     // The log begins after index 1, so the leader that wrote the next entry has had no predecessor.
@@ -140,16 +139,14 @@ export class PermitJob {
 
   /** Looks up the revisions that the instance has not named. If that fails, the next round tries again. */
   async #store(known: KnownHold): Promise<void> {
-    const { engine, rules } = this.#dependencies;
-    const { keys: named = [], healthyMs, sources: _, ...ofLevel7 } = known.hold;
-    const { namespace } = ofLevel7;
+    const { rules } = this.#dependencies;
+    const { namespace, keys: named = [] } = known.hold;
     const current = named.some(({ revision }) => revision === null) ? await this.#revisionsOf(known.hold) : [];
     const keys = named.map((held, at) => ({ ...held, revision: held.revision ?? current[at] ?? null }));
     if (keys.some(({ revision }) => revision === null)) return;
     const sources = keys.some(({ revision, previous }) => revision === 0 && (previous ?? 0) === 0) ? rules.sources(namespace) : undefined;
-    known.hold = { ...ofLevel7, keys: keys.length === 0 ? undefined : keys, healthyMs, sources };
-    const hold = engine.view(CLUSTER_GROUP).level < HELD_KEYS_LEVEL ? ofLevel7 : known.hold;
-    await this.#groupClient.propose(CLUSTER_GROUP, { type: 'hold-restarts', hold });
+    known.hold = { ...known.hold, keys: keys.length === 0 ? undefined : keys, sources };
+    await this.#groupClient.propose(CLUSTER_GROUP, { type: 'hold-restarts', hold: known.hold });
   }
 
   async #endHoldIfDue({ coordinator }: TermState, { hold, isProven }: KnownHold): Promise<void> {
@@ -173,15 +170,6 @@ export class PermitJob {
   /** The current revision of each held key; undefined if it cannot be read now. */
   async #revisionsOf({ namespace, keys: held = [] }: Hold): Promise<readonly (number | undefined)[]> {
     const keys = held.map(({ key }) => key);
-    // Nodes up to 0.6.0 do not know the query for all keys.
-    if (this.#dependencies.engine.view(CLUSTER_GROUP).level < CHANGES_LEVEL)
-      return Promise.all(keys.map(async (key) => this.#revisionOf(namespace, key)));
     return (await this.#read<'liveRevisions'>({ type: 'liveRevisions', namespace, keys })) ?? [];
-  }
-
-  async #revisionOf(namespace: string, key: string): Promise<number | undefined> {
-    const range = { prefix: key, after: null, asOf: null, rowsMax: 1, bytesMax: 1 };
-    const page = await this.#read<'entries'>({ type: 'entries', namespace, values: false, ...range });
-    return page && (page.rows.find((row) => row.key === key)?.revision ?? 0);
   }
 }

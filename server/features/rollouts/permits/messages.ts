@@ -22,12 +22,10 @@ export interface SwitchRequest extends Readonly<Omit<PermitRequest, 'namespaces'
   readonly name: string;
   readonly callerId: string;
   readonly service: string;
-  /** Its namespaces and their sources. Nodes up to 0.5.0 send none. */
-  readonly layers?: readonly string[];
-  /** In place of `revisions`, which clients up to 0.5.0 lack. An empty key stands for all. */
+  /** Its namespaces and their sources. */
+  readonly layers: readonly string[];
+  /** In place of `revisions`, if the request has none. An empty key stands for all. */
   readonly assumed?: readonly (Omit<KeyRevision, 'revision'> & { readonly revision: 'candidate' | 'latest' })[] | undefined;
-  /** See `CONTAINS_HEADER`. */
-  readonly contains?: readonly string[] | undefined;
   readonly claims: readonly Claim[];
 }
 
@@ -35,8 +33,8 @@ export interface SwitchRequest extends Readonly<Omit<PermitRequest, 'namespaces'
 export interface Batch {
   readonly agent: string;
   readonly asks: readonly (readonly [id: number, ask: SwitchRequest])[];
-  /** Reports of availability. In `asks`, a coordinator up to 0.4.0 would take one for the return of the instance's permit. */
-  readonly availabilities?: Batch['asks'];
+  /** Reports of availability, which the coordinator takes before `asks`. */
+  readonly availabilities: Batch['asks'];
 }
 
 /** The fields of a `Permit`. */

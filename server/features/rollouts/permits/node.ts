@@ -1,6 +1,5 @@
 /** Everything that a node keeps for restarts, and the requests between nodes about them. */
 import type { LRUCache } from 'lru-cache';
-import { HELD_KEYS_LEVEL, SERVICES_LEVEL } from '../../../../lib/contract/command-levels.ts';
 import { CONDITIONS, type Condition } from '../../../../lib/contract/restarts.ts';
 import { SILENT_MS } from '../../../../lib/contract/rollouts.ts';
 import type { InstanceCondition, Restarts } from '../../../../lib/contract/schemas/restarts.ts';
@@ -35,8 +34,8 @@ export interface Selector {
 
 type Counts = Pick<Restarts, 'counts' | 'returning'>;
 interface Conditions extends Counts, Pick<Restarts, 'instances' | 'unavailable' | 'exits'> {
-  /** The id of each of `instances`, or else its name. Nodes up to 0.4.0 send none. */
-  readonly processes?: readonly string[];
+  /** The id of each of `instances`, or else its name. */
+  readonly processes: readonly string[];
 }
 type ProcessCondition = InstanceCondition & { readonly process?: string };
 
@@ -129,8 +128,8 @@ export class RestartNode {
   async writeWarnings({ rules, sources }: Services, write: DirectWrite): Promise<readonly Sentence[]> {
     const holds = this.#allHolds();
     if (holds.length === 0 && rules.pacing(write.namespace, write.keys) === null) return [];
-    const { leader, level } = this.#engine.view(CLUSTER_GROUP);
-    if (leader === null || level < HELD_KEYS_LEVEL) return warningsOf(rules, write, holds, null);
+    const { leader } = this.#engine.view(CLUSTER_GROUP);
+    if (leader === null) return warningsOf(rules, write, holds, null);
     if (this.#obstacles?.holds !== holds || this.#obstacles.untilMs <= sources.monotonicMs()) {
       const response = this.#callNode<Obstacle[]>(leader.node, 'OBSTACLES', {}, OBSTACLES_MS.timeout);
       this.#obstacles = { holds, untilMs: sources.monotonicMs() + OBSTACLES_MS.shared, response };
@@ -169,17 +168,13 @@ export class RestartNode {
   async gather(selector: Selector): Promise<Omit<Restarts, 'holds'>> {
     const engine = this.#engine;
     const others = engine.members().flatMap(({ node }) => (node === engine.nodeId ? [] : node));
-    // A node before 0.3.0 would not know the method.
-    const isSupported = engine.view(CLUSTER_GROUP).level >= SERVICES_LEVEL;
-    const responses = await Promise.all(
-      others.map(async (node) => (isSupported ? this.#callNode<Conditions>(node, 'RESTARTS', selector, RELAY_MS) : null)),
-    );
+    const responses = await Promise.all(others.map(async (node) => this.#callNode<Conditions>(node, 'RESTARTS', selector, RELAY_MS)));
     const parts = [this.localConditions(selector), ...responses.filter((part) => part !== null)];
     // An instance that has changed its node is listed by both for a while.
-    const all = parts.flatMap(({ instances, processes = [] }) =>
+    const all = parts.flatMap(({ instances, processes }) =>
       instances.map((one, at) => ({ one, id: one.condition === 'fallback' ? `fallback ${one.name}` : processes[at] })),
     );
-    const copies = [...groupBy(all, ({ one, id }) => (id === undefined ? one : `${one.namespace} ${id}`)).values()];
+    const copies = [...groupBy(all, ({ one, id }) => `${one.namespace} ${id}`).values()];
     const duplicates = copies.flatMap((same) => same.slice(1)).map(({ one }) => one);
     const total = (count: (part: Counts) => number): number => sum(parts, count) - count(countAll(duplicates));
     const exits = parts.flatMap((part) => part.exits ?? []).slice(0, LISTED_MAX);

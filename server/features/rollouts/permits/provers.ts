@@ -53,8 +53,7 @@ export class Provers {
 
   #noteFailure(request: SwitchRequest): void {
     const { instance, name, status, values } = request;
-    // Clients up to 0.6.0 name no digest when they exit.
-    const key = failuresKey(name, values === '-' ? (this.#valuesOf(request) ?? this.#hold.values) : values);
+    const key = failuresKey(name, values);
     const last = this.#failures.get(key);
     const sequence = status === 'failed' ? request.sequence : last?.sequence;
     const isRepeated = last !== undefined && (last.isRepeated || last.instance !== instance || (last.sequence ?? sequence) !== sequence);

@@ -1,12 +1,8 @@
 /** Takes the requests of instances for permits, describes restarts to users, and releases holds. */
-import { CHANGES_LEVEL, SERVICES_LEVEL } from '../../../../lib/contract/command-levels.ts';
-import { REVISIONS_MAX_V06, CONTAINS_MAX, DIGEST, PERMIT_POLL_MS, holdStatus } from '../../../../lib/contract/restarts.ts';
+import { PERMIT_POLL_MS, holdStatus } from '../../../../lib/contract/restarts.ts';
 import type { Permit, PermitRequest, Released, RestartHold, Restarts, SourceRestarts } from '../../../../lib/contract/schemas/restarts.ts';
 import type { Call, WriteCall, WriteResult } from '../../../services/call.ts';
-import { ServiceError } from '../../../services/errors.ts';
 import { requireNamespace, requireRight } from '../../../services/guards.ts';
-import { waitForLevel, whenLevelRises } from '../../../services/levels.ts';
-import { CLUSTER_GROUP } from '../../../services/routing/placement.ts';
 import { requireSubscriber } from '../../../services/rules/links.ts';
 import { timeOf } from '../../../services/rows.ts';
 import { refusalOf } from '../../../services/write/refusals.ts';
@@ -20,44 +16,28 @@ import { matchesOf, stops } from './holds.ts';
 import { type SwitchRequest, isRequesting, isWaiting } from './messages.ts';
 import { LISTED_MAX } from './node.ts';
 import { isActive } from '../../../../lib/contract/rollouts.ts';
-import { sentence } from '../../../../lib/contract/sentence.ts';
 
 /** Time that the coordinator has for a renewal or a report, and for a first request, which a whole fleet may make at once. */
 const REPLY_MS = 2000;
 const FIRST_REPLY_MS = 5000;
 const UNDOS_MAX = 10;
 
-function digestsOf(header: string): readonly string[] | undefined {
-  if (header === '') return undefined;
-  const digests = header.split(',', CONTAINS_MAX + 1).map((one) => one.trim());
-  if (digests.length <= CONTAINS_MAX && digests.every((one) => DIGEST.test(one))) return digests;
-  throw new ServiceError('invalid-parameter', `X-Confman-Contains has up to ${CONTAINS_MAX} digests like "values", separated by commas`);
-}
-
-/** The headers `X-Confman-Contains` and `X-Confman-Was-Held`. */
-interface HoldHeaders {
-  readonly contained: string | undefined;
-  readonly wasHeld: boolean;
-}
-
+/** @param wasHeld the header `X-Confman-Was-Held` */
 export async function requestPermit(
   services: RolloutServices,
   call: Call,
   { instance, name, callerId, service }: ConnectedInstance,
   { namespaces, ...request }: PermitRequest,
-  { contained = '', wasHeld }: HoldHeaders,
+  wasHeld: boolean,
 ): Promise<Permit> {
   const { agent } = services.restarts;
   const { status } = request;
   for (const { namespace } of namespaces) requireSubscriber(services, call, namespace);
-  // The coordinator may still be a node of 0.6.0. Clients then name fewer.
-  if ((request.revisions?.length ?? 0) > REVISIONS_MAX_V06 && services.engine.view(CLUSTER_GROUP).level < CHANGES_LEVEL)
-    throw new ServiceError('invalid-body', `a request has at most ${REVISIONS_MAX_V06} revisions until every node is upgraded`);
   if (status === 'stopped' && request.failure === undefined)
     for (const { namespace } of namespaces) services.instances.recordStop([namespace, ...services.rules.sources(namespace)], instance);
   const layers = [...new Set(namespaces.flatMap(({ namespace }) => [namespace, ...services.rules.sources(namespace)]))];
   const assumed = request.revisions === undefined ? await assumedRevisions(services, namespaces) : undefined;
-  const base = { ...request, instance, name, callerId, service, layers, assumed, contains: digestsOf(contained), claims: [] };
+  const base = { ...request, instance, name, callerId, service, layers, assumed, claims: [] };
   const mayStop = (hold: HoldRow): boolean =>
     hold.kind === 'rollback' || hold.keys === undefined || stops(hold, base) || matchesOf(hold, base).includes('unknown');
   const isHeld = (kind: HoldRow['kind']): boolean =>
@@ -67,7 +47,7 @@ export async function requestPermit(
   const switchRequest: SwitchRequest = { ...base, claims: await claims() };
   if (switchRequest.claims.length === 0) {
     // The switch may have been paced when it began.
-    if (status !== 'requested' && services.engine.view(CLUSTER_GROUP).level >= SERVICES_LEVEL) agent.cancel(switchRequest);
+    if (status !== 'requested') agent.cancel(switchRequest);
     return { state: 'none' };
   }
   const pollMs = isWaiting(request) ? Math.min(call.consistency.maxWaitMs ?? Infinity, PERMIT_POLL_MS) : 0;
@@ -75,7 +55,7 @@ export async function requestPermit(
   const returning = namespaces.flatMap(({ namespace, leaves }) => (leaves === undefined ? [] : namespace));
   const details: Omit<Permit, 'state'> = {};
   const onDetails = (latest: typeof details): void => void Object.assign(details, latest);
-  const subject = JSON.stringify([namespaces, service, switchRequest.values, contained, wasHeld]);
+  const subject = JSON.stringify([namespaces, service, switchRequest.values, wasHeld]);
   const state = await agent.request({ switchRequest, waitMs, signal: call.disconnectSignal(), returning, subject, claims, onDetails });
   return { state, ...details };
 }
@@ -144,8 +124,6 @@ export async function releaseHolds(
   service: string | null,
 ): Promise<WriteResult<Released>> {
   requireNamespace(call.principal, 'write', namespace);
-  if (!(await waitForLevel(services, call, CLUSTER_GROUP, SERVICES_LEVEL)))
-    throw new ServiceError('level-too-low', sentence`restarts are paced and held only ${await whenLevelRises(services)}`);
   const body = {
     type: 'release-restarts',
     holds: { namespace, service, values: null },

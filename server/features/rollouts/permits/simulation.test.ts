@@ -118,6 +118,7 @@ class World {
     if (!this.isReachable || this.random() < this.#loss) throw new Error('lost');
     const { namespaces, ...request } = JSON.parse(String(body)) as PermitRequest;
     const instance = String(headers[INSTANCE_HEADER]);
+    const layers = namespaces.map(({ namespace }) => namespace);
     const limit = { max: '25%', timeoutMs: 300_000 };
     const claims = namespaces.map(({ namespace, keys }): Claim => ({
       ...limit,
@@ -125,7 +126,7 @@ class World {
       kind: keys === undefined ? 'unchanged' : this.#kind,
     }));
     const state = await this.agents[Number(new URL(url).port) - 1]?.request({
-      switchRequest: { ...request, instance, name: instance, callerId: 'k', service: 'web', claims },
+      switchRequest: { ...request, instance, name: instance, callerId: 'k', service: 'web', layers, claims },
       waitMs: ['waiting', 'held'].includes(request.status) ? 20_000 : 2000,
       signal,
       returning: [],
