@@ -4,7 +4,7 @@ import { accepted } from './http.ts';
 import type { NodeProcess } from './node-process.ts';
 import { untilSettled } from '../../testing/harness/until.ts';
 
-/** Changes the registry. The request is repeated until it succeeds, because a new cluster may still have to raise its level. */
+/** Changes the registry. The request is repeated until it succeeds, because a group may still lack its leader. */
 export async function changeRegistry(cluster: RealCluster, path: string, method: 'POST' | 'PUT' | 'DELETE', body?: unknown): Promise<void> {
   const request = { method, body, headers: { 'x-confman-max-wait': '20s' } };
   await accepted(`${method} ${path}`, async () => cluster.api(cluster.nodes[0] as NodeProcess, `/cluster${path}`, request));

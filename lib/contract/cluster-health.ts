@@ -41,6 +41,11 @@ export function keylessNodes(reasons: readonly Reason[]): ReadonlySet<string> {
   return nodesWith('encryption-key-missing', reasons);
 }
 
+/** Names of the nodes whose release needs a higher command level than the cluster has. They vote, but serve no requests. */
+export function belowFloorNodes(reasons: readonly Reason[]): ReadonlySet<string> {
+  return nodesWith('level-too-low', reasons);
+}
+
 /** Whether the nodes run different programs, as during an upgrade. Between releases only the build tells them apart. */
 export function hasMixedBuilds(nodes: readonly Pick<NodeRow, 'version' | 'build'>[]): boolean {
   return new Set(nodes.flatMap(({ version, build }) => (version === null ? [] : `${version} ${build}`))).size > 1;

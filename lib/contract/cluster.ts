@@ -37,9 +37,9 @@ export interface NodeRow {
   readonly replaces?: string | undefined;
   /** True for a member that never votes. */
   readonly readReplica?: boolean | undefined;
-  /** Highest command level that its program knows. Absent up to 0.7.0. */
+  /** Highest command level that its program knows. Absent if the node has not said. */
   readonly levelMax?: number | undefined;
-  /** Its setting `auto-finalize`. Absent up to 0.7.0. */
+  /** Its setting `auto-finalize`. Absent if the node has not said. */
   readonly autoFinalize?: boolean | undefined;
   /** Absent while the node has no encryption key and has never had to scrub. */
   readonly encryption?: NodeEncryption | undefined;

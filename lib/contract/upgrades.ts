@@ -1,43 +1,31 @@
 /** What the command levels of the members say about an upgrade. Finalizing one raises the cluster's level, which ends the way back. */
 import type { NodeRow } from './cluster.ts';
-import { COMMAND_LEVEL_MAX, ENCRYPTION_LEVEL } from './command-levels.ts';
+import { COMMAND_LEVEL_FLOOR, COMMAND_LEVEL_MAX } from './command-levels.ts';
 import { type Sentence, cliCommand, sentence } from './sentence.ts';
 
 export const FINALIZE_COMMAND = cliCommand('finalize-upgrade');
 
+/** The release whose level is the floor. All nodes can return to it from there, as docs/internals/testing.md#rollbacks describes. */
+export const PREVIOUS_RELEASE = '0.9.0';
+
+/** The main features that each level above the floor enables. */
+export const LEVEL_FEATURES: Readonly<Record<number, readonly string[]>> = {};
+
 /**
- * Lowest level at which `auto-finalize: false` keeps a cluster. A new cluster passes through those below: it begins at the first, and the
- * seed of an encrypted one raises it.
+ * Level to which finalizing raises a cluster: the highest that a member is known to support, or this program. A cluster below the floor
+ * rises only to that, which members of the previous release know too.
  */
-export const DEFERRABLE_LEVEL = ENCRYPTION_LEVEL + 1;
+export function finalLevel(current: number, nodes: readonly NodeRow[]): number {
+  return current < COMMAND_LEVEL_FLOOR ? COMMAND_LEVEL_FLOOR : Math.max(COMMAND_LEVEL_MAX, ...nodes.map(({ levelMax = 0 }) => levelMax));
+}
 
-/** The release to which all nodes can return from a level. An entry needs the tests that docs/internals/testing.md#rollbacks names. */
-export const ROLLBACK_RELEASES: Readonly<Record<number, string>> = { 10: '0.7.0', 11: '0.8.0' };
+export function belowFloorText(node: string, level: number): string {
+  return `Node ${node} serves no requests at command level ${level}: its release needs ${COMMAND_LEVEL_FLOOR}, the level of ${PREVIOUS_RELEASE}.`;
+}
 
-/** The main features that a level enables. */
-export const LEVEL_FEATURES: Readonly<Record<number, readonly string[]>> = {
-  7: ['rollouts per service', 'paced restarts and holds'],
-  8: ['read replicas', 'shared values'],
-  9: ['metrics in rollouts'],
-  10: ['change ids', 'larger batches', 'conditions for secrets'],
-  11: [
-    'the queue of rollouts',
-    'pauses that end with their cause',
-    'checks that consumers have instances',
-    'reports of rejected versions',
-    "a user's rollback that stands against apply",
-  ],
-  12: [
-    'stopped values that pipelines do not repeat',
-    'undos that go first',
-    'emergency writes that end waiting requests',
-    'refusals of a second value for a queued key',
-  ],
-};
-
-/** Highest level that a member is known to support, or this program. */
-export function newestLevel(nodes: readonly NodeRow[]): number {
-  return Math.max(COMMAND_LEVEL_MAX, ...nodes.map(({ levelMax = 0 }) => levelMax));
+/** The command names the node, because one of the previous release would ask for the level of the newest member. */
+export function floorRemedy(node: string): Sentence {
+  return sentence`Once every member runs ${PREVIOUS_RELEASE} or later and responds, run "${cliCommand(`finalize-upgrade --node ${node}`)}", which cannot be undone. A lost member has to be removed first. Or reinstall the release that ${node} ran before.`;
 }
 
 /** Says of each member that keeps the cluster from a level why it does, such as "n2 does not respond". */

@@ -25,6 +25,7 @@ import type { PendingRead } from '../node/read-index-queue.ts';
 import { relayTo } from '../node/relay.ts';
 import { Stamper } from '../node/stamper.ts';
 import { runTicks } from '../node/tick-loop.ts';
+import { isBelowFloor } from '../node/upgrade-status.ts';
 import type { PeerTransport } from '../peers/types.ts';
 import { StateCorruptionError } from '../state/errors.ts';
 import { LogFinder, openState } from './find-log.ts';
@@ -219,7 +220,6 @@ export class LogNode implements NodeServices {
       guard: (run) => this.#runGuarded(run),
       callbacks: {
         published: () => observer.published(DEFAULT_GROUP),
-        roleChanged: () => runtime.defer(() => this.#maintenance.onRoleChanged()),
         appended: (position) => this.#neighbours.notifyAppended(position),
         forward: (writer, proposals) => this.#forwarder.forward(DEFAULT_GROUP, writer, proposals),
         awayMs: (node) => this.#neighbours.awayMs(node),
@@ -253,7 +253,10 @@ export class LogNode implements NodeServices {
     if (replica === null) return;
     replica.tick();
     this.#neighbours.tick();
-    this.#neighbours.offerWriting(replica.writes && this.#options.disk().full, replica.writes && this.#reports.isStalled());
+    this.#neighbours.offerWriting(
+      replica.writes && (this.#options.disk().full || isBelowFloor(replica.machine)),
+      replica.writes && this.#reports.isStalled(),
+    );
     this.#reports.tick();
     this.#maintenance.tick();
     this.snapshots.tick();

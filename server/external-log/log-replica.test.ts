@@ -59,7 +59,6 @@ async function replicaOver(
     guard: (run) => run(),
     callbacks: {
       published: () => undefined,
-      roleChanged: () => undefined,
       appended: () => undefined,
       forward: () => undefined,
       awayMs: () => 0,

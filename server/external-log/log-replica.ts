@@ -29,7 +29,6 @@ const CUT_OFF_MS = 3_000;
 export interface ReplicaCallbacks {
   /** Something in `view` may have changed. */
   published(): void;
-  roleChanged(): void;
   /** This node has appended, which other nodes may want to know. */
   appended(position: LogPosition): void;
   forward(writer: string, proposals: readonly Proposal[]): void;
@@ -117,7 +116,6 @@ export class LogReplica {
       ...dependencies,
       proposals: this.#proposals,
       reader: () => this.#reader,
-      roleChanged: () => callbacks.roleChanged(),
       appended: (position) => callbacks.appended(position),
     });
   }

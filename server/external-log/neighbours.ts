@@ -13,7 +13,7 @@ import { type NodeDescriptor, type NodeWithAge, type ExternalLog, StoreUnreachab
 export const METHOD_LOG_GROWN = 'log-grown';
 /** Request by which two nodes tell each other how far they have read the log. */
 export const METHOD_LOG_READ = 'log-read';
-/** Request that asks a node to become the writer. With `ifSpace`, a node whose disk is full declines. */
+/** Request that asks a node to become the writer. With `ifSpace`, a node declines if its disk is full or it serves nothing. */
 export const METHOD_TAKE_OVER = 'take-over';
 
 const ANNOUNCE_MS = 10_000;
@@ -174,12 +174,12 @@ export class Neighbours {
     return this.#members.map(({ name }) => name).filter((name) => name !== this.#options.descriptor.name && this.#isConnected(name));
   }
 
-  /** While this writer is full or stalled, asks the others in turn to take over, which needs disk space and an applied log. Called at every tick. */
-  offerWriting(isFull: boolean, isStalled: boolean): void {
+  /** While this writer is stalled, or unfit because it is full or serves nothing, asks the others in turn to take over. Called at every tick. */
+  offerWriting(isUnfit: boolean, isStalled: boolean): void {
     const { transport, runtime, logger } = this.#options;
     if (isStalled && !this.#offers.isStalled) logger('warn', 'leader-stalled', {});
     this.#offers.isStalled = isStalled;
-    if (!isFull && !isStalled) return;
+    if (!isUnfit && !isStalled) return;
     const { connected } = this;
     const name = connected[this.#offers.count % connected.length];
     if (name === undefined || runtime.monotonicMs() < this.#offers.nextMs) return;

@@ -8,6 +8,7 @@ import type { NodeServices } from '../node/node-services.ts';
 import { METHOD_RELAY, serveRelay } from '../node/relay.ts';
 import type { NodeReport } from '../node/status.ts';
 import { METHOD_STATUS } from '../node/status-collector.ts';
+import { isBelowFloor } from '../node/upgrade-status.ts';
 import { type Hello, type PeerHandlers, PeerReplyError, type RemotePeer } from '../peers/types.ts';
 import type { LogReplica } from './log-replica.ts';
 import { METHOD_LOG_GROWN, METHOD_LOG_READ, METHOD_TAKE_OVER, type Neighbours } from './neighbours.ts';
@@ -89,9 +90,11 @@ async function handleRequest(
       return packEnvelope(null);
     case METHOD_LOG_READ:
       return packEnvelope(exchangeReports(replica(), from, body));
-    case METHOD_TAKE_OVER:
-      if (!options.disk().full || (unpackEnvelope(body).header as { readonly ifSpace?: true }).ifSpace !== true) replica()?.takeOver();
+    case METHOD_TAKE_OVER: {
+      const isFit = !options.disk().full && !isBelowFloor(replica()?.machine ?? null);
+      if (isFit || (unpackEnvelope(body).header as { readonly ifSpace?: true }).ifSpace !== true) replica()?.takeOver();
       return packEnvelope(null);
+    }
     case METHOD_PROPOSE:
       return proposeForwarded(node, options.runtime, body, timeoutMs);
     case METHOD_STATUS:

@@ -32,7 +32,6 @@ export interface StoreWriterOptions extends ReplicaParts {
   readonly reader: () => StoreReader;
   readonly stamper: Stamper;
   readonly storageFull: () => boolean;
-  readonly roleChanged: () => void;
   readonly appended: (position: LogPosition) => void;
 }
 
@@ -104,7 +103,7 @@ export class StoreWriter {
 
   /** Handles an event. If the record that was being sent can no longer be appended, its proposals are queued again. */
   #step(event: WriterEvent): void {
-    const { inFlight: before, term } = this.#state;
+    const { inFlight: before } = this.#state;
     this.#state = nextWriterState(this.#state, event);
     if (before !== null && this.#state.inFlight === null) {
       const batch = this.#batch;
@@ -112,7 +111,6 @@ export class StoreWriter {
       if (event.type === 'taken' && isSameRecord(before.record, event.record)) this.#markAppended(before.record, batch);
       else this.#options.proposals.putBack(batch.filter((proposal) => proposal !== null).map(asPossiblyAppended));
     }
-    if ((term === null) !== (this.#state.term === null)) this.#options.roleChanged();
   }
 
   /** The record that was being sent is in the log. Its proposals now wait to be applied. */

@@ -36,6 +36,7 @@ import { type ValueThread, ValueValidator } from '../services/values/validator.t
 import { addConsulRoutes } from './consul/routes.ts';
 import { consulTarget } from './consul/target.ts';
 import { AUTHENTICATE_METHOD, LateCredentials } from '../services/late-credentials.ts';
+import { LevelGate } from '../services/level-gate.ts';
 import { openapiDocument } from './api-reference/openapi.ts';
 import type { AnyRoute } from '../http/route.ts';
 import { routeTable, type FeatureRuntime } from './route-table.ts';
@@ -135,18 +136,17 @@ function runtimeOf(
   const sources = options.sources ?? SYSTEM_SOURCES;
   const { monotonicMs } = sources;
   const routing = createRouting(engine, settings, monotonicMs, valueGate(readAudit), sources);
-  const values = new ValueValidator(options.valueThread ?? null);
   const sealer = new SessionSealer(options.sessionSecret, sources.randomBytes, () => sessionLineages(engine), options.acceptedSecrets);
-  const { rules } = routing;
   const issuers = new TrustedIssuers({
     file: settings.trustedIssuersFile,
     clientId: settings.oidc?.clientId ?? null,
     monotonicMs,
     failed: (error) => options.logger.error({ err: error, file: settings.trustedIssuersFile }, 'trusted-issuers-not-read'),
   });
-  const accessRules = new RuleTable(engine, () => rules.epoch(), settings.localUsers);
+  const accessRules = new RuleTable(engine, () => routing.rules.epoch(), settings.localUsers);
+  const keys = new KeyTable(engine);
   const authenticator = new Authenticator({
-    keys: new KeyTable(engine),
+    keys,
     people: new People(engine, sources.wallMs),
     rules: accessRules,
     tokens: new WorkloadTokens({
@@ -183,7 +183,8 @@ function runtimeOf(
     accessRules,
     refresh: (principal) => authenticator.refresh(principal),
     lateCredentials: new LateCredentials(routing, authenticator),
-    values,
+    levelGate: new LevelGate({ engine, sources, version, isSeeded: () => keys.first().row !== null }),
+    values: new ValueValidator(options.valueThread ?? null),
     types: new TypeGuess(),
     version,
   };

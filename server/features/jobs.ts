@@ -12,7 +12,7 @@ import { stagedPublisher } from './rollouts/control.ts';
 
 /** @param stopSignal aborts when the node stops; call the returned `stop` as well */
 export function startJobs(services: RolloutServices, log: EventLog, stopSignal: AbortSignal, consoleUrl: string): { stop(): void } {
-  const { engine, sources } = services;
+  const { engine, sources, levelGate } = services;
   const steps = new Map<string, MoveProgress['step']>();
   const groupClient = services.groupClient(stopSignal);
   const shards = new ShardJob({
@@ -41,7 +41,8 @@ export function startJobs(services: RolloutServices, log: EventLog, stopSignal: 
     'rewrite-failed': new EncryptionJob(engine, groupClient),
     'auto-publish-failed': new AutoPublishJob(services, stagedPublisher(services), stopSignal, logFailure('auto-publish-failed')),
   };
-  const schedulers = Object.entries(jobs).map(([event, job]) => new JobScheduler(engine, job, logFailure(event), sources));
+  const gated = (job: Job): Job => ({ leads: () => job.leads(), step: async () => levelGate.isOpen && job.step() });
+  const schedulers = Object.entries(jobs).map(([event, job]) => new JobScheduler(engine, gated(job), logFailure(event), sources));
   for (const scheduler of schedulers) scheduler.start();
   return { stop: () => schedulers.forEach((scheduler) => scheduler.stop()) };
 }

@@ -26,6 +26,7 @@ declare module 'fastify' {
     startedMs: number;
   }
   interface FastifyContextConfig {
+    id?: string | undefined;
     right?: Right | undefined;
     sendFailure?: SendFailure | undefined;
   }

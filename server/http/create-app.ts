@@ -10,6 +10,7 @@ import { HTTP_SERVER_OPTIONS, SMALL_BODY_BYTES_MAX, URL_BYTES_MAX } from './limi
 import { parseQueryString } from './query-string.ts';
 import { relayHandler } from './relay.ts';
 import { requestIdOf } from './request-context.ts';
+import { requireLevel } from './require-level.ts';
 import { sendProblem } from './respond.ts';
 import type { ApiRoute } from './route.ts';
 import type { ApiRuntime } from './runtime.ts';
@@ -52,6 +53,7 @@ export function createApp<A extends ApiRuntime>(
   app.decorate('relay', relayHandler(app, api));
   acceptBodies(app);
   app.addHook('onRequest', authenticateRequest(api));
+  app.addHook('onRequest', requireLevel(api));
   app.addHook('preParsing', limitUnfinishedBodies());
   app.setErrorHandler((error, request, reply) => {
     sendProblem(api, request, reply, request.caller, error);
@@ -93,7 +95,7 @@ function addRoutes<A extends ApiRuntime>(app: FastifyInstance, api: A, routes: r
     app.route({
       method: servedMethods,
       url: route.path,
-      config: { right: route.right },
+      config: { id: route.id, right: route.right },
       ...(route.bodyBytesMax === undefined ? {} : { bodyLimit: route.bodyBytesMax(api.settings) }),
       handler: handlerOf(api, route),
     });

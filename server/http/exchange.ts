@@ -21,7 +21,11 @@ export interface ApiRequest {
   readonly is404: boolean;
   readonly routeOptions: {
     readonly url?: string | undefined;
-    readonly config: { readonly right?: Right | undefined; readonly sendFailure?: SendFailure | undefined };
+    readonly config: {
+      readonly id?: string | undefined;
+      readonly right?: Right | undefined;
+      readonly sendFailure?: SendFailure | undefined;
+    };
   };
   /** The authenticated caller; null on open routes. */
   caller: Caller | null;

@@ -8,7 +8,7 @@ import type { Call } from '../services/call.ts';
 import { ServiceError, writeOutcomeUnknown } from '../services/errors.ts';
 import { NODE_METHOD_HEADER } from '../services/late-credentials.ts';
 import { handleRemote } from '../services/routing/remote-handler.ts';
-import { GROUP_METHOD, withAuthenticatedIndex } from '../services/routing/remote.ts';
+import { GROUP_METHOD, type RemoteResponse, withAuthenticatedIndex } from '../services/routing/remote.ts';
 import { dropIfAbandoned } from '../services/write/abandoned.ts';
 import type { ApiReply, ApiRequest } from './exchange.ts';
 import { longPollMs, waitAppliedHeader } from './prefer.ts';
@@ -48,6 +48,13 @@ const DROPPED_RESPONSE_HEADERS = new Set(['connection', 'content-length', 'date'
 const RELAY_SLACK_MS = 2_000;
 const FORWARD_WAIT_MS_MIN = 1_000;
 const POLL_INTERVAL_MS = 1_000;
+
+/** Makes the requesting node ask another replica of the group. */
+const NOT_HERE: RelayResponse = {
+  status: 200,
+  headers: {},
+  body: Buffer.from(JSON.stringify({ kind: 'not-here' } satisfies RemoteResponse)),
+};
 
 export interface RelayInput {
   readonly request: ApiRequest;
@@ -166,10 +173,13 @@ export function relayHandler(app: FastifyInstance, api: ApiRuntime): (request: R
   return async ({ method, url, headers, body, principal }) => {
     const respond = api.nodeMethods.get(headers[NODE_METHOD_HEADER] ?? method);
     if (respond !== undefined) return respond(body);
-    if (method === GROUP_METHOD)
+    if (method === GROUP_METHOD) {
+      const { levelGate } = api.services;
+      if (!levelGate.isOpen && (await levelGate.wait(() => api.stopping)) !== null) return NOT_HERE;
       return handleRemote(api.services, { body, principal }, (group, waitedMs, readIndex) =>
         api.headers.replica(api.services.engine.view(group), waitedMs, readIndex),
       );
+    }
     const nonce = randomUUID();
     api.relayed.set(nonce, decodePrincipal(principal));
     try {

@@ -71,7 +71,6 @@ async function start(): Promise<void> {
         engine.publishClosed(group);
       },
       membersChanged: () => engine.publishMembers(node.host?.members() ?? []),
-      roleChanged: () => undefined,
       fatal,
     },
     relayServer: (request) => engine.serveRelay(request),

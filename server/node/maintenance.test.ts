@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { CHANGES_LEVEL, COMMAND_LEVEL_MAX, ENCRYPTION_LEVEL, PEOPLE_LEVEL } from '../../lib/contract/command-levels.ts';
+import { COMMAND_LEVEL_FLOOR, COMMAND_LEVEL_MAX, FIRST_LEVEL } from '../../lib/contract/command-levels.ts';
 import { decodeCommand } from '../state/codec.ts';
 import type { StateMachine } from '../state/types.ts';
 import type { CommonLevel } from './levels.ts';
@@ -14,7 +14,7 @@ function leader(portions: number, options: Partial<MaintenanceOptions> = {}) {
   const proposed: string[] = [];
   const pending: Proposal[] = [];
   const timers: { readonly atMs: number; readonly run: () => void }[] = [];
-  const world = { nowMs: 0, leads: true, left: portions, level: PEOPLE_LEVEL as number, term: 1 };
+  const world = { nowMs: 0, leads: true, left: portions, level: COMMAND_LEVEL_MAX as number, term: 1 };
   const machine: Partial<StateMachine> = {
     isSweeping: () => world.left > 0,
     level: () => world.level,
@@ -45,7 +45,7 @@ function leader(portions: number, options: Partial<MaintenanceOptions> = {}) {
     group: 'default',
     seedKeyHash: null,
     retention: { revisionsPerKey: 1, revisionsMs: 1, auditMs: 1 },
-    commonLevel: () => common(PEOPLE_LEVEL),
+    commonLevel: () => common(COMMAND_LEVEL_MAX),
     logger: () => undefined,
     ...options,
   });
@@ -90,42 +90,47 @@ describe('the rest of a large deletion', () => {
   });
 });
 
-test('nothing is proposed before a seed that waits for an absent member', () => {
-  let level: number | null = null;
-  const encryption = (() => ({ keyIds: ['0123456789abcdef'] })) as MaintenanceOptions['encryption'];
-  const { proposed, pass } = leader(0, { seedKeyHash: 'ab', encryption, commonLevel: () => common(level) });
-  pass(120_000);
-  expect(proposed).toEqual([]);
-  level = ENCRYPTION_LEVEL;
+const ENCRYPTED = { encryption: (() => ({ keyIds: ['0123456789abcdef'] })) as MaintenanceOptions['encryption'] };
+
+test.each([
+  ['with all members', common(COMMAND_LEVEL_MAX), {}],
+  ['while a member is absent', null, {}],
+  ['while a member is absent, with encryption', null, ENCRYPTED],
+  ['although a member defers finalization', common(COMMAND_LEVEL_MAX, true), {}],
+])('a new cluster gets its first key and its level at once: %s', (_when, level, options) => {
+  const { world, proposed, pass } = leader(0, { seedKeyHash: 'ab', commonLevel: () => level, ...options });
+  world.level = FIRST_LEVEL;
   pass(1);
-  expect(proposed).toEqual(['seed']);
+  pass(1);
+  expect(proposed).toEqual(['seed', 'raise-level']);
 });
 
-test('a new cluster rises from its first level as soon as the last member has connected', () => {
-  let level: number | null = null;
-  const { world, proposed, pass } = leader(0, { commonLevel: () => common(level) });
-  world.level = 1;
+test.each([
+  ['replays a log, which may be that of an old cluster', 2, COMMAND_LEVEL_MAX],
+  ['has a member that does not know the floor', 1, COMMAND_LEVEL_FLOOR - 1],
+])('a leader without a first key proposes nothing while it %s', (_why, term, level) => {
+  const { world, proposed, pass } = leader(0, { seedKeyHash: 'ab', commonLevel: () => common(level) });
+  Object.assign(world, { level: FIRST_LEVEL, term });
+  pass(120_000);
+  expect(proposed).toEqual([]);
+});
+
+test.each([FIRST_LEVEL, COMMAND_LEVEL_FLOOR - 1])('a cluster of level %i rises once every member is there and none defers that', (from) => {
+  let level: CommonLevel | null = null;
+  const { world, proposed, pass } = leader(0, { commonLevel: () => level });
+  world.level = from;
   pass(1);
-  level = PEOPLE_LEVEL;
+  level = common(COMMAND_LEVEL_MAX, true);
+  pass(1);
+  expect(proposed).toEqual([]);
+  level = common(COMMAND_LEVEL_MAX);
   pass(1);
   expect(proposed).toEqual(['raise-level']);
 });
 
-test.each([
-  ['a new cluster rises', 1, 1, ['raise-level']],
-  ['a new encrypted cluster rises', ENCRYPTION_LEVEL, 1, ['raise-level']],
-  ['an upgraded cluster keeps its level', CHANGES_LEVEL, 1, []],
-  ['a leader that replays the log does not take the cluster for a new one', 1, 2, []],
-])('with a deferred finalization, %s', (_what, level, term, expected) => {
-  const { world, proposed, pass } = leader(0, { commonLevel: () => common(COMMAND_LEVEL_MAX, true) });
-  Object.assign(world, { level, term });
-  pass(1);
-  expect(proposed).toEqual(expected);
-});
-
 test('a new leader raises no level before it has applied the log, which may add a member that defers that', () => {
   const { world, proposed, pass } = leader(0, { commonLevel: () => common(COMMAND_LEVEL_MAX) });
-  Object.assign(world, { level: CHANGES_LEVEL, term: 2 });
+  Object.assign(world, { level: COMMAND_LEVEL_MAX - 1, term: 2 });
   pass(1);
   expect(proposed).toEqual([]);
   world.term = 1;

@@ -5,13 +5,12 @@
 import { FIRST_KEY_ID } from '../../lib/contract/names.ts';
 import type { ProposeOutcome } from '../engine/types.ts';
 import { encodeCommand } from '../state/codec.ts';
-import type { CommandBody, StateMachine } from '../state/types.ts';
+import type { CommandBody } from '../state/types.ts';
 import type { NodeGroups } from './node-groups.ts';
 import type { Logger, Runtime } from './runtime.ts';
 import type { EncryptionReporter } from './node-encryption.ts';
-import { ENCRYPTION_LEVEL } from '../../lib/contract/command-levels.ts';
+import { COMMAND_LEVEL_FLOOR, COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
-import { DEFERRABLE_LEVEL } from '../../lib/contract/upgrades.ts';
 import type { CommonLevel } from './levels.ts';
 
 export interface MaintenanceOptions {
@@ -58,16 +57,11 @@ export class Maintenance {
     this.#nextExpireMs = options.runtime.monotonicMs() + EXPIRE_EVERY_MS;
   }
 
-  /** Checks for work, because this node may have become the leader. */
-  onRoleChanged(): void {
-    this.#seedIfNew();
-  }
-
   /** Called at every tick of the node, for every group. */
   tick(): void {
     if (!this.#isLeader()) return;
     // Any other command would stamp the group, which then would never be seeded.
-    if (this.#awaitsSeed()) return this.#seedIfNew();
+    if (this.#awaitsSeed()) return this.#seed();
     this.#raiseLevel();
     this.#sweep();
     const { runtime } = this.#options;
@@ -91,41 +85,48 @@ export class Maintenance {
     return this.#options.groups.leads(this.#options.group);
   }
 
+  /** A leader that still applies the entries of earlier terms may miss a member, or take an old cluster for a new one. */
+  #hasCaughtUp(): boolean {
+    const { groups, group } = this.#options;
+    return groups.machine(group)?.applied().term === groups.view(group).term;
+  }
+
   /**
-   * Seeds a new group, which is one without any stamp in its log. If two leaders do so, the second command finds the key and does nothing.
+   * Seeds a new cluster, which is one without any stamp in its log, and raises its level in the same append. It has nothing to return to, so
+   * neither an absent member nor one that defers finalization keeps it from serving.
    */
-  #seedIfNew(): void {
+  #seed(): void {
     const { seedKeyHash, encryption, commonLevel } = this.#options;
-    if (seedKeyHash === null || this.#isSeeding || !this.#isLeader() || !this.#awaitsSeed()) return;
+    const level = commonLevel()?.level ?? COMMAND_LEVEL_MAX;
+    if (seedKeyHash === null || this.#isSeeding || !this.#hasCaughtUp() || level < COMMAND_LEVEL_FLOOR) return;
     // Nobody can write before there is an API key, so a cluster whose seed activates an encryption key never stores plaintext.
     const encryptionKeyId = encryption?.()?.keyIds[0];
-    if (encryptionKeyId !== undefined && (commonLevel()?.level ?? 0) < ENCRYPTION_LEVEL) return;
     this.#isSeeding = true;
     this.#propose({ type: 'seed', keyId: FIRST_KEY_ID, name: 'admin', secretHash: seedKeyHash, encryptionKeyId }, () => {
       this.#isSeeding = false;
     });
+    this.#raiseTo(level);
   }
 
   /** Level that the group may have now; null if it has to keep its own. */
-  #targetLevel(machine: StateMachine): number | null {
+  #targetLevel(): number | null {
     const { groups, group, commonLevel } = this.#options;
     // The other groups follow, so that one entry finalizes an upgrade, and no group is ever ahead of the level that the status shows.
     if (group !== DEFAULT_GROUP) return groups.machine(DEFAULT_GROUP)?.level() ?? null;
     const common = commonLevel();
-    if (common === null) return null;
-    const looksNew = machine.level() < DEFERRABLE_LEVEL;
-    if (looksNew && !common.isDeferred) return common.level;
-    // A leader that still applies the entries of earlier terms may miss a member, or take an old cluster for a new one.
-    const hasCaughtUp = machine.applied().term === groups.view(group).term;
-    return hasCaughtUp && (looksNew || !common.isDeferred) ? common.level : null;
+    return common !== null && !common.isDeferred && this.#hasCaughtUp() ? common.level : null;
   }
 
   #raiseLevel(): void {
-    const { groups, group, runtime, logger } = this.#options;
+    const { groups, group, runtime } = this.#options;
     const machine = groups.machine(group);
-    if (machine === null || this.#isRaising || this.#isSeeding || runtime.monotonicMs() < this.#nextRaiseMs) return;
-    const level = this.#targetLevel(machine);
-    if (level === null || level <= machine.level()) return;
+    if (machine === null || this.#isRaising || runtime.monotonicMs() < this.#nextRaiseMs) return;
+    const level = this.#targetLevel();
+    if (level !== null && level > machine.level()) this.#raiseTo(level);
+  }
+
+  #raiseTo(level: number): void {
+    const { group, runtime, logger } = this.#options;
     this.#nextRaiseMs = runtime.monotonicMs() + RAISE_EVERY_MS;
     this.#isRaising = true;
     this.#propose({ type: 'raise-level', level }, (outcome) => {
@@ -173,7 +174,7 @@ export class Maintenance {
     const { groups, group, runtime } = this.#options;
     const raisesLevel = body.type === 'seed' && body.encryptionKeyId !== undefined;
     const bytes = encodeCommand({
-      level: raisesLevel ? ENCRYPTION_LEVEL : (groups.machine(group)?.level() ?? 1),
+      level: raisesLevel ? COMMAND_LEVEL_FLOOR : (groups.machine(group)?.level() ?? 1),
       actor: { keyId: 'system', name: 'system' },
       requestId: `system-${body.type}`,
       idempotency: null,

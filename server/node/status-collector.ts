@@ -11,6 +11,7 @@ import { pausedRolloutWarnings } from './paused-rollouts.ts';
 import type { Runtime } from './runtime.ts';
 import { StallWatch } from './stall-watch.ts';
 import { assembleStatus, type KnownReport, type NodeReport, type ReplicaReport, type StatusInput } from './status.ts';
+import { belowFloorReason, isBelowFloor } from './upgrade-status.ts';
 import { type EncryptionReporter, encryptionReasons } from './node-encryption.ts';
 
 export const METHOD_STATUS = 'status';
@@ -165,7 +166,9 @@ export class StatusCollector {
     const disk = this.#options.disk();
     const replicas = this.#replicas();
     const encryption = this.#options.encryption?.();
-    const state = host.machine(DEFAULT_GROUP)?.encryption();
+    const machine = host.machine(DEFAULT_GROUP);
+    const state = machine?.encryption();
+    const level = machine?.level() ?? 0;
     return {
       node: {
         id: self,
@@ -180,7 +183,7 @@ export class StatusCollector {
         ...(encryption === undefined ? {} : { encryption }),
       },
       joining: replicas.some(({ row }) => row.role === 'learner'),
-      level: host.machine(DEFAULT_GROUP)?.level() ?? 0,
+      level,
       isEncrypted: state && state.keyId !== null,
       replicas,
       lostContacts: this.#lostContacts(),
@@ -188,6 +191,7 @@ export class StatusCollector {
         ...this.#options.reasons(),
         ...this.#stalls.reasons(self, replicas, runtime.monotonicMs()),
         ...encryptionReasons(self, encryption, state),
+        ...(isBelowFloor(machine) ? [belowFloorReason(self, level)] : []),
       ],
       warnings: [
         ...(this.#options.processWarnings?.() ?? []),

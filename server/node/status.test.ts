@@ -1,7 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import { COMMAND_LEVEL_FLOOR } from '../../lib/contract/command-levels.ts';
 import type { PeerRefusal } from '../peers/types.ts';
 import { StallWatch } from './stall-watch.ts';
 import { assembleStatus, type KnownReport, type NodeReport, type StatusInput } from './status.ts';
+import { belowFloorReason } from './upgrade-status.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 
@@ -63,6 +65,22 @@ function input(reports: Readonly<Record<string, ReportOptions | null>>): StatusI
 }
 
 describe('the status of a cluster', () => {
+  test.each([
+    ['one node serves nothing', ['n3'], COMMAND_LEVEL_FLOOR - 1, { verdict: 'degraded', canLose: 1 }],
+    ['two nodes serve nothing', ['n2', 'n3'], COMMAND_LEVEL_FLOOR - 1, { verdict: 'degraded', canLose: 0 }],
+    ['no node serves', NAMES, COMMAND_LEVEL_FLOOR - 1, { verdict: 'unavailable', canLose: 0 }],
+    ['one node has not applied the raise yet', ['n3'], COMMAND_LEVEL_FLOOR, { verdict: 'healthy', reasons: [] }],
+  ])('below the floor, if %s', (_what, low, level, expected) => {
+    const all = input({ n1: { leads: true }, n2: {}, n3: {} });
+    const known = new Map(
+      NAMES.map((name) => {
+        const own = low.includes(name) ? { level: 1, reasons: [belowFloorReason(name, 1)] } : { level };
+        return [name, { report: { ...report(name, { leads: name === 'n1' }), ...own }, ageMs: 0, lastContactMs: 0 }];
+      }),
+    );
+    expect(assembleStatus({ ...all, known }).cluster).toMatchObject(expected);
+  });
+
   test.each([
     ['certificate-expiring', 'healthy'],
     ['certificate-expired', 'degraded'],

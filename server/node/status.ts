@@ -12,7 +12,8 @@ import type {
   ReplicaRole,
   Verdict,
 } from '../../lib/contract/cluster.ts';
-import { keylessNodes, READ_REPLICA_FRESH_TIMEOUTS, stalledNodes } from '../../lib/contract/cluster-health.ts';
+import { belowFloorNodes, keylessNodes, READ_REPLICA_FRESH_TIMEOUTS, stalledNodes } from '../../lib/contract/cluster-health.ts';
+import { COMMAND_LEVEL_FLOOR } from '../../lib/contract/command-levels.ts';
 import { encryptionOffText } from '../../lib/contract/encryption-warnings.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import { cliCommand, helpFields, sentence } from '../../lib/contract/sentence.ts';
@@ -32,10 +33,10 @@ export interface NodeReport {
   /** Whether an encryption key is active, as this node has applied it; undefined if it does not know. */
   readonly isEncrypted?: boolean | undefined;
   readonly replicas: readonly ReplicaReport[];
-  /** Members with which this node has had no contact for two election timeouts. Nodes up to 0.8.0 do not say. */
+  /** Members with which this node has had no contact for two election timeouts. */
   readonly lostContacts?: readonly string[] | undefined;
   readonly reasons: readonly Reason[];
-  /** Reasons that leave the verdict as it is. Nodes up to 0.6.0 ignore them here, but would count them as failures in `reasons`. */
+  /** Reasons that leave the verdict as it is. */
   readonly warnings?: readonly Reason[] | undefined;
 }
 
@@ -75,14 +76,18 @@ export interface StatusInput {
 }
 
 /** Reasons for which a node cannot become the writer of a shared log. */
-const CANNOT_WRITE = /^(?:store-|storage-full|replica-quarantined|encryption-key-missing|apply-stalled)/;
+const CANNOT_WRITE = /^(?:store-|storage-full|replica-quarantined|encryption-key-missing|level-too-low|apply-stalled)/;
 
 export function assembleStatus(input: StatusInput): ClusterStatus {
   const { store } = input;
   const nodes = input.members.map((member) => nodeRow(input, member));
   const groups = input.groups.map((group) => groupStatus(input, group));
   const cutOff = cutOffReason(input.self, nodes, groups);
-  const reportedReasons = freshReports(input).flatMap(({ reasons: own }) => own);
+  // The level never falls, so the highest one is right. A node that reports a lower one only lags.
+  const level = Math.max(0, ...freshReports(input).map(({ level: one }) => one));
+  const reportedReasons = freshReports(input)
+    .flatMap(({ reasons: own }) => own)
+    .filter(({ code }) => code !== 'level-too-low' || level < COMMAND_LEVEL_FLOOR);
   const isWarning = ({ code }: Reason): boolean => code === 'certificate-expiring';
   const reasons = [
     ...(cutOff === null ? [] : [cutOff]),
@@ -93,8 +98,6 @@ export function assembleStatus(input: StatusInput): ClusterStatus {
     ...(store === undefined ? groups.flatMap((group) => groupReasons(group, input)) : []),
     ...brokenLinkReasons(groups, lostContactsOf(input)),
   ];
-  // The level never falls, so the highest one is right.
-  const level = Math.max(0, ...freshReports(input).map(({ level: one }) => one));
   const pending = pendingUpgrade(level, nodes, groups, store !== undefined);
   // Reasons that only inform do not change the verdict.
   const notices = [
@@ -113,18 +116,18 @@ export function assembleStatus(input: StatusInput): ClusterStatus {
     store === undefined
       ? Math.min(...groups.map((group) => spareVoters(input, group, nodes, stalledNodes(reasons))))
       : Math.max(0, writers - 1);
-  const holders = countKeyHolders(nodes, reasons);
+  const servers = countServing(nodes, reasons);
   const canLose = Math.min(
     spareNodes,
     Math.max(
       0,
-      countKeyHolders(
+      countServing(
         nodes.filter(({ readReplica }) => readReplica !== true),
         reasons,
       ) - 1,
     ),
   );
-  const writable = holders > 0 && (store === undefined ? groups.every(({ leader }) => leader !== null) : store.reachable);
+  const writable = servers > 0 && (store === undefined ? groups.every(({ leader }) => leader !== null) : store.reachable);
   const verdict: Verdict =
     !writable || reasons.some((reason) => stopsWrites(reason, groups)) ? 'unavailable' : reasons.length > 0 ? 'degraded' : 'healthy';
   return {
@@ -143,15 +146,15 @@ export function assembleStatus(input: StatusInput): ClusterStatus {
   };
 }
 
-/** Number of nodes that can serve encrypted values; infinite if no node lacks a key. */
-function countKeyHolders(nodes: readonly NodeRow[], reasons: readonly Reason[]): number {
-  const keyless = keylessNodes(reasons);
-  if (keyless.size === 0) return Infinity;
+/** Number of nodes that can serve values; infinite if no node lacks a key or its level. */
+function countServing(nodes: readonly NodeRow[], reasons: readonly Reason[]): number {
+  const unable = new Set([...keylessNodes(reasons), ...belowFloorNodes(reasons)]);
+  if (unable.size === 0) return Infinity;
   // Without the state of `default`, a node cannot know that it lacks a key.
   const unaware = new Set(
     reasons.flatMap(({ code, node, group = DEFAULT_GROUP }) => (code === 'replica-quarantined' && group === DEFAULT_GROUP ? [node] : [])),
   );
-  return nodes.filter(({ id, state }) => state === 'live' && !keyless.has(id) && !unaware.has(id)).length;
+  return nodes.filter(({ id, state }) => state === 'live' && !unable.has(id) && !unaware.has(id)).length;
 }
 
 /** This reason only informs, because enabling encryption passes through this state during a rolling restart. */

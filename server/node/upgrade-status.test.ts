@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import type { GroupStatus, NodeRow } from '../../lib/contract/cluster.ts';
-import { COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
-import { LEVEL_FEATURES } from '../../lib/contract/upgrades.ts';
+import { COMMAND_LEVEL_FLOOR, COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
+import { LEVEL_FEATURES, PREVIOUS_RELEASE } from '../../lib/contract/upgrades.ts';
 import { pendingUpgrade } from './upgrade-status.ts';
 
-const PREVIOUS = COMMAND_LEVEL_MAX - 1;
+const [PREVIOUS, NEWEST] = [COMMAND_LEVEL_FLOOR, COMMAND_LEVEL_MAX + 1];
 
 function pending(
   level: number,
@@ -12,22 +12,25 @@ function pending(
   leader: string | null = 'n1',
   hasExternalLog = false,
 ): ReturnType<typeof pendingUpgrade> {
-  const first = { id: 'n1', version: '9.0.0', ageMs: 0, levelMax: COMMAND_LEVEL_MAX, autoFinalize: false } as NodeRow;
+  const first = { id: 'n1', version: '9.0.0', ageMs: 0, levelMax: NEWEST, autoFinalize: false } as NodeRow;
   return pendingUpgrade(level, [first, { ...first, id: 'n2', ...second }], [{ id: 'default', leader } as GroupStatus], hasExternalLog);
 }
 
 test('names the release of the previous level, and the features of the newest', () => {
-  const rollbackTo: unknown = expect.stringMatching(/^\d+\.\d+\.\d+$/);
-  const features = LEVEL_FEATURES[COMMAND_LEVEL_MAX];
-  expect(pending(PREVIOUS)?.upgrade).toEqual({ level: COMMAND_LEVEL_MAX, features, rollbackTo, canFinalize: true });
+  const features = Object.values(LEVEL_FEATURES).flat();
+  expect(pending(PREVIOUS)?.upgrade).toEqual({ level: NEWEST, features, rollbackTo: PREVIOUS_RELEASE, canFinalize: true });
+});
+
+test('a cluster below the floor can be raised to it while members run the previous release', () => {
+  expect(pending(PREVIOUS - 1, { levelMax: PREVIOUS })?.upgrade).toMatchObject({ level: PREVIOUS, features: [], canFinalize: true });
 });
 
 test('nothing is pending in a finalized or new cluster', () => {
-  expect([pending(COMMAND_LEVEL_MAX), pending(1)]).toEqual([null, null]);
+  expect([pending(NEWEST), pending(1)]).toEqual([null, null]);
 });
 
 test.each([
-  ['from a release before 0.7.0', pending(9), 'is not tested'],
+  ['from below the floor', pending(PREVIOUS - 1), 'is not tested'],
   ['without a leader', pending(PREVIOUS, {}, null), 'cannot tell'],
   [
     'on an external log while a node lacks the setting',
@@ -40,7 +43,7 @@ test.each([
 });
 
 test.each([
-  [{ levelMax: undefined, autoFinalize: undefined, version: '0.7.0' }, false, 'n2 runs the older version 0.7.0'],
+  [{ levelMax: PREVIOUS, version: '8.0.0' }, false, 'n2 runs the older version 8.0.0'],
   [{ ageMs: 5 }, false, 'n2 does not respond'],
   [{ autoFinalize: true }, true, 'Set auto-finalize to false on n2 too'],
 ])('with a member that has %j, it can be finalized: %s', (second, canFinalize, help) => {

@@ -1,15 +1,27 @@
-/** Describes an upgrade that waits for its finalization. */
+/** Describes an upgrade that waits for its finalization, and a node that serves nothing until then. */
 import type { GroupStatus, NodeRow, PendingUpgrade, Reason } from '../../lib/contract/cluster.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
+import { COMMAND_LEVEL_FLOOR, FIRST_LEVEL } from '../../lib/contract/command-levels.ts';
 import {
-  DEFERRABLE_LEVEL,
   FINALIZE_COMMAND,
   LEVEL_FEATURES,
-  ROLLBACK_RELEASES,
-  newestLevel,
+  PREVIOUS_RELEASE,
+  belowFloorText,
+  finalLevel,
+  floorRemedy,
   upgradeObstacles,
 } from '../../lib/contract/upgrades.ts';
-import { commandsField, sentence, textOf } from '../../lib/contract/sentence.ts';
+import type { StateMachine } from '../state/types.ts';
+import { commandsField, helpFields, sentence, textOf } from '../../lib/contract/sentence.ts';
+
+/** Whether a node serves nothing because of the level of `default`. A new cluster is not: it rises with its first command. */
+export function isBelowFloor(machine: Pick<StateMachine, 'level' | 'lastStamp'> | null): boolean {
+  return machine !== null && machine.level() < COMMAND_LEVEL_FLOOR && machine.lastStamp() !== null;
+}
+
+export function belowFloorReason(node: string, level: number): Reason {
+  return { code: 'level-too-low', node, text: belowFloorText(node, level), ...helpFields(floorRemedy(node)) };
+}
 
 /** Says why a rollback is not certain; null if nothing stands against it. */
 function rollbackDoubt(nodes: readonly NodeRow[], hasLeader: boolean, hasExternalLog: boolean): string | null {
@@ -21,7 +33,7 @@ function rollbackDoubt(nodes: readonly NodeRow[], hasLeader: boolean, hasExterna
 
 function rollbackText(release: string | undefined): string {
   return release === undefined
-    ? 'A rollback of all nodes to a release this old is not tested, so keep your backup.'
+    ? `A rollback to a release before ${PREVIOUS_RELEASE} is not tested, so keep your backup.`
     : `All nodes can return to ${release} with every write.`;
 }
 
@@ -32,13 +44,15 @@ export function pendingUpgrade(
   groups: readonly GroupStatus[],
   hasExternalLog: boolean,
 ): { readonly upgrade: PendingUpgrade; readonly reason: Reason } | null {
-  const target = newestLevel(nodes);
-  if (level < DEFERRABLE_LEVEL || level >= target || !nodes.some(({ autoFinalize }) => autoFinalize === false)) return null;
-  const features = Object.entries(LEVEL_FEATURES).flatMap(([since, names]) => (Number(since) > level ? names : []));
+  const target = finalLevel(level, nodes);
+  if (level <= FIRST_LEVEL || level >= target || !nodes.some(({ autoFinalize }) => autoFinalize === false)) return null;
+  const features = Object.entries(LEVEL_FEATURES).flatMap(([since, names]) =>
+    Number(since) > level && Number(since) <= target ? names : [],
+  );
   const obstacles = upgradeObstacles(nodes, target);
   const hasLeader = groups.some(({ id, leader }) => id === DEFAULT_GROUP && leader !== null);
   const doubt = rollbackDoubt(nodes, hasLeader, hasExternalLog);
-  const release = ROLLBACK_RELEASES[level];
+  const release = level === COMMAND_LEVEL_FLOOR ? PREVIOUS_RELEASE : undefined;
   const automatic = nodes.flatMap(({ id, autoFinalize }) => (autoFinalize === true ? id : []));
   const text = [
     `The upgrade from command level ${level} to ${target} is not finalized.`,

@@ -18,7 +18,7 @@ export const FRAME_KINDS = {
   ping: 1,
   pong: 2,
   raft: 3,
-  /** Heartbeats of many groups. Exists from command level 2 on. */
+  /** Heartbeats of many groups. */
   beats: 4,
   request: 5,
   response: 6,

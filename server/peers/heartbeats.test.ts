@@ -4,7 +4,7 @@ import { IN_PROCESS, until } from '../../testing/harness/until.ts';
 import type { Message } from '../raft/types.ts';
 import { HeartbeatsIn, HeartbeatsOut } from './heartbeats.ts';
 import { WireError } from './bytes.ts';
-import { hello, introduce, TestNodes } from './testing/fixtures.ts';
+import { introduce, TestNodes } from './testing/fixtures.ts';
 
 const beat = (term: number, commit: number, read = 0): Message => ({ type: 'heartbeat', from: 'n1@a', to: 'n2@b', term, commit, read });
 const response = (term: number, read = 0): Message => ({ type: 'heartbeat-resp', from: 'n1@a', to: 'n2@b', term, read });
@@ -95,19 +95,15 @@ describe('between two nodes', () => {
   const nodes = new TestNodes();
   afterEach(() => nodes.stop());
 
-  test.each([
-    [2, 2, 1],
-    [2, 1, 64],
-    [1, 2, 64],
-  ])('of levels %i and %i, 64 heartbeats go as %i messages, and all arrive', async (ours, theirs, messages) => {
-    const a = await nodes.start('n1', { handlers: { hello: () => hello('n1', { levelMax: ours }) } });
-    const b = await nodes.start('n2', { handlers: { hello: () => hello('n2', { levelMax: theirs }) } });
+  test('64 heartbeats go as one message, and all arrive', async () => {
+    const a = await nodes.start('n1');
+    const b = await nodes.start('n2');
     await introduce(a, b);
     for (let round = 1; round <= 3; round += 1) {
       for (let group = 0; group < 64; group += 1) a.transport.sendRaft('n2', `g${group}`, [beat(1, group)]);
       a.transport.flush();
       await until('all arrived', () => b.raft.length === 64 * round, IN_PROCESS);
-      expect(a.transport.stats().raftMessagesOut).toBe(messages * round);
+      expect(a.transport.stats().raftMessagesOut).toBe(round);
     }
     expect(b.raft.at(-1)).toEqual({ from: 'n1', group: 'g63', messages: [beat(1, 63)] });
     expect(b.transport.stats().framesInvalid).toBe(0);

@@ -1,4 +1,3 @@
-import { BEATS_LEVEL } from '../../lib/contract/command-levels.ts';
 import { HeartbeatsIn } from './heartbeats.ts';
 import { BulkLink } from './bulk-link.ts';
 import { WireError } from './bytes.ts';
@@ -162,10 +161,7 @@ export class Peer {
   }
 
   #onRaftFrame(remote: RemotePeer, beats: HeartbeatsIn, frame: Frame): void {
-    if (frame.kind === 'beats') {
-      if (remote.level < BEATS_LEVEL) throw new WireError(`beats at level ${remote.level}`);
-      return this.#options.onBeats(remote, beats.read(frame.body));
-    }
+    if (frame.kind === 'beats') return this.#options.onBeats(remote, beats.read(frame.body));
     if (frame.kind !== 'raft') throw new WireError(`${frame.kind} on a raft connection`);
     const { group, messages } = readRaftBody(frame.body);
     this.#options.onRaft(remote, group, messages);

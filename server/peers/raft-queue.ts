@@ -1,4 +1,3 @@
-import { BEATS_LEVEL } from '../../lib/contract/command-levels.ts';
 import { assert } from '../../lib/kernel/assert.ts';
 import type { Message } from '../raft/types.ts';
 import { type HeartbeatsFrame, HeartbeatsOut, type QueuedMessages } from './heartbeats.ts';
@@ -88,9 +87,7 @@ export class RaftQueue {
     return { sent, drops };
   }
 
-  /** Plans frames for heartbeats, if the peer knows them. */
   #planBeats(connection: Connection, groups: QueuedMessages): readonly HeartbeatsFrame[] {
-    if (connection.remote.level < BEATS_LEVEL) return [];
     if (this.#beats?.connection !== connection) this.#beats = { connection, out: new HeartbeatsOut() };
     return [...this.#beats.out.plan(groups, this.#limits.raftFrameBytesMax)];
   }

@@ -19,6 +19,7 @@ import { Members } from './cluster/members.ts';
 import type { NodeClock } from '../node/node-clock.ts';
 import type { ConsensusNodeOptions } from './node-options.ts';
 import { StatusCollector, type StatusCollectorOptions } from '../node/status-collector.ts';
+import { isBelowFloor } from '../node/upgrade-status.ts';
 
 export interface ServingOptions extends ConsensusNodeOptions {
   /** Raft id of this node. */
@@ -80,7 +81,14 @@ export class Serving {
     const electionTimeoutMs = timing.electionTicks * timing.tickIntervalMs;
     this.#spread = new LeaderSpread({ ...taskOptions, mainGroup: DEFAULT_GROUP, status });
     const isStalled = (group: string): boolean => this.status.isStalled(group);
-    this.#handover = new Handover({ ...taskOptions, isFull: () => disk().full, isStalled, status, electionTimeoutMs });
+    this.#handover = new Handover({
+      ...taskOptions,
+      isFull: () => disk().full,
+      isStalled,
+      isBelowFloor: () => isBelowFloor(this.host.machine(DEFAULT_GROUP)),
+      status,
+      electionTimeoutMs,
+    });
     this.#addresses = new MemberAddresses(taskOptions);
     this.duplicates = new DuplicateClusters(taskOptions);
     this.readiness = new GroupReadiness({
@@ -160,10 +168,6 @@ export class Serving {
       published: (group) => {
         observer.published(group);
         if (group === DEFAULT_GROUP) this.#groupManager.poll();
-      },
-      roleChanged: (group) => {
-        observer.roleChanged(group);
-        this.#maintenance.get(group)?.onRoleChanged();
       },
     };
   }

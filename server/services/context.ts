@@ -8,6 +8,7 @@ import type { RuleTable } from '../auth/rule-table.ts';
 import type { WriteStages } from './write/stages.ts';
 import type { Dispatcher } from './streams/dispatcher.ts';
 import type { LateCredentials } from './late-credentials.ts';
+import type { LevelGate } from './level-gate.ts';
 import type { RevealAudit } from './reveal-permission.ts';
 
 export interface Services extends Routing, WriteStages {
@@ -17,6 +18,7 @@ export interface Services extends Routing, WriteStages {
   /** Returns the principal with its rights as they are now, or null if it has lost access. */
   readonly refresh: (principal: Principal) => Principal | null;
   readonly lateCredentials: LateCredentials;
+  readonly levelGate: LevelGate;
   readonly readAudit: RevealAudit;
   readonly dispatcher: Dispatcher;
   readonly values: ValueValidator;

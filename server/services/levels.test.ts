@@ -29,7 +29,7 @@ function newGroup(versions: readonly (string | null)[], last: number, upgrade?: 
 
 test.each([
   ['a level that is there is not waited for', ['1.0.0'], 9, 1, true, 0],
-  ['a young cluster is waited for, also while a member is not connected yet', ['2.0.0', null], 9, 3, true, 1500],
+  ['a level that may rise is waited for, also while a member is not connected yet', ['2.0.0', null], 9, 3, true, 1500],
   ['an upgrade that is not finished is told at once', ['2.0.0', '1.0.0'], 9, 3, false, 0],
   ['a level that does not rise is waited for as long as the caller lets', ['2.0.0', null], 2, 3, false, 2000],
 ])('%s', async (_what, versions, last, level, reached, waitedMs) => {

@@ -29,8 +29,10 @@ function awaitsFinalization(engine: LevelSources['engine'], { upgrade }: Status[
   return upgrade !== undefined && engine.view(DEFAULT_GROUP).level < upgrade.level;
 }
 
-async function keepsLevel(engine: LevelSources['engine'], version: string): Promise<boolean> {
+async function keepsLevel(engine: LevelSources['engine'], version: string, level: number): Promise<boolean> {
   const { cluster, nodes } = await engine.status();
+  // The other groups follow `default`, whatever the members run.
+  if (engine.view(DEFAULT_GROUP).level >= level) return false;
   return awaitsFinalization(engine, cluster) || nodes.some((node) => node.version !== null && node.version !== version);
 }
 
@@ -43,20 +45,20 @@ export async function whenLevelRises({ engine }: Pick<LevelSources, 'engine'>): 
 
 /**
  * Waits for a group of this node to reach a command level, unless a member is known to run another version or defers the finalization:
- * otherwise, once all are connected, the leader raises the level within a second. A new cluster has to rise as well.
+ * otherwise, once all are connected, the leader raises the level within a second.
  *
  * @returns whether the group has the level
  */
 export async function waitForLevel(
   { engine, sources, version }: LevelSources,
-  call: Pick<Call, 'consistency' | 'disconnectSignal'>,
+  call: { readonly consistency: Pick<Call['consistency'], 'maxWaitMs'>; readonly disconnectSignal: Call['disconnectSignal'] },
   group: string,
   level: number,
 ): Promise<boolean> {
   const deadlineMs = sources.monotonicMs() + (call.consistency.maxWaitMs ?? MAX_WAIT_MS_DEFAULT);
   for (let view = engine.view(group); view.level < level; view = engine.view(group)) {
     const timeoutMs = deadlineMs - sources.monotonicMs();
-    if (timeoutMs <= 0 || (await keepsLevel(engine, version))) return false;
+    if (timeoutMs <= 0 || (await keepsLevel(engine, version, level))) return false;
     const { kind } = await engine.waitApplied(group, view.appliedIndex + 1, { timeoutMs, signal: call.disconnectSignal() });
     if (kind !== 'applied') return false;
   }

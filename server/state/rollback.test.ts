@@ -7,7 +7,7 @@ import * as z from 'zod';
 import { AccessRule } from '../../lib/contract/schemas/people.ts';
 import { Policy } from '../../lib/contract/schemas/policies.ts';
 import { PutWebhookRequest } from '../../lib/contract/schemas/webhooks.ts';
-import { ROLLBACK_RELEASES } from '../../lib/contract/upgrades.ts';
+import { COMMAND_LEVEL_FLOOR } from '../../lib/contract/command-levels.ts';
 import { connectWriter } from './database.ts';
 import { forkState } from './fork.ts';
 import { copyTo } from './snapshot.ts';
@@ -16,7 +16,7 @@ import { GENESIS } from './testing/harness.ts';
 import { replayLevel10 } from './testing/level-10-log.ts';
 import { replayLevel11 } from './testing/level-11-log.ts';
 
-test.each(Object.keys(ROLLBACK_RELEASES).map(Number))(
+test.each([COMMAND_LEVEL_FLOOR - 1, COMMAND_LEVEL_FLOOR])(
   'a state of level %i keeps that format in a restart, a snapshot and a restore',
   (level) => {
     const folder = mkdtempSync(join(tmpdir(), 'confman-rollback-'));

@@ -224,7 +224,6 @@ export class SimNode {
         reopened: () => undefined,
         closed: () => undefined,
         membersChanged: () => undefined,
-        roleChanged: () => undefined,
         fatal: (reason, error) => this.#fatal(lifeline, reason, error),
       },
       relayServer: async () => null,

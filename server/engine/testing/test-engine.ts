@@ -95,7 +95,6 @@ export class TestEngine implements Engine {
   catchUp(): void {
     for (const group of this.#replicas.keys()) this.#catchUp(group);
     const main = this.#replica(GROUP);
-    if (main.state.level() < 2) return;
     for (const { id, level, state } of main.reader.read({ type: 'registry' }).data.groups) {
       if (state === 'retired') {
         this.#replicas.get(id)?.state.close();
@@ -262,7 +261,7 @@ export class TestEngine implements Engine {
         id: clusterId,
         lineage: lineages.at(-1)?.id ?? '',
         name: 'test',
-        level: 1,
+        level: this.#main.level(),
         verdict: leader === null ? 'unavailable' : 'healthy',
         reasons: [...this.#cluster.overloaded].map((node) => ({ code: 'overloaded', node, text: '', help: '' })),
         canLose: Math.floor((engines.length - 1) / 2),

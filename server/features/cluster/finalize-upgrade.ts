@@ -1,6 +1,6 @@
 /** Finalizes an upgrade by raising the command level of `default`. The leaders of the other groups follow it. */
 import type { FinalizedUpgrade } from '../../../lib/contract/schemas/cluster.ts';
-import { FINALIZE_COMMAND, incompleteText, newestLevel, upgradeObstacles } from '../../../lib/contract/upgrades.ts';
+import { FINALIZE_COMMAND, finalLevel, incompleteText, upgradeObstacles } from '../../../lib/contract/upgrades.ts';
 import type { WriteCall, WriteResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
@@ -15,7 +15,8 @@ export async function finalizeUpgrade(services: Services, call: WriteCall): Prom
   requireCluster(call.principal);
   await requireStillAuthorized(services, call);
   const { cluster, nodes } = await engine.status();
-  const [current, level] = [Math.max(cluster.level, engine.view(CLUSTER_GROUP).level), newestLevel(nodes)];
+  const current = Math.max(cluster.level, engine.view(CLUSTER_GROUP).level);
+  const level = finalLevel(current, nodes);
   const changed = current < level;
   const obstacles = changed ? upgradeObstacles(nodes, level) : [];
   if (obstacles.length > 0) throw new ServiceError('upgrade-incomplete', incompleteText(obstacles, FINALIZE_COMMAND));

@@ -6,7 +6,8 @@ import { missingKeyIds } from '../../libraries/encryption/keyring.ts';
 import { stalenessErrorOf } from '../../services/routing/staleness.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 
-export async function readiness({ engine, settings }: Services): Promise<Readiness> {
+export async function readiness(services: Services): Promise<Readiness> {
+  const { engine, settings } = services;
   const lag = Math.max(0, ...engine.groups().map((group) => lagOf(engine.view(group))));
   const checks = (await engine.health()).map(({ name, ok, detail }) => {
     const isBehind = name === 'applied' && lag > settings.readyLagEntriesMax;
@@ -19,7 +20,7 @@ export async function readiness({ engine, settings }: Services): Promise<Readine
     view.stale && view.role === 'read-replica' && (view.group === CLUSTER_GROUP || !view.cutOff)
       ? `stale in group ${view.group}`
       : stalenessErrorOf(view, settings.staleMsMax);
-  return toReadiness(engine, [...checks, ...stalenessChecks(engine, settings, errorOf)]);
+  return toReadiness(services, [...checks, ...stalenessChecks(engine, settings, errorOf)]);
 }
 
 /** A node that is in contact with its leader can still be far behind. A voter is checked only with a limit, and only in `default`. */
@@ -40,9 +41,10 @@ function stalenessChecks(
 const READ_CHECKS: ReadonlySet<string> = new Set(['replica', 'member', 'applied']);
 
 /** Whether this node can serve reads from its replica, which may be stale. */
-export async function readability({ engine, settings }: Services): Promise<Readiness> {
+export async function readability(services: Services): Promise<Readiness> {
+  const { engine, settings } = services;
   const checks = (await engine.health()).filter(({ name }) => READ_CHECKS.has(name));
-  return toReadiness(engine, [
+  return toReadiness(services, [
     ...checks.map(({ name, ok, okForReads = ok, detail }) => ({ name, ok: okForReads, detail })),
     ...stalenessChecks(engine, settings, (view) => stalenessErrorOf(view, settings.staleMsMax)),
   ]);
@@ -57,8 +59,13 @@ function keyChecks(engine: Services['engine']): Readiness['checks'] {
   return [{ name: 'encryption', ok: missing.length === 0, detail }];
 }
 
-function toReadiness(engine: Services['engine'], health: Readiness['checks']): Readiness {
-  const checks = [...health, ...keyChecks(engine)];
+function levelChecks(levelGate: Services['levelGate']): Readiness['checks'] {
+  const obstacle = levelGate.obstacle();
+  return obstacle === null ? [] : [{ name: 'level', ok: false, detail: obstacle.text }];
+}
+
+function toReadiness({ engine, levelGate }: Services, health: Readiness['checks']): Readiness {
+  const checks = [...health, ...levelChecks(levelGate), ...keyChecks(engine)];
   const failing = checks.filter((check) => !check.ok).map((check) => check.name);
   return { status: failing.length === 0 ? 'ready' : 'not-ready', node: engine.nodeId, checks, failing };
 }

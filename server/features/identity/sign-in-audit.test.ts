@@ -1,6 +1,5 @@
 /** Tests that sign-ins with API keys, and refused ones, are written to the audit a little later. */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { FIRST_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { SYSTEM_SOURCES } from '../../services/settings.ts';
 import { apiFixture, sendRequest } from '../testing/api-fixture.ts';
 import type { TestApis } from '../testing/test-api.ts';
@@ -31,17 +30,13 @@ async function auditedSignIns({ apps: [app] }: TestApis): Promise<unknown> {
   return ofSigningIn.map(({ action, actor, actorId, actorKind, message }) => [action, actor, actorId, actorKind, message]);
 }
 
-test('audits sign-ins by key within a minute from the floor on, and aggregates refusals over ten minutes', async () => {
+test('audits sign-ins by key within a minute, and aggregates refusals over ten minutes', async () => {
   const sources = { ...SYSTEM_SOURCES, monotonicMs: () => performance.now() + laterMs };
-  const { app, apis } = start({ sources, level: FIRST_LEVEL });
+  const { app, apis } = start({ sources });
   const signIn = async (key: string): Promise<number> => (await sendRequest(app, 'POST', '/api/v1/session', { key })).statusCode;
   expect([await signIn(apis.adminKey), await signIn(apis.adminKey), await signIn('confman_wrong'), await signIn('a-password')]).toEqual([
     200, 200, 401, 401,
   ]);
-  const propose = vi.spyOn(apis.cluster.engine('n1'), 'propose');
-  await advanceMinutes(1);
-  expect(propose.mock.calls.map(([, { body }]) => body.type)).toEqual(['touch-keys']);
-  apis.cluster.raiseLevel();
   // The outcome of this command stays unknown, but it is still written only once.
   apis.cluster.fates.push('lose-answer', 'lose-answer');
   await advanceMinutes(1);

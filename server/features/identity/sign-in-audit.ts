@@ -1,7 +1,6 @@
 /**
  * Writes sign-ins to the audit that change nothing else in the state. Each is written once, however often the proposal has to be repeated.
  */
-import { COMMAND_LEVEL_FLOOR } from '../../../lib/contract/command-levels.ts';
 import type { SignInBuffer, SignInsCommand } from '../../auth/sign-in-buffer.ts';
 import type { Engine } from '../../engine/types.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
@@ -10,7 +9,7 @@ import type { Sources } from '../../services/settings.ts';
 const TIMEOUT_MS = 5_000;
 
 export class SignInAudit {
-  readonly #engine: Pick<Engine, 'propose' | 'view'>;
+  readonly #engine: Pick<Engine, 'propose'>;
   readonly #buffer: SignInBuffer;
   readonly #randomBytes: Sources['randomBytes'];
   /**
@@ -18,15 +17,13 @@ export class SignInAudit {
    */
   #pending: { readonly scope: string; readonly body: SignInsCommand } | null = null;
 
-  constructor(engine: Pick<Engine, 'propose' | 'view'>, buffer: SignInBuffer, randomBytes: Sources['randomBytes']) {
+  constructor(engine: Pick<Engine, 'propose'>, buffer: SignInBuffer, randomBytes: Sources['randomBytes']) {
     this.#engine = engine;
     this.#buffer = buffer;
     this.#randomBytes = randomBytes;
   }
 
   async flush(): Promise<void> {
-    // Signing in works below the floor, where the cluster may not know this command yet.
-    if (this.#engine.view(CLUSTER_GROUP).level < COMMAND_LEVEL_FLOOR) return;
     if (this.#pending === null) {
       const body = this.#buffer.takeDue();
       if (body === null) return;

@@ -31,8 +31,8 @@ export interface ComparisonsOptions {
 
 type CompareRequest =
   | { readonly phase: 'arm' | 'ask'; readonly group: string }
-  /** `index` is that of the empty entry. Leaders up to 0.6.0 omit it. */
-  | { readonly phase: 'hash'; readonly group: string; readonly index?: number }
+  /** `index` is that of the empty entry. */
+  | { readonly phase: 'hash'; readonly group: string; readonly index: number }
   | { readonly phase: 'verdict'; readonly group: string; readonly verdict: CompareVerdict };
 
 interface CompareResponse {
@@ -309,12 +309,12 @@ export class Comparisons {
     run.ended = true;
   }
 
-  #hashResponse(group: string, index: number | undefined): CompareResponse {
+  #hashResponse(group: string, index: number): CompareResponse {
     const run = this.#runs.get(group);
     if (run === undefined || (run.ended && run.hash === null)) return { state: 'none' };
     if (run.hash === null || run.position === null) return { state: 'pending' };
     const { hash, scheme } = run.hash;
-    this.#count(group, run, index === undefined || index === run.position.index ? 'delivered' : 'missed');
+    this.#count(group, run, index === run.position.index ? 'delivered' : 'missed');
     return { state: 'done', tookMs: run.tookMs, report: { node: this.#options.self, index: run.position.index, hash, scheme } };
   }
 

@@ -1,5 +1,7 @@
 import { MessageChannel } from 'node:worker_threads';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
+import { COMMAND_LEVEL_FLOOR } from '../../../lib/contract/command-levels.ts';
+import type { CommandBody } from '../../state/types.ts';
 import { SharedStatus, processNowMs } from './shared-status.ts';
 import { EngineClient } from './engine-client.ts';
 import { EngineHost } from './engine-host.ts';
@@ -48,6 +50,18 @@ async function serving(sharedStatus: SharedStatus, opening: (path: string) => vo
   await vi.waitFor(() => expect(client.groups()).toEqual(['default']));
   return client;
 }
+
+test('below the floor, the only command that is proposed is the one that raises the level', async () => {
+  const sharedStatus = new SharedStatus();
+  const client = await serving(sharedStatus);
+  sharedStatus.write(0, { ...sharedStatus.read(0), level: COMMAND_LEVEL_FLOOR - 1 });
+  const options = { forward: 'always', frees: true, after: null, timeoutMs: 1 } as const;
+  const propose = async (body: CommandBody) =>
+    client.propose('default', { actor: { keyId: 'k', name: 'ann' }, requestId: 'r', idempotency: null, body }, options);
+  expect(await propose({ type: 'sweep-deletions', rowsMax: 1 })).toEqual({ kind: 'refused', code: 'not-ready' });
+  // No engine listens here.
+  expect(await propose({ type: 'raise-level', level: COMMAND_LEVEL_FLOOR })).toEqual({ kind: 'unknown', reason: 'deadline' });
+});
 
 /** A client on a fake clock, whose replica has just heard from its leader. `pause` moves the clock without running a timer. */
 async function connected(role = 'follower') {

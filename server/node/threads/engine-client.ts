@@ -2,6 +2,7 @@
  * The engine as the API sees it. Each thread has one such object: it reads the state through its own read-only connection, looks at the
  * shared status, and asks the consensus thread for everything else.
  */
+import { COMMAND_LEVEL_FLOOR } from '../../../lib/contract/command-levels.ts';
 import { RunningTime, TICK_MS } from '../../engine/running-time.ts';
 import { isCutOff, isLongStale, isStale } from '../../engine/staleness.ts';
 import type { MessagePort } from 'node:worker_threads';
@@ -203,9 +204,12 @@ export class EngineClient implements Engine {
 
   async propose(group: string, command: ProposedCommand, options: ProposeOptions): Promise<ProposeOutcome> {
     const { actor, requestId, idempotency, epoch, change, body } = command;
+    const level = this.#levelOf(group);
+    // At a lower level, a command would lack effects that its feature relies on.
+    if (level < COMMAND_LEVEL_FLOOR && body.type !== 'raise-level') return { kind: 'refused', code: 'not-ready' };
     let bytes: Uint8Array;
     try {
-      bytes = encodeCommand({ level: this.#levelOf(group), actor, requestId, idempotency, epoch, change, body });
+      bytes = encodeCommand({ level, actor, requestId, idempotency, epoch, change, body });
     } catch (error) {
       // Each group raises its own level, so this replica may be behind `default` for a moment.
       if (error instanceof CommandLevelError) return { kind: 'refused', code: 'not-ready' };

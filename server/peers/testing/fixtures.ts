@@ -69,7 +69,7 @@ export function hello(name: string, over: Partial<Hello> = {}): Hello {
     url: 'http://127.0.0.1:2',
     levelMin: 1,
     levelMax: 1,
-    buildVersion: '0.1.0',
+    buildVersion: '1.0.0',
     ...over,
   };
 }

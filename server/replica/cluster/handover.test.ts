@@ -1,9 +1,10 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
+import { COMMAND_LEVEL_FLOOR } from '../../../lib/contract/command-levels.ts';
 import { Handover, type HandoverOptions } from './handover.ts';
 
 /** Lets the leader n1 act once. It has applied 5 entries, and its follower n2 is described by each report. */
-async function handOver(cause: 'full' | 'stalled' | 'none', follower: () => object, reasons: readonly object[] = []) {
+async function handOver(cause: 'full' | 'stalled' | 'low' | 'none', follower: () => object, reasons: readonly object[] = [], level = 1) {
   const transfers: string[] = [];
   let defers = false;
   const replica = {
@@ -15,13 +16,14 @@ async function handOver(cause: 'full' | 'stalled' | 'none', follower: () => obje
     host: { groups: () => ['default'], leads: () => true, replica: () => replica },
     isFull: () => cause === 'full',
     isStalled: () => cause === 'stalled',
+    isBelowFloor: () => cause === 'low',
     status: () => {
       const row = { voter: true, ageMs: 0, appliedIndex: 5 };
       const members = [
         { ...row, node: 'n1', role: 'leader' },
         { ...row, node: 'n2', role: 'follower', ...follower() },
       ];
-      return Promise.resolve({ node: 'n1', cluster: { reasons }, groups: [{ id: 'default', members }] });
+      return Promise.resolve({ node: 'n1', cluster: { reasons, level }, groups: [{ id: 'default', members }] });
     },
     electionTimeoutMs: 1000,
     runtime: { monotonicMs: () => 0 },
@@ -46,6 +48,20 @@ test.each([
   ['stays if its follower is stalled too', 6, [{ code: 'apply-stalled', node: 'n2' }], []],
 ])('a stalled leader %s', async (_title, appliedIndex, reasons, transfers) => {
   expect(await handOver('stalled', () => ({ appliedIndex }), reasons)).toMatchObject({ transfers, defers: true });
+});
+
+const LOW = [{ code: 'level-too-low', node: 'n2' }];
+
+test.each([
+  ['hands over to a follower that serves', [], COMMAND_LEVEL_FLOOR - 1, ['n2@1']],
+  ['stays if its follower serves nothing either', LOW, COMMAND_LEVEL_FLOOR - 1, []],
+  ['stays if it has merely not applied the raise yet', [], COMMAND_LEVEL_FLOOR, []],
+])('a leader below the floor %s', async (_title, reasons, level, transfers) => {
+  expect(await handOver('low', () => ({}), reasons, level)).toMatchObject({ transfers });
+});
+
+test('a stalled leader hands over to a follower below the floor, which can raise the level', async () => {
+  expect(await handOver('stalled', () => ({ appliedIndex: 6 }), LOW)).toMatchObject({ transfers: ['n2@1'] });
 });
 
 test('a healthy leader stays', async () => {

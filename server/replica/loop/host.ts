@@ -54,7 +54,6 @@ export interface HostObserver {
   /** The group was removed from this node. It can no longer be read, and its state file is deleted. */
   closed(group: string): void;
   membersChanged(group: string): void;
-  roleChanged(group: string): void;
   /** The process must end, because its memory may be ahead of anything that the disk can ever hold. */
   fatal(reason: string, error: Error): void;
 }
@@ -258,10 +257,7 @@ export class ReplicaHost implements NodeGroups {
         this.#recordEvent(group, 'configuration');
         observer.membersChanged(group);
       },
-      roleChanged: () => {
-        this.#recordEvent(group, 'role');
-        observer.roleChanged(group);
-      },
+      roleChanged: () => this.#recordEvent(group, 'role'),
       awaited: () => observer.awaited(group),
       wake: () => this.wake(group),
     };

@@ -167,7 +167,6 @@ export function nodeFixture(first: NodeIdentity, options: NodeFixtureOptions = {
       reopened: () => undefined,
       closed: () => undefined,
       membersChanged: () => undefined,
-      roleChanged: () => undefined,
       awaited: () => false,
       fatal: (reason) => void failures.push(reason),
     },

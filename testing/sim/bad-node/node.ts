@@ -154,7 +154,6 @@ export class Node {
           this.#host.publishOpened(group, { generation, machine: { path: group, identity: machine.identity } } as OpenedState),
         closed: ignore,
         membersChanged: () => this.#host.publishMembers(node.host?.members() ?? []),
-        roleChanged: ignore,
         fatal: (_reason, error) => {
           throw error;
         },

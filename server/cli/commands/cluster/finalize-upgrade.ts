@@ -1,6 +1,5 @@
-import { isConfmanError } from '../../../../lib/client/errors.ts';
 import type { FinalizedUpgrade } from '../../../../lib/contract/schemas/cluster.ts';
-import { incompleteText, newestLevel, upgradeObstacles } from '../../../../lib/contract/upgrades.ts';
+import { finalLevel, incompleteText, upgradeObstacles } from '../../../../lib/contract/upgrades.ts';
 import { flagOption } from '../../arguments.ts';
 import type { Run } from '../../declaration.ts';
 import { CommandError, EXIT } from '../../exit.ts';
@@ -24,7 +23,7 @@ export async function finalizeUpgrade(run: Run): Promise<undefined> {
   if (!flagOption(run, 'yes')) {
     // Nobody is asked to consent to what would fail or change nothing.
     const { cluster, nodes } = await readStatus(connection);
-    const level = newestLevel(nodes);
+    const level = finalLevel(cluster.level, nodes);
     if (cluster.level >= level) return report({ level: cluster.level, changed: false });
     const obstacles = upgradeObstacles(nodes, level);
     if (obstacles.length > 0) throw new CommandError(incompleteText(obstacles, hint('finalize-upgrade')).text, EXIT.conflict);
@@ -33,12 +32,6 @@ export async function finalizeUpgrade(run: Run): Promise<undefined> {
         io.stdin.isTerminal ? 'nothing was finalized' : `${WARNING} Without a terminal, run "${hint('finalize-upgrade --yes')}"`,
       );
   }
-  const { data } = await client.cluster.finalizeUpgrade(write).catch((error: unknown) => {
-    if (!isConfmanError(error, 'not-found')) throw error;
-    throw new CommandError(
-      `nothing was finalized, because a node runs 0.7.0 or earlier: "${hint('status')}" shows which to upgrade`,
-      EXIT.conflict,
-    );
-  });
+  const { data } = await client.cluster.finalizeUpgrade(write);
   return report(data);
 }
