@@ -59,8 +59,14 @@ test('requests of another author, for other files, or not of apply stay open', a
 
 test('a request of an earlier release is superseded, also by the successor of its API key', async () => {
   await p.start({ 'prod.env': 'pool=10' });
-  const operations = [{ op: 'put', key: 'pool', value: '99', type: 'text', ifMatch: p.cli.api.entry('shop/prod', 'pool')?.version }];
-  await p.post('ci', 'shop/prod', '', { title: 'Commit 1', operations });
+  // Only a stored request can lack an origin.
+  const changes = [{ op: 'put', key: 'pool', revision: 1, type: 'text', value: '99', description: null }] as const;
+  const step = { kind: 'create', title: 'Commit 1', description: '', draft: false, reverts: null, aliases: ['ci'], changes } as const;
+  const body = { type: 'step-change', namespace: 'shop/prod', number: 0, iteration: 0, after: null, step } as const;
+  const { cluster } = p.cli.api.apis;
+  const actor = { keyId: 'key_0123456789abcdef', name: 'ci' };
+  cluster.append({ level: 4, epoch: cluster.commitIndex, actor, requestId: '', idempotency: null, body });
+  expect((await p.open()).map(({ origin }) => origin)).toEqual([undefined]);
   await p.rotateKey();
   await p.job();
   expect(await p.open()).toEqual([]);
