@@ -1,12 +1,10 @@
-// @peculiar/x509 needs this polyfill when it loads.
-import 'reflect-metadata';
 import { KeyObject, X509Certificate } from 'node:crypto';
-import { AuthorityKeyIdentifierExtension, X509CertificateGenerator } from '@peculiar/x509';
 import { expect, test } from 'vitest';
 import { TestAuthority } from '../peers/testing/certificates.ts';
 import type { PeerTls } from '../peers/types.ts';
 import { CertificateWatch } from './certificate-watch.ts';
 import { replacementError } from './public-tls.ts';
+import { AuthorityKeyIdentifierExtension, X509CertificateGenerator } from './x509.ts';
 
 const authority = new TestAuthority();
 const issue = (flaws?: Parameters<TestAuthority['issue']>[1]): PeerTls => authority.issue('n1', flaws);

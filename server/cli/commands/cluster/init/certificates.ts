@@ -1,9 +1,7 @@
 /** Creates the certificate authority (CA) of a cluster, and issues the certificates of its nodes. All keys are ECDSA P-256. */
-// @peculiar/x509 needs this polyfill when it loads.
-import 'reflect-metadata';
 import { KeyObject, X509Certificate, createPrivateKey, randomBytes } from 'node:crypto';
 import { isIP } from 'node:net';
-import * as x509 from '@peculiar/x509';
+import * as x509 from '../../../../main/x509.ts';
 import { CommandError } from '../../../exit.ts';
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const;

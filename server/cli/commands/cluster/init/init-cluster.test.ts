@@ -8,6 +8,7 @@ import { type CliResult, TestWorkspace } from '../../../testing/test-io.ts';
 import { handshakeError } from '../../../../peers/own-certificate.ts';
 import { clientOptions } from '../../../../peers/dial.ts';
 import { replacementError } from '../../../../main/public-tls.ts';
+import * as x509 from '../../../../main/x509.ts';
 import { issueCertificate } from './certificates.ts';
 import { writeNewFolder } from './new-folder.ts';
 import type { NodeSettings } from '../../../../libraries/config/node-settings.ts';
@@ -187,8 +188,6 @@ test.each([[['postgres://confman@db1:5432,db2:5432/confman?sslmode=require&conne
 
 test('only the CA can issue certificates, and it has no intermediates', async () => {
   await init(PROD);
-  // The init above has loaded the polyfill that this library needs.
-  const x509 = await import('@peculiar/x509');
   const rightsOf = (file: string): unknown => {
     const parsed = new x509.X509Certificate(read(file));
     const { ca, pathLength, critical } = parsed.getExtension(x509.BasicConstraintsExtension)!;
