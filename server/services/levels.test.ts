@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
-import { waitForLevel, whenLevelRises, type LevelSources } from './levels.ts';
+import type { Call } from './call.ts';
+import type { Services } from './context.ts';
+import { requireCommandLevel, waitForLevel, type LevelSources } from './levels.ts';
 
 const CALL = {
   consistency: { token: [], mode: null, maxWaitMs: 2000, onTimeout: 'fail', node: null },
@@ -37,12 +39,15 @@ test.each([
   expect([await waitForLevel(rising, CALL, 'default', level), rising.tick()]).toEqual([reached, waitedMs]);
 });
 
+async function requireLevel3(sources: LevelSources): Promise<void> {
+  const routing = { lag: { forwardIfBehind: () => undefined }, remote: { isHere: () => true } };
+  return requireCommandLevel({ ...sources, ...routing } as unknown as Services, CALL as unknown as Call, 3);
+}
+
 test('a level that waits for the finalization is refused at once, with the command', async () => {
   const deferred = newGroup(['2.0.0'], 9, { level: 3 });
-  expect([await waitForLevel(deferred, CALL, 'default', 3), deferred.tick()]).toEqual([false, 0]);
-  expect(await whenLevelRises(deferred)).toEqual({
-    text: expect.stringContaining('"confman finalize-upgrade"') as unknown,
-    commands: ['confman finalize-upgrade'],
-  });
-  expect((await whenLevelRises(newGroup(['2.0.0'], 9))).text).toBe('once every member runs this version and is connected');
+  await expect(requireLevel3(deferred)).rejects.toThrow('finalizes the upgrade with "confman finalize-upgrade"');
+  expect(deferred.tick()).toBe(0);
+  await expect(requireLevel3(newGroup(['1.0.0'], 9))).rejects.toThrow('once every member runs this version and is connected');
+  await expect(requireLevel3(newGroup(['2.0.0'], 9))).resolves.toBeUndefined();
 });

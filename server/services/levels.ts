@@ -1,10 +1,12 @@
-/** Waits for a command level that a group is about to reach, or says what keeps it from that. */
+/** Checks of command levels. A feature needs one only for a level above the floor, which `level-gate.ts` ensures. */
 import { MAX_WAIT_MS_DEFAULT } from '../../lib/contract/headers.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import { FINALIZE_COMMAND } from '../../lib/contract/upgrades.ts';
 import { type Sentence, sentence } from '../../lib/contract/sentence.ts';
 import type { WaitOptions, WaitOutcome } from '../engine/types.ts';
 import type { Call } from './call.ts';
+import type { Services } from './context.ts';
+import { ServiceError } from './errors.ts';
 import type { Sources } from './settings.ts';
 
 interface Status {
@@ -37,7 +39,7 @@ async function keepsLevel(engine: LevelSources['engine'], version: string, level
 }
 
 /** Says when the level rises, as the end of a refusal: "once …". */
-export async function whenLevelRises({ engine }: Pick<LevelSources, 'engine'>): Promise<Sentence> {
+async function whenLevelRises({ engine }: Pick<LevelSources, 'engine'>): Promise<Sentence> {
   return awaitsFinalization(engine, (await engine.status()).cluster)
     ? sentence`once an administrator finalizes the upgrade with "${FINALIZE_COMMAND}", which cannot be undone`
     : sentence`once every member runs this version and is connected`;
@@ -63,4 +65,33 @@ export async function waitForLevel(
     if (kind !== 'applied') return false;
   }
   return true;
+}
+
+/**
+ * Whether the group of a namespace has a level. For a group without a replica here, `default` stands in.
+ *
+ * @public for features of a new level
+ */
+export function hasLevel({ engine, map, remote }: Services, namespace: string, level: number): boolean {
+  const group = map.groupOf(namespace);
+  return engine.view(remote.isHere(group) ? group : DEFAULT_GROUP).level >= level;
+}
+
+/**
+ * Waits for a level in `default`, and in the group of the namespace that a command is about.
+ *
+ * @public for features of a new level
+ * @throws ServiceError `level-too-low`
+ */
+export async function requireCommandLevel(services: Services, call: Call, level: number, namespace?: string): Promise<void> {
+  const { engine, lag, map, remote } = services;
+  for (const group of new Set([DEFAULT_GROUP, namespace === undefined ? DEFAULT_GROUP : map.groupOf(namespace)])) {
+    if (!remote.isHere(group)) continue;
+    if (engine.view(group).level < level) await lag.forwardIfBehind(call);
+    if (await waitForLevel(services, call, group, level)) continue;
+    throw new ServiceError(
+      'level-too-low',
+      sentence`this needs command level ${level}, the cluster has ${engine.view(group).level}: it rises ${await whenLevelRises(services)}`,
+    );
+  }
 }

@@ -2,7 +2,6 @@
  * Documents: access rules, policies and webhooks. Group `default` keeps them. A change is validated here by the documents of one epoch. If
  * the epoch has changed when the command is applied, the state machine refuses it and the change is validated again.
  */
-import { sentence } from '../../../lib/contract/sentence.ts';
 import type { DocumentKind, DocumentRow } from '../../state/types.ts';
 import { linearizable } from '../routing/linearizable.ts';
 import { CLUSTER_GROUP } from '../routing/placement.ts';
@@ -11,34 +10,10 @@ import { writeCommand, writeDeadline } from '../write/write-command.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
-import { waitForLevel, whenLevelRises } from '../levels.ts';
 import { broadcastEpoch } from './propagate-epoch.ts';
 
 /** Maximum number of attempts at a change that changes of other documents keep overtaking. */
 const ATTEMPTS_MAX = 8;
-
-/** @throws ServiceError `level-too-low` while the group is below the needed command level */
-export async function requireCommandLevel(
-  services: Services,
-  call: Call,
-  neededLevel: number,
-  group: string = CLUSTER_GROUP,
-): Promise<void> {
-  if (services.engine.view(group).level < neededLevel) await services.lag.forwardIfBehind(call);
-  if (await waitForLevel(services, call, group, neededLevel)) return;
-  const { level } = services.engine.view(group);
-  throw new ServiceError(
-    'level-too-low',
-    sentence`this needs command level ${neededLevel}, the cluster has ${level}: it rises ${await whenLevelRises(services)}`,
-  );
-}
-
-/** Like `requireCommandLevel`, for a command on a namespace. Each group raises its own level. */
-export async function requireLevelAt(services: Services, call: Call, namespace: string, neededLevel: number): Promise<void> {
-  await requireCommandLevel(services, call, neededLevel);
-  const group = services.map.groupOf(namespace);
-  if (services.remote.isHere(group)) await requireCommandLevel(services, call, neededLevel, group);
-}
 
 /** The newest revision of a document, also if that deleted it; null if there never was one. */
 export async function readDocument(
