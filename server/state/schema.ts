@@ -42,7 +42,7 @@ export const meta = sqliteTable('meta', {
   undatedRevisionId: integer('undated_revision_id').notNull(),
   /** Last id that was given to a row of a table that moves with its namespace (`tables/namespace-rows.ts`). */
   lastRowId: integer('last_row_id').notNull().default(0),
-  /** Greatest known epoch of rules with restricted values; 0 if there never were any. Nodes up to 0.4.0 wait only for it. */
+  /** Greatest known epoch of rules with restricted values; 0 if there never were any. */
   readGuard: integer('read_guard').notNull().default(0),
 });
 

@@ -366,7 +366,7 @@ export interface StateReadResult<N extends QueryName> {
   readonly ownershipIndex?: number | undefined;
   /** Epoch of the rules that a node has to know before it sends anything of this state. */
   readonly guard?: number | undefined;
-  /** Whether the rules have ever restricted values or linked namespaces. Nodes up to 0.4.0 wait for `guard` only then. */
+  /** Whether the rules have ever restricted values or linked namespaces. */
   readonly restricts?: true | undefined;
 }
 

@@ -20,7 +20,7 @@ interface ShortValue {
   readonly state: 'known' | 'unavailable' | 'purged' | 'restricted';
   /** Null unless it is known, and there was an entry. */
   readonly value: string | null;
-  /** When a revision was written, and in which group if it has moved. Absent up to 0.7.0. */
+  /** When a revision was written, and in which group if it has moved. */
   readonly written?: { readonly origin: string | null; readonly index: number; readonly timeMs: number };
 }
 
@@ -63,7 +63,7 @@ export interface CompareQueries {
     };
     readonly a: {
       readonly rows: readonly ShortValue[];
-      /** The retained values of keys that may be secrets, and those that the named requests propose. Up to 0.7.0, only current ones. */
+      /** The retained values of keys that may be secrets, and those that the named requests propose. */
       readonly current: readonly ShortValue[];
       /** Set if `current` has reached a limit. */
       readonly isPartial?: boolean | undefined;

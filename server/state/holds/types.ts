@@ -15,7 +15,7 @@ const HOLD = {
   callerId: text,
   cause: oneOf(HOLD_CAUSES),
   failure: nullable(FAILURE),
-  /** Only leaders up to 0.5.0 use it. */
+  /** Stored, but not read. */
   changedMs: nullable(count),
   /** The keys that the switch changed, if they are known. Revision 0 means no entry, and null that it has yet to be looked up. */
   keys: addedAtLevel(HELD_KEYS_LEVEL, list(object({ key: text, revision: nullable(count), previous: nullable(count) }))),

@@ -96,7 +96,7 @@ export interface PeopleQueries {
   guard: { readonly q: object; readonly a: number };
   /**
    * Newest revisions of all documents of a kind in the order of their names, without deleted ones, and their epoch. `names` limits the
-   * rows, except at a node of version 0.6.0.
+   * rows.
    */
   documents: {
     readonly q: { readonly kind: DocumentKind; readonly names?: readonly string[] };

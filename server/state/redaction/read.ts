@@ -64,10 +64,7 @@ export function readTextRows(sqlite: Database, { text, from }: Query<'textRows'>
     spanCount += spans.length;
     if (rows.length === PAGE_ROWS || spanCount >= PAGE_SPANS) return { rows, next: { table, after: id } };
   }
-  // The next page may be read on 0.5.0, which does not know a table that is still empty.
-  const nextTable = TEXT_TABLES.slice(TEXT_TABLES.indexOf(table) + 1).find(
-    (one) => sqlite.prepare(`SELECT 1 FROM ${one}`).get() !== undefined,
-  );
+  const nextTable = TEXT_TABLES[TEXT_TABLES.indexOf(table) + 1];
   if (end !== undefined) return { rows, next: { table, after: end } };
   return { rows, next: nextTable === undefined ? null : { table: nextTable, after: 0 } };
 }
