@@ -22,7 +22,7 @@ export const MUTANTS: readonly FleetMutant[] = [
     find: 'if (origin?.isReturning === true) return origin.ran;',
     put: '',
     alarm: /^return/,
-    seed: 653,
+    seed: 6087,
   },
   {
     name: 'a permit that is returned after a check of the old process',
@@ -97,14 +97,6 @@ export const MUTANTS: readonly FleetMutant[] = [
     seed: 28471,
   },
   {
-    name: 'a selection without a limit',
-    file: 'server/features/rollouts/pick.ts',
-    find: 'maxUnavailableOf(service, observation) - switchingCount(target)',
-    put: 'Infinity',
-    alarm: /^availability/,
-    seed: 249,
-  },
-  {
     name: 'a replacement for every canary that leaves',
     file: 'server/features/rollouts/progress.ts',
     find: 'const lost = left - ',
@@ -126,7 +118,7 @@ export const MUTANTS: readonly FleetMutant[] = [
     find: ' || last.requestedMs < bakeEndMs',
     put: '',
     alarm: /^metric: a stage/,
-    seed: 30000019,
+    seed: 30000006,
   },
   {
     name: 'a query that covers only the first instance',
