@@ -8,7 +8,6 @@ import { placeOf } from '../../lib/contract/queue.ts';
 import { mapConcurrently } from '../../lib/kernel/concurrently.ts';
 import { toastEnded } from '../rollouts/ended-toast.ts';
 import { QueueNotice } from '../rollouts/queue-notice.tsx';
-import { useHasStops } from '../rollouts/use-stops.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { afterSteps } from '../shell/writes/after-steps.ts';
 import { useIdempotent } from '../shell/writes/use-idempotent.ts';
@@ -24,8 +23,9 @@ import { type RequestProps, rollbackAndClose } from './use-request-step.ts';
 import { TextArea, fieldText, TextField } from '../ui/form-fields.tsx';
 
 const CONCURRENT_READS = 4;
-const EMERGENCY_LEAD = 'Publishes without approvals. The request stays flagged until an approver acknowledges it.';
-const ROLLBACK_WARNING = 'This rolls back the rollout in progress: its instances return to the published values.';
+const EMERGENCY_LEAD =
+  'Publishes without approvals. The request stays flagged until an approver acknowledges it. Running and waiting requests for the same keys are ended.';
+const ROLLBACK_WARNING = `This rolls back the rollout in progress: its instances return to the published values. ${STOP_EFFECT}`;
 
 interface ActionDialogProps extends RequestProps, Pick<Situation, 'preview'> {
   readonly action: RequestAction;
@@ -39,9 +39,7 @@ export function ActionDialog(props: ActionDialogProps): ReactElement | undefined
   const { action, request, iteration } = props;
   const comment = useCommentDraft(request);
   const step = { ...props, title: ACTION_LABELS[action] };
-  const hasStops = useHasStops();
-  const warning = hasStops ? `${ROLLBACK_WARNING} ${STOP_EFFECT}` : ROLLBACK_WARNING;
-  const lead = isActive(request.rollout?.state) ? warning : undefined;
+  const lead = isActive(request.rollout?.state) ? ROLLBACK_WARNING : undefined;
   switch (action) {
     case 'rollOut':
     case 'approveAndRollOut':
@@ -51,7 +49,7 @@ export function ActionDialog(props: ActionDialogProps): ReactElement | undefined
     case 'rollbackAndClose':
       return (
         <StepDialog {...step} lead={lead} call={rollbackAndClose(props)}>
-          <p className="text-sm">{applyAdvice(request, hasStops)}</p>
+          <p className="text-sm">{applyAdvice(request, true)}</p>
         </StepDialog>
       );
     case 'publishNow':
@@ -169,7 +167,6 @@ function PublishDialog({ action: how, guarded, ...props }: ActionDialogProps): R
   const { request, iteration } = props;
   const wasRolledBack = useKeepsRolledBackValue(request);
   const isEmergency = how === 'publishEmergency';
-  const emergencyLead = useHasStops() ? `${EMERGENCY_LEAD} Running and waiting requests for the same keys are ended.` : EMERGENCY_LEAD;
   const shouldApprove = how === 'approveAndPublish';
   const comment = useCommentDraft(request);
   const call: StepDialogProps['call'] = async (requests, form) => {
@@ -186,7 +183,7 @@ function PublishDialog({ action: how, guarded, ...props }: ActionDialogProps): R
     return reviewed;
   };
   return (
-    <StepDialog {...props} publishes title={ACTION_LABELS[how]} lead={isEmergency ? emergencyLead : undefined} call={call}>
+    <StepDialog {...props} publishes title={ACTION_LABELS[how]} lead={isEmergency ? EMERGENCY_LEAD : undefined} call={call}>
       {shouldApprove ? <p className="text-sm">It is published all at once, as soon as it has all its approvals.</p> : null}
       {wasRolledBack ? (
         <Notice

@@ -11,7 +11,6 @@ import { isProduction } from '../../lib/contract/stages.ts';
 import { joinTruncated } from '../../lib/kernel/truncate.ts';
 import { useAllStops, useTroubles } from '../rollouts/cluster-lists.ts';
 import { useListed } from '../rollouts/listed-health.tsx';
-import { useHasStops } from '../rollouts/use-stops.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { useStaleness } from '../shell/live/live-provider.tsx';
 import { paths } from '../shell/paths.ts';
@@ -139,11 +138,11 @@ function stopRow([namespace, groups]: readonly [string, readonly StopGroup[]]): 
 
 /** Returns the rows that call for action, the worst first, and those that only inform. */
 function useRows(): Readonly<Record<'urgent' | 'others', readonly ReactElement[]>> {
-  const [instances, requests, stops, hasStops] = [useInstanceRows(), useRequests(), useAllStops(), useHasStops()];
+  const [instances, requests, stops] = [useInstanceRows(), useRequests(), useAllStops()];
   const isOf = ([stop]: StopGroup, { namespace, number }: RequestSummary): boolean =>
     stop.namespace === namespace && stop.request === number;
   const isUrgent = (request: RequestSummary): boolean => {
-    if (phaseOf(request) === 'rolled-back' && hasStops && stops.state === 'read')
+    if (phaseOf(request) === 'rolled-back' && stops.state === 'read')
       return stops.byNamespace.get(request.namespace)?.some((group) => isOf(group, request)) === true;
     return request.state === 'open' ? rankOf(request) <= 0 : isProduction(request.namespace);
   };

@@ -67,13 +67,9 @@ export function lacksApprovers({ requirements }: ChangeRequest, extraEditors = 0
   return requirements.some(({ eligible = Infinity, required }) => eligible - extraEditors < required);
 }
 
-/** Nodes up to 0.7.0 say so only in the preview. */
-const needsRollout = ({ request, preview }: Situation): boolean => request.requiresRollout ?? preview?.required ?? false;
-
-function waysToPublish(situation: Situation): Partial<Record<RequestAction, boolean>> {
-  const { request, preview, hadInstances } = situation;
+function waysToPublish({ request, preview, hadInstances }: Situation): Partial<Record<RequestAction, boolean>> {
   const { allowed, approved, whenApproved, part, rollout } = request;
-  const required = needsRollout(situation);
+  const required = request.requiresRollout === true;
   // This outlasts the phase `rolled-back` if another attempt is cancelled.
   const hasFailedValues = rollout?.state === 'rolled-back' && rollout.outdated !== true;
   const isNext = (part?.waitsFor ?? null) === null && request.waitsFor === undefined;
@@ -97,9 +93,8 @@ function helpsToProposeAgain(request: ChangeRequest): boolean {
 }
 
 /** Whether advancing would cut short a bake time, or skip metrics, that a policy requires. */
-export function skipsRequiredBake(situation: Situation): boolean {
-  const { rollout } = situation;
-  if (!needsRollout(situation) || rollout === undefined) return false;
+export function skipsRequiredBake({ request, rollout }: Situation): boolean {
+  if (request.requiresRollout !== true || rollout === undefined) return false;
   const awaitsMetrics = rollout.metrics !== undefined && rollout.bakeRemainingMs === 0;
   return rollout.state === 'running' ? rollout.plan.bake !== 'manual' || awaitsMetrics : rollout.cause === 'no-data';
 }
@@ -122,7 +117,7 @@ function waysForward(situation: Situation): readonly RequestAction[] {
   if (phase === 'paused') return [rollout?.cause === 'unaffected' ? 'advance' : 'resume'];
   if (phase === 'running') return rollout?.plan.bake === 'manual' && rollout.bakeRemainingMs === null ? ['advance'] : [];
   if (isBlocked(request)) return [];
-  const required: readonly RequestAction[] = needsRollout(situation) ? ['rollOut'] : [];
+  const required: readonly RequestAction[] = request.requiresRollout === true ? ['rollOut'] : [];
   if (!request.approved) return ['ready', 'acknowledge', 'proposeAgain', 'approveAndPublish', 'approveAndRollOut', 'approve', ...required];
   if (phase === 'rolled-back') return [];
   if (preview === undefined) return required;

@@ -13,7 +13,6 @@ import { EarlierHistory } from './earlier-history.tsx';
 import { paths } from '../shell/paths.ts';
 import { Ago, useMomentText } from '../ui/time.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
-import { useCapabilities } from '../entries/review/use-capabilities.ts';
 import { changeQuery, dependsOnTimeline, timelineQuery } from './queries.ts';
 import { PathHeader } from '../entries/path-header.tsx';
 import { VersionLine } from '../entries/version-line.tsx';
@@ -24,7 +23,6 @@ import { ListAndDetail, useOpenItem } from './list-and-detail.tsx';
 import { RollbackGuardContext, useRollbackGuard } from './rollback-guard.ts';
 import { cx } from '../ui/cx.ts';
 import { environmentsOf, leafOf, serviceOf } from '../../lib/contract/stages.ts';
-import { knownExtras } from '../../lib/contract/timeline.ts';
 import type { Timeline, TimelineChange } from '../../lib/contract/schemas/timeline.ts';
 import { HostedReview } from '../entries/review/review-host.tsx';
 import { useFirstNamesBelow, useNamesAt } from '../shell/queries/use-namespace-names.ts';
@@ -80,7 +78,7 @@ interface ChangesProps extends NamespaceHistoryPageProps {
 function Changes({ namespace, namespaces, isService, failure }: ChangesProps): ReactElement {
   const { api } = useConsole();
   const momentText = useMomentText();
-  const options = timelineQuery(api, namespace, isService, knownExtras(useCapabilities()));
+  const options = timelineQuery(api, namespace, isService);
   const list = useInfiniteQuery({ ...options, meta: dependsOnTimeline(namespace, isService, useLayers(namespaces)) });
   const more = useLoadMore(list, options.queryKey);
   useEffect(() => HostedReview.preload(), []);
@@ -177,7 +175,7 @@ function OlderChange({
   isService,
   version,
 }: Pick<ChangesProps, 'namespace' | 'isService'> & { readonly version: string }): ReactElement {
-  const options = changeQuery(useConsole().api, namespace, isService, version, useCapabilities());
+  const options = changeQuery(useConsole().api, namespace, isService, version);
   const query = useQuery(options);
   if (query.data === null)
     return <EmptyState title="Change not found" lead="It is not a change of this namespace, or it is older than the history retention." />;

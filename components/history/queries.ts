@@ -1,9 +1,8 @@
 import { type UseQueryOptions, infiniteQueryOptions } from '@tanstack/react-query';
-import type { Capabilities } from '../../lib/changes/capabilities.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
 import type { Answer } from '../../lib/client/types.ts';
 import type { Timeline, TimelineChange } from '../../lib/contract/schemas/timeline.ts';
-import { TIMELINE_EXTRAS, type TimelineExtra, knownExtras } from '../../lib/contract/timeline.ts';
+import { TIMELINE_EXTRAS, type TimelineExtra } from '../../lib/contract/timeline.ts';
 import { POLL_MS } from '../inheritance/queries.ts';
 import { LATEST, type ConsoleApi } from '../shell/queries/console-api.ts';
 import { keys } from '../shell/queries/keys.ts';
@@ -35,13 +34,7 @@ export function dependsOnTimeline(path: string, subtree: boolean, layers: readon
 }
 
 /** Query for the change with a version; null if the timeline does not have it. */
-export function changeQuery(
-  api: ConsoleApi,
-  path: string,
-  subtree: boolean,
-  version: string,
-  capabilities: Capabilities,
-): UseQueryOptions<TimelineChange | null> {
+export function changeQuery(api: ConsoleApi, path: string, subtree: boolean, version: string): UseQueryOptions<TimelineChange | null> {
   return {
     queryKey: [...keys.pastChange(path, version), subtree],
     // Of a past change, only the state of its rollout and what is restricted can differ later.
@@ -54,7 +47,7 @@ export function changeQuery(
       for await (const change of fullClient(api.client).timeline(path, {
         ...LATEST,
         subtree,
-        include: knownExtras(capabilities, ['rollouts', 'restores', 'waiting']),
+        include: ['rollouts', 'restores', 'waiting'],
         limit: 100,
         signal,
       }))

@@ -5,7 +5,6 @@ import { type Edit, changesNothing, storedContentOf } from '../../lib/changes/ed
 import { formatNumber } from '../ui/format.ts';
 import { TYPE_LABELS } from '../entries/labels.ts';
 import { NO_REQUESTS, UndoContext } from '../entries/review/undo-context.ts';
-import { useHasStops } from '../rollouts/use-stops.ts';
 import { lazyPart } from '../ui/lazy-part.ts';
 import type { Revision } from '../../lib/contract/model.ts';
 
@@ -33,7 +32,7 @@ export function Restore({ newest, chosen, onClose, onRestored }: RestoreProps): 
     before: current.deleted ? null : storedContentOf(current),
     after: storedContentOf(chosen),
     restores: chosen.revision,
-    revertsTo: useHasStops() ? chosen.revision : undefined,
+    revertsTo: chosen.revision,
     secret: chosen.secret ?? current.secret,
   };
   return (

@@ -56,7 +56,7 @@ test('a revert keeps only the entry that has changed since, and reaches failing 
   for (const one of [dev, prod]) await config.batch(one, { message: 'Tune', operations });
   await api.fill(dev, { pool: 7 });
   await as('editor', paths.timeline(namespace));
-  await expect.poll(async () => (await api.client.changeRequests.previewRollout(prod)).data.coverage?.down?.[0]?.failure).toBeDefined();
+  await expect.poll(async () => (await api.client.changeRequests.previewRollout(prod)).data.coverage.down?.[0]?.failure).toBeDefined();
   await press(/^Revert “Tune/);
   await expectText(the('alert', undefined, dialog), `pool in ${dev} has been changed`);
   await expectOf(way('All at once')).toBeChecked();

@@ -7,7 +7,6 @@ import { STOP_EFFECT, applyAdvice } from '../change-requests/apply-advice.ts';
 import { openReview } from '../entries/review/proposal.ts';
 import { refreshAfterWrite } from '../entries/review/submit.ts';
 import { nextText } from '../rollouts/queues.ts';
-import { useHasStops } from '../rollouts/use-stops.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { useRoleCheck } from '../shell/permissions.ts';
 import { LATEST } from '../shell/queries/console-api.ts';
@@ -33,7 +32,6 @@ export function useRollback(parts: readonly RolloutPart[], change?: UndoTarget, 
   const { api } = useConsole();
   const queries = useQueryClient();
   const may = useRoleCheck();
-  const hasStops = useHasStops();
   const { hasEnded, isSettled, onEnd, open } = use(RollbackGuardContext);
   const allowed = parts.filter(({ namespace }) => may('editor', namespace));
   const end = async (part: RolloutPart): Promise<void> => {
@@ -51,7 +49,7 @@ export function useRollback(parts: readonly RolloutPart[], change?: UndoTarget, 
       // The request is closed, so a failure of this read must not be reported as that of the step.
       const closed = isWaiting(part) ? await changeRequests.get({ namespace, number }, { restricted: 'omit' }).catch(() => null) : null;
       // Cancelling an undo records no stop.
-      const isStopped = hasStops && (!isWaiting(part) || (closed !== null && closed.data.isUndo !== true));
+      const isStopped = !isWaiting(part) || (closed !== null && closed.data.isUndo !== true);
       const others = open.filter(
         (one) => !allowed.some((ended) => ended.namespace === one.namespace && ended.request.number === one.number),
       );

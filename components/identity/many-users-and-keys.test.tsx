@@ -2,7 +2,6 @@ import { getByText } from '@testing-library/dom';
 import { expect } from 'vitest';
 import { paths } from '../shell/paths.ts';
 import { consoleTest } from '../testing/console-test.ts';
-import { respond } from '../testing/faults.ts';
 import { click, expectNoDialog, expectText, field, fill, main, press, the, user } from '../testing/page.ts';
 import { clicksOf, expectOf, submitDialog } from '../testing/steps.ts';
 
@@ -32,7 +31,7 @@ test('four clicks invite a user with a role, and three change it', async ({ as, 
   expect([change, await role()]).toEqual([3, 'editor']);
 });
 
-test('API keys are loaded by the page, and the filter finds any, also on a node that cannot search', async ({ as, api }) => {
+test('API keys are loaded by the page, and the filter finds any', async ({ as, api }) => {
   for (let at = 0; at < 52; at++) await api.client.keys.create({ name: `zz-k${at}`, role: 'viewer' });
   await as('admin', paths.access);
   await expect.poll(rows).toHaveLength(50);
@@ -41,7 +40,6 @@ test('API keys are loaded by the page, and the filter finds any, also on a node 
   await click(() => getByText(main(), 'Show more'));
   await expect.poll(() => rows()[51]).toContain('-k51');
   await expect.poll(() => document.activeElement?.textContent).toBe('End of the list');
-  respond(/\/keys\?search=/, async () => fetch('/api/v1/keys?unknown=1'));
   await fill('Filter API keys', 'zz-k5');
   await expect.poll(() => rows().map((text) => /zz-k\d+/.exec(text)?.[0])).toEqual(['zz-k5', 'zz-k50', 'zz-k51']);
 });

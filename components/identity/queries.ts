@@ -4,8 +4,6 @@ import type { ApiKeyList } from '../../lib/contract/schemas/access.ts';
 import { keys } from '../shell/queries/keys.ts';
 import type { ConsoleApi } from '../shell/queries/console-api.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
-import { isConfmanError } from '../../lib/client/errors.ts';
-import { searchApiKeys } from '../../lib/contract/api-key-search.ts';
 import { dependsOn } from '../shell/queries/depends-on.ts';
 
 const PAGE_SIZE = 50;
@@ -19,20 +17,10 @@ export function apiKeysQuery(api: ConsoleApi, search = '', active = true) {
   return infiniteQueryOptions({
     queryKey: [...keys.apiKeys(), search, active],
     initialPageParam: undefined as string | undefined,
-    queryFn: async ({ pageParam, signal }): Promise<Answer<ApiKeyList>> => {
-      const resource = fullClient(api.client).keys;
-      const options = { ...api.options(), signal };
-      try {
-        return await resource.list({ ...options, search, active, limit: PAGE_SIZE, cursor: pageParam }).page();
-      } catch (error) {
-        if (!isConfmanError(error, 'invalid-parameter')) throw error;
-        // A node up to 0.6.0 cannot search. Its one page repeats the keys of earlier pages.
-        const first = await resource.list({ ...options, limit: 1000 }).page();
-        const { items, nextCursor: cursor } = first.data;
-        const rest = cursor === null ? [] : await resource.list({ ...options, limit: 1000, cursor }).all();
-        return { ...first, data: { ...searchApiKeys([...items, ...rest], { search, active }, Date.now()), nextCursor: null } };
-      }
-    },
+    queryFn: async ({ pageParam, signal }): Promise<Answer<ApiKeyList>> =>
+      fullClient(api.client)
+        .keys.list({ ...api.options(), signal, search, active, limit: PAGE_SIZE, cursor: pageParam })
+        .page(),
     getNextPageParam: (last: Answer<ApiKeyList>) => last.data.nextCursor ?? undefined,
     meta: dependsOn(({ action }) => action.startsWith('key.')),
     // The use of a key causes no event.

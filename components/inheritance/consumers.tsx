@@ -25,7 +25,7 @@ export function NamespaceLink({ namespace }: { readonly namespace: string }): Re
 }
 
 /** Applies a filter to a complete list, as a node does. */
-export function filterReach(reach: Reach, filter: ConsumerFilter): Reach {
+function filterReach(reach: Reach, filter: ConsumerFilter): Reach {
   const { items, matching } = selectConsumers(reach.consumers, ({ namespace }) => namespace, filter);
   return { ...reach, consumers: items, total: reach.consumers.length, matching };
 }

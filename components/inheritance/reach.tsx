@@ -9,8 +9,7 @@ import { usePolicies, usePoliciesWithConsumers } from '../policies/environment.t
 import { useConsole } from '../shell/console-provider.tsx';
 import { keys as queryKeys } from '../shell/queries/keys.ts';
 import { Notice } from '../ui/notice.tsx';
-import { AllConsumers, Consumers, FIRST_PAGE, NamespaceLink, filterReach } from './consumers.tsx';
-import { isConfmanError } from '../../lib/client/errors.ts';
+import { AllConsumers, Consumers, FIRST_PAGE, NamespaceLink } from './consumers.tsx';
 import type { ConsumerFilter } from '../../lib/contract/consumer-filter.ts';
 import { covers } from '../../lib/contract/scope.ts';
 import { changesEntries, dependsOn } from '../shell/queries/depends-on.ts';
@@ -32,15 +31,7 @@ function useReach(
   const hasRows = filter !== ONLY_COUNTS;
   const { data, error } = useQuery<Reach>({
     queryKey: [...queryKeys.inherited(), namespace, 'reach', keys, filter],
-    queryFn: async ({ signal }) => {
-      try {
-        return (await inheritance.reach(namespace, { keys, filter, signal })).data;
-      } catch (failure) {
-        // A node of version 0.6.0 has no filter.
-        if (filter === undefined || !isConfmanError(failure, 'invalid-body')) throw failure;
-        return filterReach((await inheritance.reach(namespace, { keys, signal })).data, filter);
-      }
-    },
+    queryFn: async ({ signal }) => (await inheritance.reach(namespace, { keys, filter, signal })).data,
     meta: dependsOn<Reach>((change, reach) =>
       change.action.startsWith('policy.')
         ? covers([namespace, ...(sharedWith ?? [])], change.namespace)

@@ -1,5 +1,5 @@
 import { getByText } from '@testing-library/dom';
-import { expect, vi } from 'vitest';
+import { expect } from 'vitest';
 import { paths } from '../shell/paths.ts';
 import { consoleTest } from '../testing/console-test.ts';
 import { all, click, eventually, expectText, fill, find, main, press, the } from '../testing/page.ts';
@@ -9,13 +9,10 @@ const test = consoleTest();
 const POLICIES = /\/api\/v1\/policies/;
 const FILTER = /\b(?:paths|namespaces)=/;
 
-test('shows no value while its policies fail, and recovers with a node that has no filters', async ({ as, api, namespace }) => {
+test('shows no value while its policies fail, and recovers', async ({ as, api, namespace }) => {
   await api.fill(namespace, { door: 'sesame', colour: 'crimson' });
   await api.client.policies.put(namespace, { secret: ['door'] });
   const tab = await as('editor');
-  // Under another name, this node refuses a filter as an old one does.
-  const { fetch: send } = globalThis;
-  vi.stubGlobal('fetch', async (url: string, init: RequestInit) => send(POLICIES.test(url) ? url.replace(FILTER, 'new-$&') : url, init));
   const heal = tab.intercept(POLICIES, () => {
     throw new TypeError('Failed to fetch');
   });

@@ -1,6 +1,5 @@
 /** Reads the policies that concern a path. Each path has its own query, and queries that start together share a request. */
 import { type QueryClient, queryOptions } from '@tanstack/react-query';
-import { isConfmanError } from '../../lib/client/errors.ts';
 import type { Answer, ReadOptions } from '../../lib/client/types.ts';
 import { isNamespace } from '../../lib/contract/names.ts';
 import { type PolicyFilters, PolicyIndex, fitsFilter } from '../../lib/contract/policy-selection.ts';
@@ -17,11 +16,7 @@ type Select = (subject: Subject) => Answer<Selection>;
 async function readTogether({ client }: ConsoleApi, subjects: readonly Subject[], options: ReadOptions): Promise<Select> {
   const filters: Partial<Record<keyof PolicyFilters, string[]>> = {};
   for (const { filter, path } of subjects) (filters[filter] ??= []).push(path);
-  const { data, meta } = await client.policies.list({ ...options, ...filters }).catch(async (error: unknown) => {
-    // A node of version 0.6.0 has no filters.
-    if (isConfmanError(error, 'invalid-parameter')) return client.policies.list(options);
-    throw error;
-  });
+  const { data, meta } = await client.policies.list({ ...options, ...filters });
   const policies = new Map<string, PolicyContent>(data.items.map(({ path, policy }) => [path, policy ?? {}]));
   const index = new PolicyIndex(policies);
   return (subject) => {

@@ -13,7 +13,6 @@ import { changesEntries, changesPolicy, changesRequests, dependsOn } from '../sh
 import { keys } from '../shell/queries/keys.ts';
 import { type Troubles, troublesOf } from './instance-troubles.ts';
 import { restartsQuery } from './restarts-query.ts';
-import { useHasStops } from './use-stops.ts';
 
 /** An undo records its stop without an event of its own, so the list is also polled. */
 const STOPS_POLL_MS = 30_000;
@@ -47,11 +46,10 @@ function allStopsQuery(api: ConsoleApi): UseQueryOptions<Answer<readonly Stop[]>
 
 /** Returns the stops by namespace, the newest first. */
 export function useAllStops(): { readonly state: ListState; readonly byNamespace: ReadonlyMap<string, readonly StopGroup[]> } {
-  const enabled = useHasStops();
-  const query = useQuery({ ...allStopsQuery(useConsole().api), enabled });
+  const query = useQuery(allStopsQuery(useConsole().api));
   const stops = query.data?.data;
   const byNamespace = useMemo(() => groupBy(stopGroups(stops ?? []), ([{ namespace }]) => namespace), [stops]);
-  return { state: enabled ? stateOf(query) : 'read', byNamespace };
+  return { state: stateOf(query), byNamespace };
 }
 
 /** Returns the instances that fail or do not run the current values. */

@@ -22,18 +22,18 @@ const LABELS = {
 } as const;
 
 type FieldName = keyof typeof LABELS;
-/** A plan as it is typed. `maxUnavailable` is absent while the cluster is being upgraded. */
-export type PlanInput = Readonly<Record<Exclude<FieldName, 'maxUnavailable'>, string>> & { readonly maxUnavailable?: string | undefined };
+/** A plan as it is typed. */
+export type PlanInput = Readonly<Record<FieldName, string>>;
 
-export function planInputOf({ plan, coverage }: RolloutPreview): PlanInput {
-  const maxUnavailable = coverage === undefined ? undefined : String(plan.maxUnavailable ?? MAX_UNAVAILABLE_DEFAULT);
+export function planInputOf({ plan }: RolloutPreview): PlanInput {
+  const maxUnavailable = String(plan.maxUnavailable ?? MAX_UNAVAILABLE_DEFAULT);
   return { stages: `${plan.stages.join('%, ')}%`, bake: plan.bake, timeout: plan.timeout, maxUnavailable };
 }
 
 const isWithinHours = (text: string, hours: number): boolean => planMs(text.trim()) >= 1000 && planMs(text.trim()) <= hours * 3_600_000;
 
 /** The limits of the API, checked before a review creates its change request. */
-function validatePlan({ stages, bake, timeout, maxUnavailable = '1' }: PlanInput): Partial<Record<FieldName, string>> {
+function validatePlan({ stages, bake, timeout, maxUnavailable }: PlanInput): Partial<Record<FieldName, string>> {
   const errors: Partial<Record<FieldName, string>> = {};
   try {
     const percents = parseStages(stages);
@@ -52,7 +52,7 @@ function validatePlan({ stages, bake, timeout, maxUnavailable = '1' }: PlanInput
 /** Returns null for invalid input. */
 export function planOf(input: PlanInput): (RolloutPlan & { readonly stages: number[]; readonly bake: string }) | null {
   if (Object.keys(validatePlan(input)).length > 0) return null;
-  const maxUnavailable = input.maxUnavailable === undefined ? undefined : parseLimit(input.maxUnavailable.trim());
+  const maxUnavailable = parseLimit(input.maxUnavailable.trim());
   return { stages: parseStages(input.stages), bake: input.bake.trim(), timeout: input.timeout.trim(), maxUnavailable };
 }
 
@@ -69,7 +69,7 @@ const focusFirst = (fields: HTMLElement | null): void => fields?.querySelector('
 /** What a rollout would do to the connected instances. The fields of its plan are one click away. */
 export function PlanChoice({ preview, input, readOnly = false, onChange }: PlanChoiceProps): ReactElement {
   const plan = input === null ? preview.plan : planOf(input);
-  const names = (Object.keys(LABELS) as FieldName[]).filter((name) => input?.[name] !== undefined);
+  const names = Object.keys(LABELS) as FieldName[];
   return (
     <>
       <RolloutCoverage preview={preview} />

@@ -4,7 +4,6 @@ import type { ReactElement } from 'react';
 import type { RequestName } from '../../lib/client/resources/change-requests.ts';
 import { type Place, byPlace, placeOf } from '../../lib/contract/queue.ts';
 import type { RequestSummary } from '../../lib/contract/schemas/change-requests.ts';
-import { useConsole } from '../shell/console-provider.tsx';
 import { paths } from '../shell/paths.ts';
 import { useOpenRequests } from '../shell/queries/use-open-requests.ts';
 import { Link } from '../ui/link.tsx';
@@ -13,7 +12,6 @@ import { queueOf } from './queues.ts';
 import { rivalsOf } from './rivals.ts';
 import type { ChangedKeys } from './use-key-previews.ts';
 import { useReach } from './use-reach.ts';
-import { useHasStops } from './use-stops.ts';
 
 const SHOWN_MAX = 3;
 
@@ -52,10 +50,9 @@ export function RequestLinks({
 
 /** Names the running and waiting rollouts of the same keys; nothing if there are none. */
 export function RivalNotice({ changes, place, ended = [] }: QueueNoticeProps): ReactElement | null {
-  const hasStops = useHasStops();
   const skipped = new Set([place ?? [], ended].flat().map(paths.request));
   const rivals = rivalsOf(useOpenRequests(), changes).filter((one) => !skipped.has(paths.request(one)));
-  if (!hasStops || rivals.length === 0) return null;
+  if (rivals.length === 0) return null;
   return (
     <Notice variant="warn" title="The same keys are being rolled out, or wait for that, in:">
       <RequestLinks requests={rivals} />
@@ -77,12 +74,10 @@ export function QueueNotice(props: QueueNoticeProps): ReactElement {
 }
 
 function RolloutsInFront({ changes, place, ended = [] }: QueueNoticeProps): ReactElement | null {
-  const hasStops = useHasStops();
-  const hasQueue = useConsole().session.capabilities?.hasRolloutQueue === true;
   const namespaces = changes.map(({ namespace }) => namespace);
   const { turnsOf } = useReach(namespaces);
   const open = useOpenRequests();
-  const skipped = new Set([...ended, ...(hasStops ? rivalsOf(open, changes) : [])].map(paths.request));
+  const skipped = new Set([...ended, ...rivalsOf(open, changes)].map(paths.request));
   const { active, waiting } = queueOf(open, namespaces.flatMap(turnsOf));
   const goesFirst = (one: RequestSummary): boolean => place === undefined || byPlace(placeOf(one), place) < 0;
   const inFront = [...active, ...waiting.filter(goesFirst)].filter((one) => !skipped.has(paths.request(one)));
@@ -91,10 +86,7 @@ function RolloutsInFront({ changes, place, ended = [] }: QueueNoticeProps): Reac
     changes.some((change) => change.namespace === namespace && change.edits.some(({ key }) => keys.includes(key))),
   );
   return (
-    <Notice
-      variant={overlaps || !hasQueue ? 'warn' : 'info'}
-      title={hasQueue ? 'The rollout is queued, and starts by itself after:' : 'The rollout cannot start before the end of:'}
-    >
+    <Notice variant={overlaps ? 'warn' : 'info'} title="The rollout is queued, and starts by itself after:">
       <RequestLinks requests={inFront} />
       {overlaps ? <p>If an earlier rollout publishes the same keys, this one is cancelled and has to be merged.</p> : null}
     </Notice>

@@ -31,14 +31,9 @@ function stopsQuery(api: ConsoleApi, namespaces: readonly string[]): UseQueryOpt
   };
 }
 
-/** Whether the cluster stores stops. */
-export function useHasStops(): boolean {
-  return useConsole().session.capabilities?.hasStops === true;
-}
-
 /** Returns the stops of some namespaces; undefined until they are read. */
 export function useStops(namespaces: readonly string[]): readonly Stop[] | undefined {
-  const enabled = useHasStops() && namespaces.length > 0;
+  const enabled = namespaces.length > 0;
   const { data } = useQuery({ ...stopsQuery(useConsole().api, namespaces), enabled });
   return enabled ? data?.data : [];
 }

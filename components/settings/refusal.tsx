@@ -14,7 +14,6 @@ import { Notice } from '../ui/notice.tsx';
 import { toast } from '../ui/toast.ts';
 import { withSettingsLabels } from '../policies/settings-terms.ts';
 import { isConfmanError } from '../../lib/client/errors.ts';
-import { linkConflictOf } from '../../lib/contract/text-v06.ts';
 import { isWithin } from '../../lib/contract/hierarchy.ts';
 
 /** Why the policy of a path is refused. If a source has to change first, it offers that step. */
@@ -22,7 +21,7 @@ export function Refusal({ path, error }: { readonly path: string; readonly error
   const { api } = useConsole();
   const [queries, may] = [useQueryClient(), useRoleCheck()];
   const { message } = error;
-  const link = isConfmanError(error) ? linkConflictOf(error.problem) : undefined;
+  const link = isConfmanError(error, 'link-conflict') ? error.problem?.link : undefined;
   const { consumer = 'another namespace', requirement = 'the same rules' } = link ?? {};
   const [unsharedSource, weakerSource] = ['not-shared', 'weaker-source'].map((reason) =>
     link?.reason === reason ? link.namespace : undefined,

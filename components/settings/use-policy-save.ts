@@ -70,9 +70,8 @@ function findingsOf({ edited, change }: Preview): readonly string[] {
 }
 
 function valueChangesOf({ edited, change }: Preview): readonly string[] {
-  const { count = 0, emergency, altered = [], changes } = change?.links ?? {};
-  // Nodes of version 0.4.0 name only the keys.
-  const lines = changes?.map(linkChangeText) ?? altered;
+  const { count = 0, emergency, changes = [] } = change?.links ?? {};
+  const lines = changes.map(linkChangeText);
   return count === 0
     ? []
     : [

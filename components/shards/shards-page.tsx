@@ -3,7 +3,6 @@
 import { useQuery } from '@tanstack/react-query';
 import { Plus } from 'lucide-react';
 import { type ReactElement, Suspense, useMemo, useState } from 'react';
-import { SHARDS_LEVEL } from '../../lib/contract/command-levels.ts';
 import { useAddress } from '../shell/navigation/use-address.ts';
 import { formatNumber } from '../ui/format.ts';
 import { FinishedMovesTable } from './finished-moves-table.tsx';
@@ -139,12 +138,7 @@ function Content({ registry, isSingleGroup, marks, namespace, mayAct, onAction }
           <MovesList registry={registry} status={status} marks={marks} onAction={mayAct ? onAction : null} />
         </Panel>
       )}
-      {isSingleGroup ? (
-        <SingleGroupPanel
-          raisesLevel={status !== null && status.cluster.level < SHARDS_LEVEL}
-          onCreate={mayAct ? () => onAction({ kind: 'create' }) : null}
-        />
-      ) : null}
+      {isSingleGroup ? <SingleGroupPanel onCreate={mayAct ? () => onAction({ kind: 'create' }) : null} /> : null}
       <GroupsPanel registry={registry} status={status} marks={marks} onAction={mayAct && !isSingleGroup ? onAction : null} />
       <PlacementPanel namespace={namespace} marks={marks} />
       {isSingleGroup ? null : (
@@ -163,13 +157,7 @@ function Content({ registry, isSingleGroup, marks, namespace, mayAct, onAction }
 }
 
 /** Explains the purpose of groups while there is only one. */
-function SingleGroupPanel({
-  raisesLevel,
-  onCreate,
-}: {
-  readonly raisesLevel: boolean;
-  readonly onCreate: (() => void) | null;
-}): ReactElement {
+function SingleGroupPanel({ onCreate }: { readonly onCreate: (() => void) | null }): ReactElement {
   return (
     <Panel title="One group stores everything">
       <div className="flex max-w-3xl flex-col gap-2 text-sm text-ink-soft">
@@ -178,10 +166,7 @@ function SingleGroupPanel({
           Add groups when a single leader can no longer handle all the writes. Each group has its own log and its own leader, spread over
           the same nodes. You decide which namespaces go where, by prefix or by hash, and the data moves while it stays in use.
         </p>
-        <p>
-          Batches never span namespaces, so everything that is atomic now stays atomic.{' '}
-          {raisesLevel ? 'Creating the first group raises the cluster level: nodes with older versions can no longer join.' : null}
-        </p>
+        <p>Batches never span namespaces, so everything that is atomic now stays atomic.</p>
         {onCreate === null ? null : (
           <Button className="mt-1 self-start" onClick={onCreate}>
             <Plus aria-hidden />

@@ -10,11 +10,6 @@ import { startTestApis, type TestApiOptions, type TestApis } from '../../server/
 /** A new API key with a role, the secret of an existing key, or a local user, who is invited at the first sign-in. */
 export type Who = Role | { readonly key: string } | InviteUserRequest;
 
-export interface BackendOptions extends TestApiOptions {
-  /** The command level of the cluster; by default the highest. */
-  readonly level?: number;
-}
-
 const CLUSTER_ID = '0a0b0c0d';
 
 /** Sends a request to the node that serves the pages, as its route handler for `/api` does. */
@@ -37,10 +32,9 @@ export class Backend {
   readonly #userSessions = new Map<string, readonly string[]>();
   #keyCount = 0;
 
-  constructor({ level, ...options }: BackendOptions) {
+  constructor(options: TestApiOptions) {
     this.#apis = startTestApis({ ...options, clusterId: CLUSTER_ID });
     this.cluster = this.#apis.cluster;
-    this.cluster.raiseLevel(level);
     this.client = this.clientOf(this.#apis.adminKey);
     const handle: NodeHandle = {
       nodeId: options.nodes?.[0] ?? 'n1',

@@ -1,7 +1,8 @@
 /** The fixtures of component tests. */
 import { test, type TestAPI, vi } from 'vitest';
 import { isAnyMissing } from '../ui/missing-parts.ts';
-import { Backend, type BackendOptions, type Who } from './backend.ts';
+import type { TestApiOptions } from '../../server/features/testing/test-api.ts';
+import { Backend, type Who } from './backend.ts';
 import { Tab } from './tab.tsx';
 
 interface Fixtures {
@@ -16,7 +17,7 @@ interface Fixtures {
 const LETTERS = 'fghjknqvwz';
 
 /** Returns the `test` function of a file. */
-export function consoleTest(options: BackendOptions = {}): TestAPI<Fixtures> {
+export function consoleTest(options: TestApiOptions = {}): TestAPI<Fixtures> {
   let namespaceCount = 100;
   return test.extend<Fixtures>({
     api: [

@@ -22,9 +22,7 @@ export function WebhookDialog({ hook, onSubmit, ...state }: WebhookDialogProps):
     const url = fieldText(form, 'url');
     const namespaces = [...parseNames(fieldText(form, 'scope'))];
     const format = fieldText(form, 'format') as Webhook['format'];
-    // Only a change is sent, because a node before 0.2.0 refuses the field.
-    const batching = batch === (hook?.batch ?? false) ? {} : { batch };
-    onSubmit(hook?.name ?? fieldText(form, 'name'), { ...(url === '' ? {} : { url }), namespaces, events, format, ...batching });
+    onSubmit(hook?.name ?? fieldText(form, 'name'), { ...(url === '' ? {} : { url }), namespaces, events, format, batch });
   };
   return (
     <FormDialog

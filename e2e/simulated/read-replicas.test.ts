@@ -88,7 +88,7 @@ test('is stale while it cannot apply, although it hears its leader', async () =>
       { code: 'read-replica-stale', node: replica.id, group: 'default' },
     ]),
   );
-  expect((await clientOf(n1).changeRequests.previewRollout('shop')).data.coverage?.missing).toEqual([replica.id]);
+  expect((await clientOf(n1).changeRequests.previewRollout('shop')).data.coverage.missing).toEqual([replica.id]);
   await cluster.lab(replica, { holdApply: false });
   await until('it is current', async () => (await freshness('shop')).includes('lag=0'));
   expect((await cluster.get(replica, 'shop', 'k')).json['value']).toBe('held');

@@ -1,8 +1,21 @@
-import { BATCH_BYTES_MAX, BATCH_OPERATIONS_MAX_V06 } from '../contract/batch-limits.ts';
+import { BATCH_BYTES_MAX, BATCH_OPERATIONS_MAX } from '../contract/batch-limits.ts';
 import type { BatchOperation } from '../contract/schemas/entries.ts';
-import type { Capabilities } from './capabilities.ts';
 
-export type BatchLimits = Pick<Capabilities, 'batchOperationsMax' | 'logBytesMax'>;
+/** The limits in the `capabilities` of a session. */
+export interface BatchLimits {
+  readonly batchOperationsMax: number;
+  /** Bytes of keys, values and descriptions that a full batch may have, if the log has room for less than the API allows. */
+  readonly logBytesMax?: number | undefined;
+}
+
+/** Gives the same result throughout a change. */
+export type ReadLimits = () => Promise<BatchLimits>;
+
+/** The limits without that of the log. */
+export const API_LIMITS: BatchLimits = { batchOperationsMax: BATCH_OPERATIONS_MAX };
+
+/** The log's limit is a cautious estimate, so it does not divide a batch of up to this many operations. */
+const SMALL_BATCH_OPERATIONS = 128;
 
 const encoder = new TextEncoder();
 
@@ -24,6 +37,11 @@ function logBytesOf({
   return encoder.encode(key + value + description).length;
 }
 
+/** Returns the limits by which this number of operations is divided. A small write takes no request for that. */
+export async function batchLimitsFor(count: number, readLimits: ReadLimits): Promise<BatchLimits> {
+  return count > SMALL_BATCH_OPERATIONS ? readLimits() : API_LIMITS;
+}
+
 export function fitsInBatch(operation: BatchOperation): boolean {
   return bytesOf(operation) <= BATCH_BYTES_MAX;
 }
@@ -42,8 +60,7 @@ export function inBatches(
     const size = bytesOf(operation);
     const last = batches.at(-1);
     const logSize = logBytesMax === Infinity ? 0 : logBytesOf(operation);
-    // The log's limit is a cautious estimate, so it does not divide a batch that every release sends whole.
-    const fillsLog = (last?.length ?? 0) >= BATCH_OPERATIONS_MAX_V06 && logBytes + logSize > logBytesMax;
+    const fillsLog = (last?.length ?? 0) >= SMALL_BATCH_OPERATIONS && logBytes + logSize > logBytesMax;
     if (last === undefined || last.length === batchOperationsMax || fillsLog || bytes + size > BATCH_BYTES_MAX) {
       batches.push([operation]);
       [bytes, logBytes] = [size, logSize];

@@ -28,7 +28,7 @@ export interface Edit {
   readonly keepResolvedAt?: string | undefined;
   /** Marks an edit of an undo's plan: the revision that it restores, 0 for none. */
   readonly revertsTo?: number | undefined;
-  /** Has the server refuse the write unless the key is restricted by then. It needs a cluster with change records. */
+  /** Has the server refuse the write unless the key is restricted by then. */
   readonly ifRestricted?: boolean | undefined;
   /** Masks the values even if the policy of `namespace` would not, because their source does. */
   readonly secret?: boolean | undefined;

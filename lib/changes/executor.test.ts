@@ -2,7 +2,6 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { createClient } from '../client/create-client.ts';
 import { isConfmanError } from '../client/errors.ts';
-import { dependenciesOf } from '../contract/text-v06.ts';
 import { ChangeExecutor } from './executor.ts';
 import type { NamespaceChange, PlannedChange } from './steps.ts';
 import { type Effect, type Fault, ModelCluster } from './testing/model-cluster.ts';
@@ -10,9 +9,9 @@ import { type Effect, type Fault, ModelCluster } from './testing/model-cluster.t
 const LIMIT = 130;
 const write = { retry: false };
 
-function executorOf({ fetch }: ModelCluster, hasChangeRecords = true): ChangeExecutor {
+function executorOf({ fetch }: ModelCluster): ChangeExecutor {
   const client = createClient({ endpoints: ['http://127.0.0.1:1'], key: 'k', fetch });
-  return new ChangeExecutor(client, 'cli', async () => ({ batchOperationsMax: LIMIT, hasChangeRecords }));
+  return new ChangeExecutor(client, 'cli', async () => ({ batchOperationsMax: LIMIT }));
 }
 
 function puts(namespace: string, length: number): NamespaceChange {
@@ -44,7 +43,7 @@ const changes: fc.Arbitrary<PlannedChange> = fc
 /** Whether the cluster cannot publish `later` before `earlier`. */
 function waitsFor(effects: readonly Effect[], later: Effect | undefined, earlier: Effect): boolean {
   if (later === undefined) return false;
-  const dependencies = later.dependsOn ?? dependenciesOf(later.description ?? '');
+  const dependencies = later.dependsOn ?? [];
   const numbers = [dependencies.map(({ number }) => number), later.part?.follows ?? []].flat();
   return numbers.some((number) => number === earlier.number || waitsFor(effects, effects[number - 1], earlier));
 }
@@ -73,12 +72,11 @@ test('however a change fails, stops and resumes, each operation takes effect onc
     stops: fc.array(fc.boolean()),
     concurrency: fc.constantFrom(1, 4),
     mode: fc.constantFrom({}, { skip: 'namespace' } as const),
-    hasChangeRecords: fc.boolean(),
   });
   await fc.assert(
-    fc.asyncProperty(scenarios, async ({ change, faults, stops, concurrency, mode, hasChangeRecords }) => {
+    fc.asyncProperty(scenarios, async ({ change, faults, stops, concurrency, mode }) => {
       const cluster = Object.assign(new ModelCluster(), { faults: [...faults] });
-      const executor = executorOf(cluster, hasChangeRecords);
+      const executor = executorOf(cluster);
       const nextStops = [...stops];
       let reported = 0;
       const options = { ...mode, write, concurrency, beforeStep: () => nextStops.shift() !== true, afterStep: () => void (reported += 1) };

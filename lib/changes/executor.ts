@@ -6,9 +6,10 @@ import type { WriteOptions } from '../client/types.ts';
 import type { RequestReceipt } from '../contract/schemas/change-requests.ts';
 import type { BatchOperation } from '../contract/schemas/entries.ts';
 import { mapConcurrently } from '../kernel/concurrently.ts';
+import { type ReadLimits, batchLimitsFor } from './batches.ts';
 import { type Idempotent, createIdempotent } from './idempotent.ts';
 import { type OpenedRequest, defaultTitle, openChangeRequest } from './proposal.ts';
-import { type BatchOptions, type ReadCapabilities, type WriteResponse, batchLimitsFor, writeBatch } from './send-batch.ts';
+import { type BatchOptions, type WriteResponse, writeBatch } from './send-batch.ts';
 import { type NamespaceChange, type PlannedChange, type Step, nextStep, pendingBatches } from './steps.ts';
 import { type Refusal, isRefusal, refusalsIn, validateBatch } from './validate-batches.ts';
 import { inWaves } from './write-order.ts';
@@ -55,12 +56,12 @@ export class ChangeExecutor {
   readonly #requestId: string;
   readonly #progress = new Map<string, { readonly sentKeys: Set<string>; readonly idempotent: Idempotent }>();
   readonly #receipts = new Map<string, readonly RequestReceipt[]>();
-  readonly #capabilities: ReadCapabilities;
+  readonly #readLimits: ReadLimits;
 
-  constructor(client: CoreClient, source: 'cli' | 'console', capabilities: ReadCapabilities) {
-    this.#capabilities = capabilities;
+  constructor(client: CoreClient, source: 'cli' | 'console', readLimits: ReadLimits) {
+    this.#readLimits = readLimits;
     this.#client = client.withChange();
-    // A cluster without change records shows writes with one request id as one change.
+    // The history takes the source of a write from its request id.
     this.#requestId = `${source}-${systemEnvironment.uniqueId()}`;
   }
 
@@ -84,9 +85,8 @@ export class ChangeExecutor {
     const { namespace, confirm, single } = change;
     const { sentKeys, idempotent } = this.#progress.get(namespace) ?? { sentKeys: new Set<string>(), idempotent: createIdempotent() };
     this.#progress.set(namespace, { sentKeys, idempotent });
-    const capabilities = this.#capabilities;
-    const options = { ...run.write, requestId: this.#requestId, message: run.message, confirm, single, capabilities };
-    let batches = pendingBatches(change, sentKeys, await batchLimitsFor(change.operations.length, capabilities));
+    const options = { ...run.write, requestId: this.#requestId, message: run.message, confirm, single };
+    let batches = pendingBatches(change, sentKeys, await batchLimitsFor(change.operations.length, this.#readLimits));
     while (batches.length > 0) {
       const step = nextStep(change, batches, run.after, this.#receipts);
       run.isStopped ||= run.beforeStep?.(step) === false;
@@ -118,8 +118,8 @@ export class ChangeExecutor {
   async #send(step: Step, options: BatchOptions): Promise<DoneStep> {
     const { namespace, operations, proposal } = step;
     if (proposal === undefined) return { ...step, response: await writeBatch(this.#client, namespace, operations, options) };
-    const { message, capabilities, single: _, ...write } = options;
-    const request = await openChangeRequest(this.#client, { ...proposal, namespace, operations, message }, await capabilities(), write);
+    const { message, single: _, ...write } = options;
+    const request = await openChangeRequest(this.#client, { ...proposal, namespace, operations, message }, write);
     return { ...step, request };
   }
 

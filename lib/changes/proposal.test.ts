@@ -20,17 +20,11 @@ async function open(
   proposal: Partial<RequestProposal>,
   refusals: readonly (ScriptedResponse | null)[] = [],
   options: ConfirmedWriteOptions = {},
-  hasChangeRecords = false,
 ): Promise<Observed> {
   const server = await ScriptedServer.start((_, number) => refusals[number - 1] ?? versioned('2:9', RECEIPT));
   onTestFinished(async () => server.stop());
   const client = createClient({ endpoints: [server.url], key: 'k' });
-  const opened = await openChangeRequest(
-    client,
-    { namespace: 'shop', operations: [PUT], ...proposal },
-    { hasChangeRecords },
-    { retry: false, ...options },
-  );
+  const opened = await openChangeRequest(client, { namespace: 'shop', operations: [PUT], ...proposal }, { retry: false, ...options });
   return { ...opened, requests: server.requests, bodies: server.requests.map(({ body }) => JSON.parse(body) as unknown) };
 }
 
@@ -41,13 +35,8 @@ test.each<[string, Partial<RequestProposal>, object]>([
   ['a message', { message: 'More connections' }, { title: 'More connections' }],
   ['several lines', { message: 'More\r\nconnections' }, { title: 'More', description: 'More\r\nconnections' }],
   ['a long message', { message: '𝄞'.repeat(201) }, { title: '𝄞'.repeat(200), description: '𝄞'.repeat(201) }],
-  [
-    'a part',
-    { message: 'x'.repeat(200), part: PART },
-    { title: `${'x'.repeat(186)} (part 1 of 2)`, description: 'x'.repeat(200), part: PART },
-  ],
 ])('the title for %s', async (_, proposal, texts) => {
-  expect((await open(proposal)).bodies).toEqual([{ ...texts, operations: proposal.operations ?? [PUT] }]);
+  expect((await open(proposal)).bodies).toEqual([{ ...texts, operations: proposal.operations ?? [PUT], dependsOn: [] }]);
 });
 
 test('starts the rollout of the new iteration, with the confirmation and another idempotency key', async () => {
@@ -60,28 +49,19 @@ test('starts the rollout of the new iteration, with the confirmation and another
   expect(bodies[1]).toEqual({ iteration: 2, ...publication });
 });
 
-test('states facts as fields, and as text only for a cluster without change records', async () => {
+test('states facts as fields', async () => {
   const facts = {
     operations: [{ ...PUT, typeOrigin: 'file' }],
     part: PART,
     dependsOn: [{ namespace: 'common', number: 3, iteration: 1 }],
     publishMode: 'all-at-once',
   } as const;
-  expect((await open(facts, [], {}, true)).bodies).toEqual([{ title: 'Set pool', ...facts }]);
-  expect((await open(facts)).bodies).toEqual([
-    {
-      title: '[types from files] Set pool (part 1 of 2)',
-      description: 'Depends-On: common #3 (iteration 1)',
-      operations: [PUT],
-      part: PART,
-    },
-  ]);
+  expect((await open(facts)).bodies).toEqual([{ title: 'Set pool', ...facts }]);
 });
 
-test('starts a required rollout unasked only in a cluster with change records', async () => {
+test('starts a required rollout unasked', async () => {
   const [proposal, refusals] = [{ publication: { whenApproved: true } }, [null, problem('rollout-required')]];
-  expect(await open(proposal, refusals, {}, true)).toMatchObject({ requiresRollout: true, bodies: [{}, {}, { rollout: {} }] });
-  expect((await open(proposal, refusals)).failure).toMatchObject({ cause: { code: 'rollout-required' } });
+  expect(await open(proposal, refusals)).toMatchObject({ requiresRollout: true, bodies: [{}, {}, { rollout: {} }] });
 });
 
 test('never publishes a draft', async () => {
@@ -97,28 +77,6 @@ test('returns the open request together with a refused publication', async () =>
   expect([receipt, failure, requests.length]).toMatchObject([RECEIPT, { cause: { code: 'no-instances' } }, 2]);
 });
 
-test.each<[Partial<RequestProposal>, ScriptedResponse, boolean]>([
-  [{ origin: 'apply' }, problem('invalid-body', { errors: [{ pointer: '/origin', detail: 'unknown field' }] }), false],
-  [{ origin: 'apply', part: PART }, problem('level-too-low'), true],
-])('leaves out %j during an upgrade', async (proposal, refusal, unordered) => {
-  const opened = await open(proposal, [refusal]);
-  expect([opened.unordered, opened.bodies[1]]).toEqual([unordered, { title: expect.any(String) as unknown, operations: [PUT] }]);
-});
-
-test.each<[Partial<RequestProposal>, ScriptedResponse]>([
-  [{ origin: 'apply' }, problem('level-too-low')],
-  [{ origin: 'apply' }, problem('invalid-body', { detail: 'the title is empty' })],
-  [{}, problem('invalid-body', { detail: 'the key origin occurs twice' })],
-])('passes on other refusals of %j', async (proposal, refusal) => {
-  await expect(open(proposal, [refusal])).rejects.toMatchObject({ status: refusal.status });
-});
-
-test('the request without its part has an idempotency key of its own, which a retry keeps', async () => {
-  const keysOfAttempt = async (): Promise<unknown[]> =>
-    (await open({ part: PART }, [problem('level-too-low')], { idempotencyKey: 'one' })).requests.map(
-      ({ headers }) => headers['idempotency-key'],
-    );
-  const keys = await keysOfAttempt();
-  expect([keys[0], new Set(keys).size]).toEqual(['one', 2]);
-  expect(await keysOfAttempt()).toEqual(keys);
+test('does not open a refused part as a request without order', async () => {
+  await expect(open({ part: PART }, [problem('request-state')])).rejects.toMatchObject({ code: 'request-state' });
 });

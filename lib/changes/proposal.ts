@@ -3,11 +3,8 @@ import type { CoreClient } from '../client/core-client.ts';
 import { isConfmanError } from '../client/errors.ts';
 import type { AnswerMeta, ConfirmedWriteOptions, WriteOptions } from '../client/types.ts';
 import { type Dependency, TITLE_CHARS_MAX } from '../contract/change-requests.ts';
-import { dependencyLine, partLabel, withRetypeMark } from '../contract/text-v06.ts';
 import type { NewChangeRequest, RequestPublication, RequestReceipt } from '../contract/schemas/change-requests.ts';
 import type { BatchOperation } from '../contract/schemas/entries.ts';
-import type { Capabilities } from './capabilities.ts';
-import { hasTypeOrigin, withoutTypeOrigin } from './send-batch.ts';
 
 export interface RequestProposal extends Pick<NewChangeRequest, 'draft' | 'origin' | 'part' | 'publishMode'> {
   readonly namespace: string;
@@ -24,12 +21,10 @@ export interface RequestProposal extends Pick<NewChangeRequest, 'draft' | 'origi
 
 export interface OpenedRequest {
   readonly receipt: RequestReceipt;
-  /** Id of its change, if this call has opened it and the cluster stores that. */
+  /** Id of its change, if this call has opened it. */
   readonly change?: string | undefined;
   /** Whether an earlier attempt with the same idempotency key had already opened it. */
   readonly replayed: boolean;
-  /** Whether it was opened without its `part`, because the cluster is being upgraded. */
-  readonly unordered: boolean;
   /** Whether it is published through a rollout that only the policy has asked for. */
   readonly requiresRollout?: boolean | undefined;
   /** Of the response to its publication. */
@@ -48,22 +43,18 @@ const VERBS = { put: 'Set', delete: 'Delete', describe: 'Describe' } as const;
 export async function openChangeRequest(
   client: CoreClient,
   proposal: RequestProposal,
-  { hasChangeRecords }: Pick<Capabilities, 'hasChangeRecords'>,
   { idempotencyKey, confirm, ...options }: ConfirmedWriteOptions = {},
 ): Promise<OpenedRequest> {
   const { existing, publication, draft } = proposal;
   const opened =
-    existing === undefined
-      ? await create(client, proposal.namespace, (hasChangeRecords ? bodyOf : bodyV06Of)(proposal), { ...options, idempotencyKey })
-      : { receipt: existing, replayed: false, unordered: false };
+    existing === undefined ? await create(client, proposal, { ...options, idempotencyKey }) : { receipt: existing, replayed: false };
   if (publication === undefined || draft === true) return opened;
   const publish = async (rollout: RequestPublication['rollout']): Promise<OpenedRequest> => {
     const body = { iteration: opened.receipt.iteration, ...publication, rollout };
     const { data, meta } = await client.changeRequests.publish(opened.receipt, body, { ...options, confirm });
     return { ...opened, receipt: data, meta };
   };
-  // Nodes up to 0.6.0 would run linked rollouts at once, and refuse the `rollout start` that their scripts run next.
-  const mayStartRollout = hasChangeRecords && publication.whenApproved === true && publication.rollout === undefined;
+  const mayStartRollout = publication.whenApproved === true && publication.rollout === undefined;
   try {
     return await publish(publication.rollout).catch(async (error: unknown) => {
       if (!mayStartRollout || !isConfmanError(error, 'rollout-required')) throw error;
@@ -74,32 +65,9 @@ export async function openChangeRequest(
   }
 }
 
-/** While the cluster is being upgraded it may know neither origins nor parts, and then the request has none. */
-async function create(
-  client: CoreClient,
-  namespace: string,
-  { origin, part, ...body }: NewChangeRequest,
-  options: WriteOptions,
-): Promise<OpenedRequest> {
-  const send = async (request: NewChangeRequest, unordered: boolean, idempotencyKey = options.idempotencyKey): Promise<OpenedRequest> => {
-    const { data, meta } = await client.changeRequests.create(namespace, request, { ...options, idempotencyKey });
-    return { receipt: data, change: meta.change, replayed: meta.replayed, unordered };
-  };
-  try {
-    return await send({ ...body, origin, part }, false);
-  } catch (error) {
-    if (!(origin !== undefined && refusesOrigin(error)) && !(part !== undefined && refusesPart(error))) throw error;
-    // The refusal may be stored under the first key. The second is derived from it, so that a retry is still replayed.
-    return send(body, part !== undefined, options.idempotencyKey && `${options.idempotencyKey}-fallback`);
-  }
-}
-
-function refusesOrigin(error: unknown): boolean {
-  return isConfmanError(error, 'invalid-body') && error.problem?.errors?.some(({ pointer }) => pointer === '/origin') === true;
-}
-
-function refusesPart(error: unknown): boolean {
-  return isConfmanError(error, 'level-too-low') || isConfmanError(error, 'request-state');
+async function create(client: CoreClient, proposal: RequestProposal, options: WriteOptions): Promise<OpenedRequest> {
+  const { data, meta } = await client.changeRequests.create(proposal.namespace, bodyOf(proposal), options);
+  return { receipt: data, change: meta.change, replayed: meta.replayed };
 }
 
 /** An empty `dependsOn` is sent too: only without the field does the server look for dependencies in the description. */
@@ -108,21 +76,12 @@ function bodyOf({ message, operations, draft, origin, part, publishMode, depends
   return { ...texts, operations: [...operations], draft, origin, part, publishMode, dependsOn: [...dependsOn] };
 }
 
-/** For a cluster without change records. */
-function bodyV06Of({ message, operations, draft, origin, part, dependsOn = [] }: RequestProposal): NewChangeRequest {
-  const text = message || defaultTitle(operations);
-  const marked = operations.some(hasTypeOrigin) ? withRetypeMark(text) : text;
-  const texts = titleAndDescription(marked, partLabel(part), dependsOn.map(dependencyLine).join('\n'));
-  return { ...texts, operations: operations.map(withoutTypeOrigin), draft, origin, part };
-}
-
-/** A message that does not fit in the title becomes the description. `label` ends the title, and `trailer` the description. */
-function titleAndDescription(fullText: string, label = '', trailer = ''): Pick<NewChangeRequest, 'title' | 'description'> {
+/** A message that does not fit in the title becomes the description. */
+function titleAndDescription(fullText: string): Pick<NewChangeRequest, 'title' | 'description'> {
   const title = Array.from(fullText.split(/\r?\n/)[0] ?? '')
-    .slice(0, TITLE_CHARS_MAX - label.length)
+    .slice(0, TITLE_CHARS_MAX)
     .join('');
-  const description = [title === fullText ? '' : fullText, trailer].filter((text) => text !== '').join('\n\n');
-  return { title: title + label, ...(description === '' ? {} : { description }) };
+  return title === fullText ? { title } : { title, description: fullText };
 }
 
 export function defaultTitle([first, ...others]: readonly BatchOperation[]): string {

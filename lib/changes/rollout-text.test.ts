@@ -3,9 +3,12 @@ import type { RolloutCoverage, RolloutPreview } from '../contract/schemas/rollou
 import { finalCoverage, gapLines, planEffect, serviceLines } from './rollout-text.ts';
 
 const plan = { stages: [100], bake: '1s', timeout: '5m', maxSilent: 5 };
-const previewV02: RolloutPreview = { plan, required: false, instances: 1, otherReaders: 0, latest: null };
 const preview = (coverage: Partial<RolloutCoverage>, more: Partial<RolloutPreview> = {}): RolloutPreview => ({
-  ...previewV02,
+  plan,
+  required: false,
+  instances: 1,
+  otherReaders: 0,
+  latest: null,
   coverage: { services: [], serviceCount: 0, withoutHealthCheck: 0, disconnected: 0, consulReaders: 0, missing: [], ...coverage },
   ...more,
 });
@@ -16,10 +19,6 @@ test('names every kind of reader that is not covered, and nothing if all are', (
     expect.stringContaining('2 disconnected instances, 5 Consul readers, 1 other reader, any readers of n3 (no response)'),
     expect.stringContaining('no health check: 1 instance'),
   ]);
-});
-
-test('claims no protection that nodes up to 0.2.0 do not give', () => {
-  expect([serviceLines(previewV02), gapLines(previewV02)]).toEqual([[], [expect.stringContaining('until all nodes are upgraded')]]);
 });
 
 test('counts the services that it does not list', () => {
@@ -33,7 +32,7 @@ test.each([
   ['come back', 3, 0, 0],
   ['are joined by another', 0, 3, 3],
 ])('counts two disconnected instances that %s', (_, instances, disconnected, expected) => {
-  expect(finalCoverage(preview({ disconnected: 2 }), preview({ disconnected }, { instances })).coverage?.disconnected).toBe(expected);
+  expect(finalCoverage(preview({ disconnected: 2 }), preview({ disconnected }, { instances })).coverage.disconnected).toBe(expected);
 });
 
 test('gives a plan in instances and minutes, with a canary for each service', () => {

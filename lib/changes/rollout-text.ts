@@ -23,12 +23,12 @@ function serviceLine({ name, instances, withoutHealthCheck, disconnected }: Serv
 
 /** A line for each service whose instances can take part. */
 export function serviceLines({ coverage }: RolloutPreview): readonly string[] {
-  return coverage === undefined ? [] : truncateList(coverage.services.map(serviceLine), SERVICES_SHOWN_MAX, coverage.serviceCount);
+  return truncateList(coverage.services.map(serviceLine), SERVICES_SHOWN_MAX, coverage.serviceCount);
 }
 
 /** A line for each kind of reader that a rollout does not protect. */
 export function gapLines({ coverage, otherReaders }: RolloutPreview): readonly string[] {
-  const { disconnected = 0, consulReaders = 0, withoutHealthCheck = 0, missing = [] } = coverage ?? {};
+  const { disconnected, consulReaders, withoutHealthCheck, missing } = coverage;
   const uncovered = nonZero(
     [disconnected, countOf(disconnected, 'disconnected instance')],
     [consulReaders, countOf(consulReaders, 'Consul reader')],
@@ -38,13 +38,12 @@ export function gapLines({ coverage, otherReaders }: RolloutPreview): readonly s
   return nonZero(
     [uncovered.length, `not covered: ${uncovered.join(', ')}; these get the change untested, all at once`],
     [withoutHealthCheck, `no health check: ${countOf(withoutHealthCheck, 'instance')}; errors and hangs go unnoticed there`],
-    [coverage === undefined ? 1 : 0, 'until all nodes are upgraded, rollouts do not tell services apart or limit restarts'],
   );
 }
 
 /** A line for each kind of instance that can stop a rollout. */
 export function obstacleLines({ coverage }: RolloutPreview): readonly string[] {
-  const { down = [], held = 0 } = coverage ?? {};
+  const { down = [], held = 0 } = coverage;
   return nonZero(
     [down.length, `${unavailableLine(down)}; these count against maxUnavailable`],
     [held, `on hold after a failed restart: ${countOf(held, 'instance')}; the rollout pauses unless it replaces the held values`],
@@ -56,7 +55,6 @@ export function obstacleLines({ coverage }: RolloutPreview): readonly string[] {
  * start still count, unless as many instances have connected since.
  */
 export function finalCoverage(start: RolloutPreview, end: RolloutPreview): RolloutPreview {
-  if (start.coverage === undefined || end.coverage === undefined) return end;
   const stillMissing = start.coverage.disconnected - Math.max(0, end.instances - start.instances);
   return { ...end, coverage: { ...end.coverage, disconnected: Math.max(end.coverage.disconnected, stillMissing) } };
 }
@@ -94,7 +92,7 @@ export type TimedPlan = Pick<Plan, 'stages' | 'bake' | 'metrics'>;
 
 /** How many instances a plan has reached after each stage. A stage that adds no instance is skipped. */
 export function plannedCounts({ stages }: TimedPlan, { coverage, instances }: RolloutPreview): readonly number[] {
-  const listedSizes = coverage?.services.map((service) => service.instances) ?? [];
+  const listedSizes = coverage.services.map((service) => service.instances);
   return [...new Set(stages.map((percent) => instancesReached(percent, listedSizes, instances)))];
 }
 

@@ -8,8 +8,7 @@ import { stopReason } from '../contract/stops.ts';
 import { commonPrefix } from '../kernel/common-prefix.ts';
 import { groupBy } from '../kernel/group-by.ts';
 import { joinTruncated } from '../kernel/truncate.ts';
-import { inBatches } from './batches.ts';
-import { CAPABILITIES_V06 } from './capabilities.ts';
+import { API_LIMITS, inBatches } from './batches.ts';
 
 const KEYS_NAMED_MAX = 5;
 
@@ -42,7 +41,7 @@ export async function repeatedStops(
   const candidates = changes.filter(({ namespace, operation }) => stopped.has(`${namespace} ${operation.key}`));
   for (const [namespace, some] of groupBy(candidates, (change) => change.namespace)) {
     const operations = some.map(({ operation }) => operation);
-    for (const batch of inBatches(operations, CAPABILITIES_V06)) {
+    for (const batch of inBatches(operations, API_LIMITS)) {
       const { data } = await stops.compare(namespace, { operations: batch.flatMap(comparedPart) }, options);
       found.repeated.push(...data.repeated);
       found.uncompared.push(...data.uncompared);

@@ -1,4 +1,4 @@
-/** What the CLI and the console do around the edits of an undo: get its plan from any node, and end its requests. */
+/** What the CLI and the console do around the edits of an undo: get its plan, and end its requests. */
 import type { ConfmanClient } from '../client/create-client.ts';
 import { type ConfmanError, isConfmanError } from '../client/errors.ts';
 import type { ReadOptions, WriteOptions } from '../client/types.ts';
@@ -15,15 +15,6 @@ interface EndOptions extends WriteOptions {
 
 const LATEST = { consistency: 'linearizable' } as const;
 
-/** Nodes up to 0.6.0 name no namespace in an obstacle, so a key can only be kept everywhere. */
-function keptByName(plan: UndoPlan, keys: ReadonlySet<string | undefined>): UndoPlan {
-  const obstacles = plan.obstacles.filter(({ key }) => !keys.has(key));
-  const staying = new Set([...keys, ...obstacles.map(({ key }) => key)]);
-  const left = plan.edits.filter(({ key }) => staying.has(key)).map(({ namespace, key }) => `${key} in ${namespace} stays`);
-  const edits = plan.edits.filter(({ key }) => !staying.has(key));
-  return { edits, obstacles, notes: [...plan.notes, ...left] };
-}
-
 /** A request that a stop ends is listed as one that continues, which is true for clients that record no stops. */
 function withoutCarriers(plan: UndoPlan): UndoPlan {
   const ended = new Set(plan.stops?.flatMap(({ namespace, ends }) => ends.map((number) => `${namespace} ${number}`)));
@@ -34,17 +25,7 @@ function withoutCarriers(plan: UndoPlan): UndoPlan {
 /** Returns a plan with only the edits that the caller can write. */
 export async function readUndoPlan(client: ConfmanClient, target: UndoTarget, options: ReadOptions): Promise<UndoPlan> {
   const { keep = [] } = target;
-  try {
-    return withoutCarriers((await client.planUndo({ ...target, keep }, options)).data);
-  } catch (error) {
-    // Nodes up to 0.6.0 refuse unknown fields. If the body has another fault, the second attempt reports it.
-    if (!isConfmanError(error, 'invalid-body') || 'change' in target || (!('to' in target) && target.keys !== undefined)) throw error;
-    if ('rollouts' in target) return { edits: [], obstacles: [], notes: [] };
-    const { data } = await client.planUndo('to' in target ? { ...target, keep: undefined } : { writes: target.writes }, options);
-    if (keep.every(({ namespace }) => namespace === undefined)) return keptByName(data, new Set(keep.map(({ key }) => key)));
-    error.message = `nodes up to 0.6.0 can keep a key only in all namespaces: ${error.message}`;
-    throw error;
-  }
+  return withoutCarriers((await client.planUndo({ ...target, keep }, options)).data);
 }
 
 export function endedRequests({ requests = [] }: UndoPlan): readonly UndoRequest[] {
@@ -81,9 +62,7 @@ async function endRequest(
   const done: string[] = [];
   try {
     if (rollsBack && rollout !== null) {
-      // Without a limit every rollback is immediate, and the nodes may not know the field.
-      const immediate =
-        (isUrgent === true && (await changeRequests.rollout(request, LATEST)).data.plan.maxUnavailable !== undefined) || undefined;
+      const immediate = isUrgent === true || undefined;
       await changeRequests
         .controlRollout(request, { id: rollout, action: 'rollback', immediate }, options)
         .catch(async (error: unknown) => {

@@ -4,8 +4,8 @@ import { ConfmanError, isConfmanError } from '../client/errors.ts';
 import { PROBLEMS, problemType } from '../contract/problems.ts';
 import type { BatchOperation } from '../contract/schemas/entries.ts';
 import { groupBy } from '../kernel/group-by.ts';
-import { inBatches } from './batches.ts';
-import { type BatchOptions, batchLimitsFor, dryRunBatch } from './send-batch.ts';
+import { type ReadLimits, batchLimitsFor, inBatches } from './batches.ts';
+import { type BatchOptions, dryRunBatch } from './send-batch.ts';
 
 /** One reason, with the keys that it refuses. */
 export interface Refusal {
@@ -18,15 +18,16 @@ export async function validateOperations(
   client: CoreClient,
   namespace: string,
   operations: readonly BatchOperation[],
+  readLimits: ReadLimits,
   options: BatchOptions,
 ): Promise<readonly Refusal[]> {
   const refusals: Refusal[] = [];
-  for (const batch of inBatches(operations, await batchLimitsFor(operations.length, options.capabilities)))
+  for (const batch of inBatches(operations, await batchLimitsFor(operations.length, readLimits)))
     refusals.push(...(await validateBatch(client, namespace, batch, options)));
   return refusals;
 }
 
-/** Takes one dry run, unless its error lists no `refusals`: that of a node up to 0.6.0, or about the form or size of the request. */
+/** Takes one dry run, unless its error lists no `refusals`: one about the form or size of the request. */
 export async function validateBatch(
   client: CoreClient,
   namespace: string,

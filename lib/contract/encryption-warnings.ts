@@ -11,9 +11,9 @@ export function keysAtRiskText(ids: readonly string[]): string {
   return `This backup needs the encryption ${keys}, which no reachable node has in its key file. Without a copy of that file it cannot be restored. Do not restart a node; see docs/guides/encryption.md#if-a-key-is-lost.`;
 }
 
-/** Loaded keys that a node would lose in a restart. A node before 0.2.0 does not name them, so all count. */
+/** Loaded keys that a node would lose in a restart. */
 export function keysOnlyInMemory({ encryption }: NodeRow): readonly string[] {
-  return encryption?.reloadFailed === true ? (encryption.onlyInMemory ?? encryption.keyIds) : [];
+  return encryption?.onlyInMemory ?? [];
 }
 
 /** Whether a new member needs the setting `encryption-key-file`. */

@@ -15,7 +15,6 @@ export type Phase =
 
 type Facts = Pick<RequestSummary, 'state' | 'whenApproved' | 'rollout' | 'waiting' | 'stopped'>;
 
-/** Nodes up to 0.7.0 report a waiting request as `scheduled`, and a cancelled one as before it was scheduled. */
 export function phaseOf({ state, whenApproved, rollout, waiting, stopped }: Facts): Phase {
   if (state !== 'open') return state;
   if (rollout?.state === 'running' || rollout?.state === 'paused') return rollout.state;

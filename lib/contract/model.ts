@@ -36,7 +36,7 @@ export interface Namespace {
   readonly version: string;
   /** Number of entries that the namespace holds now. */
   readonly entries: number;
-  /** Time of the last change to the namespace or any of its entries. Absent in responses of older versions. */
+  /** Time of the last change to the namespace or any of its entries. Absent in the response to a write. */
   readonly changedAt?: string | undefined;
 }
 
@@ -109,13 +109,13 @@ export interface AuditEvent {
   readonly message: string;
   readonly requestId: string;
   readonly time: string;
-  /** Id of the change. Absent if the client sent no change key, and below command level 10. */
+  /** Id of the change. Absent if the client sent no change key, and in older events. */
   readonly change?: string | undefined;
   /** Number of the change request in `namespace` that the event belongs to. */
   readonly request?: number | undefined;
-  /** Name of the access rule, webhook, user, API key, group or move that the event is about. From command level 10 on. */
+  /** Name of the access rule, webhook, user, API key, group or move that the event is about. Absent in older events. */
   readonly subject?: string | undefined;
-  /** With `policy.weakened`: whether sharing the namespace is all that weakens it. From command level 10 on. */
+  /** With `policy.weakened`: whether sharing the namespace is all that weakens it. Absent in older events. */
   readonly sharing?: boolean | undefined;
 }
 

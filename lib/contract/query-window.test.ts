@@ -36,7 +36,7 @@ test('a plan names its longer bake, and the windows that it cannot cover', () =>
     query,
     max: 1,
   }));
-  expect(windowLines({ bake: '2m', metrics }, true)).toEqual([
+  expect(windowLines({ bake: '2m', metrics })).toEqual([
     expect.stringMatching(/^the metric m1 has no range/),
     expect.stringMatching(/^the metric m2 has a window of unknown length/),
     expect.stringMatching(/^the metric m3 looks back for days/),
@@ -91,5 +91,5 @@ test('the window of a random query is the one that it was built with', () => {
 
 test('a bake of a day or more says how to write a baseline', () => {
   const metrics = [{ name: 'errors', query: 'rate(e[3m]) / rate(e[3m] offset 24h)', max: 2 }];
-  expect(windowLines({ bake: '2m', metrics }, true)).toEqual([expect.stringMatching(/bakes for 24h3m .* such as offset 1d/)]);
+  expect(windowLines({ bake: '2m', metrics })).toEqual([expect.stringMatching(/bakes for 24h3m .* such as offset 1d/)]);
 });

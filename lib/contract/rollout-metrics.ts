@@ -76,15 +76,10 @@ export function windowWarnings(metrics: readonly Metric[] = []): readonly string
   });
 }
 
-/**
- * What to say about the windows of a plan's metrics, where it is saved and where a rollout starts.
- * @param hasMetricWindows the capability: whether every node computes a window in this way
- */
-export function windowLines(plan: Pick<Plan, 'bake' | 'metrics'>, hasMetricWindows: boolean): readonly string[] {
+/** What to say about the windows of a plan's metrics, where it is saved and where a rollout starts. */
+export function windowLines(plan: Pick<Plan, 'bake' | 'metrics'>): readonly string[] {
   const bake = effectiveBake(plan);
-  const longer = hasMetricWindows
-    ? `each stage bakes for ${bake} instead of ${plan.bake}, to cover the window of its metrics`
-    : `each stage bakes for up to ${bake} instead of ${plan.bake}: nodes up to 0.7.0 wait for the longest range, but add no offsets or subqueries`;
+  const longer = `each stage bakes for ${bake} instead of ${plan.bake}, to cover the window of its metrics`;
   if (bake === plan.bake) return windowWarnings(plan.metrics);
   const advice = planMs(bake) >= DAY_MS ? '. Write a baseline in days, such as offset 1d, and no stage waits for it' : '';
   return [...windowWarnings(plan.metrics), longer + advice];

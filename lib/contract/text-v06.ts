@@ -1,12 +1,11 @@
 /**
- * Data, clients and nodes up to 0.6.0 have some facts only in messages, titles and descriptions. This is the one module that reads and
- * writes that text, for records without the fields and for clusters below command level 10. The formats are frozen.
+ * Records that were stored up to 0.6.0 have some facts only in messages, titles and descriptions, and users may state a dependency in a
+ * description. This is the one module that reads and writes that text. The formats are frozen.
  * `formerNameIn`, `sourceOf`, `messageText` and `withoutRequestNumber` also read new records, but only for display.
  */
 import type { Dependency } from './change-requests.ts';
 import type { AuditEvent, Revision } from './model.ts';
 import { namespaceError } from './names.ts';
-import type { Problem } from './schemas/problem.ts';
 
 // ---------------------------------------------------------------- descriptions of change requests
 
@@ -86,11 +85,6 @@ export function factRanges(text: string): readonly (readonly [start: number, end
 
 type Part = Readonly<Record<'index' | 'count', number>>;
 
-/** Ends the title of a request that is one of several in its namespace. */
-export function partLabel(part: Part | undefined): string {
-  return part === undefined ? '' : ` (part ${part.index} of ${part.count})`;
-}
-
 /** The message of a write without the number that the publication of `request` has appended. */
 export function withoutRequestNumber(message: string, request: number | null | undefined): string {
   const suffix = ` (#${request})`;
@@ -126,7 +120,7 @@ export function subjectOf({ subject, action, message }: EventText & Pick<AuditEv
   return action.startsWith('key.') ? message.replace(/ \(.*/, '') : message.replace(/[ :].*/s, '');
 }
 
-/** Where the user's text begins in an event's message. Clients up to 0.6.0 read what is before it, and the messages of other events. */
+/** Where the user's text begins in an event's message. What is before it states facts, as do the messages of other events. */
 export function userTextOffset(action: string, message: string): number {
   if (/^(?:config|policy|message)\./.test(action)) return 0;
   return /^(?:request|rollout|access-rule)\./.test(action) && message.includes(': ') ? message.indexOf(': ') + 2 : message.length;
@@ -160,28 +154,4 @@ export function isSharing({ sharing, action, message }: EventText & Pick<AuditEv
 export function weakenedHeadline(sharedWith: string | null, userMessage: string): string {
   if (sharedWith !== null) return SHARING_HEADLINE + sharedWith;
   return userMessage.startsWith(SHARING_HEADLINE) ? 'Policy weakened' : '';
-}
-
-// ---------------------------------------------------------------- errors of nodes
-
-/** The value of `confirm` that an error without that field asks for. */
-export function confirmationIn(message: string): string | undefined {
-  return /\?confirm=([\w.%-]+)/.exec(message)?.[1]?.replaceAll('%2F', '/');
-}
-
-/** The cause of an unknown outcome without advice, and whether a part is done. Nodes up to 0.7.0 state these only in `detail`. */
-export function unknownOutcomeOf({ reason, partial, detail }: Problem): { readonly reason: string; readonly partial: boolean } {
-  if (reason !== undefined) return { reason, partial: partial === true };
-  return { reason: detail.replace(/: (?:repeat the request|retry it) with.*/, ''), partial: detail.startsWith('the change was made') };
-}
-
-/** What has to change before a link is accepted. Nodes up to 0.6.0 state it only in `detail`. */
-export function linkConflictOf(problem: Pick<Problem, 'code' | 'detail' | 'link'> | null): Problem['link'] {
-  if (problem?.code !== 'link-conflict' || problem.link !== undefined) return problem?.link;
-  const [, missing] = /^there is no namespace (\S+): /.exec(problem.detail) ?? [];
-  if (missing !== undefined) return { reason: 'missing-namespace', namespace: missing };
-  const [, unshared] = /^(\S+) is not shared with /.exec(problem.detail) ?? [];
-  if (unshared !== undefined) return { reason: 'not-shared', namespace: unshared };
-  const [, consumer, requirement, source] = /^(.+?) requires (.+), and its source (\S+) would not/.exec(problem.detail) ?? [];
-  return source === undefined ? undefined : { reason: 'weaker-source', namespace: source, consumer, requirement };
 }

@@ -2,17 +2,9 @@
 import { joinTruncated } from '../kernel/truncate.ts';
 import type { TimelineChange, TimelinePart, TimelinePreview } from './schemas/timeline.ts';
 
-/** What a timeline has only on request, because clients up to 0.6.0 do not expect it, and those of 0.7.0 not the last. */
+/** What a timeline has only on request. */
 export const TIMELINE_EXTRAS = ['rollouts', 'restores', 'previews', 'waiting'] as const;
 export type TimelineExtra = (typeof TIMELINE_EXTRAS)[number];
-
-/** The extras that a cluster knows. A node that refuses one of them is asked again without any. */
-export function knownExtras(
-  { hasRolloutQueue }: { readonly hasRolloutQueue?: boolean | undefined },
-  wanted: readonly TimelineExtra[] = TIMELINE_EXTRAS,
-): readonly TimelineExtra[] {
-  return wanted.filter((extra) => extra !== 'waiting' || hasRolloutQueue === true);
-}
 
 /** Maximum number of keys that the summary of a change names. */
 export const PREVIEWS_MAX = 3;

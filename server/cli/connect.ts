@@ -1,6 +1,6 @@
 /** Creates the client of a command from the settings, the defaults of a local cluster, and the versions that earlier commands have seen. */
 import { hash } from 'node:crypto';
-import { type Capabilities, capabilitiesOf } from '../../lib/changes/capabilities.ts';
+import type { BatchLimits, ReadLimits } from '../../lib/changes/batches.ts';
 import { type ConfmanClient, createClient } from '../../lib/client/create-client.ts';
 import { orderEndpoints } from '../../lib/client/endpoint-order.ts';
 import { ConfmanError } from '../../lib/client/errors.ts';
@@ -29,6 +29,7 @@ import { printable } from './text-table.ts';
 import { FIRST_KEY_HEADER } from '../../lib/contract/instances.ts';
 import { INSTANCE_HEADER } from '../../lib/contract/rollouts.ts';
 import { hint, nodeText } from './hints.ts';
+import { readCapabilities } from './supported-cluster.ts';
 
 /** Texts of the global flags by the names of their settings. */
 export type Flags = Readonly<Record<string, string>>;
@@ -38,8 +39,8 @@ export type ClientValues = Values<typeof clientTable>;
 export interface Connection {
   /** All its writes and change requests are one change. */
   readonly client: ConfmanClient;
-  /** Asks the cluster once, so that a plan is validated and written with the same limits. */
-  readonly capabilities: () => Promise<Capabilities>;
+  /** Asks the cluster once, so that a plan is validated and written with the same limits. Refuses a cluster that is too old. */
+  readonly capabilities: ReadLimits;
   /** Returns a client with the same credentials and session for another address. */
   readonly clientAt: (endpoint: string) => ConfmanClient;
   readonly endpoints: readonly string[];
@@ -138,11 +139,11 @@ export async function connect(run: Caller, subscriber: Subscriber | null = null)
   };
   const client = createClient(options).withChange();
   const reads = readOptions(values, run);
-  const capabilityOptions = { ...(kind === 'read' ? reads.read : callOptions(values, io)), session: false };
-  let capabilities: Promise<Capabilities> | undefined;
+  const capabilityOptions = { ...(kind === 'read' || kind === 'update' ? reads.read : callOptions(values, io)), session: false };
+  let capabilities: Promise<BatchLimits> | undefined;
   return {
     client,
-    capabilities: async () => (capabilities ??= capabilitiesOf(client, capabilityOptions)),
+    capabilities: async () => (capabilities ??= readCapabilities(client, capabilityOptions)),
     clientAt: (endpoint) => {
       requireOwnEndpoint(target, new URL(endpoint).origin);
       return createClient({ ...options, endpoints: [endpoint] });
@@ -243,8 +244,7 @@ function requireOwnEndpoint({ context, ownEndpoints }: Target, endpoint: string)
 
 /**
  * Wraps `fetch` so that it continues with the current content of a key file once the key in use is refused. An instance then names its
- * first key, so that it keeps its candidate and its permit. An earlier switch would split it in two at nodes up to 0.4.0, where its open
- * streams belong to the old key.
+ * first key, so that it keeps its candidate and its permit.
  *
  * @param onChange called when a node has accepted a new key
  */

@@ -2,7 +2,6 @@
 import { refusalsIn } from '../../lib/changes/validate-batches.ts';
 import { socketErrorOf } from '../../lib/client/connection-errors.ts';
 import { type ConfmanError, isConfmanError } from '../../lib/client/errors.ts';
-import { confirmationIn } from '../../lib/contract/text-v06.ts';
 import { truncateList } from '../../lib/kernel/truncate.ts';
 import { SettingsError } from '../libraries/config/sources.ts';
 import { nodeText } from './hints.ts';
@@ -140,7 +139,7 @@ function tlsHints(error: ConfmanError): readonly string[] {
 
 /** Names the flag where the API's message names its query parameter. */
 function withFlagNames({ message, problem }: ConfmanError): string {
-  const confirm = problem?.confirm ?? confirmationIn(message);
+  const confirm = problem?.confirm;
   if (confirm === undefined) return message;
   const [parameter, flag] = [`?confirm=${encodeURIComponent(confirm)}`, confirm === 'true' ? '--yes' : `--confirm ${confirm}`];
   return message.includes(parameter) ? message.replace(parameter, flag) : `${message}; confirm with ${flag}`;

@@ -1,7 +1,6 @@
 /** Finds the change that a command is given by a version or a version token, or else the latest one. */
 import { isConfmanError } from '../../lib/client/errors.ts';
 import type { TimelineChange } from '../../lib/contract/schemas/timeline.ts';
-import { knownExtras } from '../../lib/contract/timeline.ts';
 import type { Connection } from './connect.ts';
 import { CommandError, EXIT } from './exit.ts';
 import { printable } from './text-table.ts';
@@ -35,23 +34,15 @@ export async function latestChange(
 }
 
 export async function changeOfVersion(connection: Connection, path: string, version: string): Promise<FoundChange | null> {
-  const include = knownExtras(await connection.capabilities(), ['rollouts', 'waiting']);
-  for await (const change of connection.client.timeline(path, { ...connection.compare, include }))
+  for await (const change of connection.client.timeline(path, { ...connection.compare, include: ['rollouts', 'waiting'] }))
     if (change.parts.some((part) => part.version === version)) return { change };
   return null;
 }
 
 /** The version of a rollout leaves the timeline when it starts, is cancelled or is published. Its audit event still has the change id. */
-export async function idOfFormerVersion(
-  { client, compare, capabilities }: Connection,
-  path: string,
-  version: string,
-): Promise<string | undefined> {
-  const { hasChangeRecords, hasRolloutQueue = false } = await capabilities();
-  if (!hasChangeRecords) return undefined;
-  const actions = hasRolloutQueue ? (['rollout.waiting', 'rollout.started'] as const) : (['rollout.started'] as const);
+export async function idOfFormerVersion({ client, compare }: Connection, path: string, version: string): Promise<string | undefined> {
   try {
-    for (const action of actions)
+    for (const action of ['rollout.waiting', 'rollout.started'] as const)
       for await (const event of client.audit({ ...compare, namespace: path, subtree: true, action, limit: 1000 }))
         if (event.version === version) return event.change;
   } catch (error) {

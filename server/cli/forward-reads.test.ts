@@ -13,9 +13,11 @@ async function read(statuses: readonly number[], given: Record<string, string> =
   return [(await send('http://node/api/v1/policies', { headers } as FetchInit)).status, waits];
 }
 
-test('a node that knows no key in the short wait gets the usual one, because a leader up to 0.4.0 authenticates none for it', async () => {
+test('a read gets the short wait, unless the user has chosen one', async () => {
   expect(await read([200])).toEqual([200, ['250ms']]);
-  expect(await read([401, 200])).toEqual([200, ['250ms', undefined]]);
-  expect(await read([401, 401])).toEqual([401, ['250ms', undefined]]);
-  expect(await read([401], { 'x-confman-max-wait': '20ms' })).toEqual([401, ['20ms']]);
+  expect(await read([200], { 'x-confman-max-wait': '20ms' })).toEqual([200, ['20ms']]);
+});
+
+test('a refused key is not sent again', async () => {
+  expect(await read([401, 200])).toEqual([401, ['250ms']]);
 });

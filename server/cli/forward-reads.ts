@@ -20,12 +20,10 @@ export function forwardingReads(send: Fetch): Fetch {
     const forwardInit = { ...init, headers: { ...headers, 'x-confman-on-timeout': 'forward' } };
     // Retries get the node's usual wait, so that they outlast an election.
     const isShortWait = !isUnavailable && !('x-confman-max-wait' in headers);
-    let response = await send(
+    const response = await send(
       url,
       isShortWait ? { ...forwardInit, headers: { ...forwardInit.headers, 'x-confman-max-wait': CATCH_UP } } : forwardInit,
     );
-    // Under a leader up to 0.4.0, the node has to apply a new API key itself, within the same wait. Up to 0.5.0 it then refuses it.
-    if (isShortWait && response.status === 401) response = await response.text().then(async () => send(url, forwardInit));
     isUnavailable = response.status === 503;
     return response;
   };

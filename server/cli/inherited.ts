@@ -10,7 +10,7 @@ import { withHint } from './exit.ts';
 import { failWithNamespace } from './resolve-namespace.ts';
 import { printable } from './text-table.ts';
 
-/** The entries that a namespace inherits. Agents and nodes before 0.4.0 lack the route, and have none. */
+/** The entries that a namespace inherits. An agent lacks the route, and has none. */
 async function inheritedEntries(client: ConfmanClient, namespace: string, options: InheritedOptions): Promise<InheritedList['items']> {
   try {
     return (await client.inheritance.list(namespace, options)).data.items;
@@ -32,8 +32,8 @@ export async function readLayers(client: ConfmanClient, namespace: string, optio
     const { items, sources = [] } = (await client.inheritance.list(namespace, { ...options, layers: true })).data;
     return { sources, entries: items };
   } catch (error) {
-    // Agents and nodes before 0.5.0 lack the route or its parameter, and one page has a limit.
-    if (!isNotFound(error) && !isConfmanError(error, 'invalid-parameter') && !isConfmanError(error, 'body-too-large')) throw error;
+    // An agent lacks the route, and one page has a limit.
+    if (!isNotFound(error) && !isConfmanError(error, 'body-too-large')) throw error;
   }
   const { key } = options;
   const ownEntries =
@@ -56,16 +56,6 @@ async function ownEntry(client: ConfmanClient, namespace: string, key: string, r
     return [(await client.config.get(namespace, key, read)).data];
   } catch (error) {
     if (isNotFound(error)) return [];
-    throw error;
-  }
-}
-
-/** Whether the node is later than version 0.4.0, which has shared values but cannot list layers. */
-export async function canListLayers(client: ConfmanClient, namespace: string, read: ReadOptions): Promise<boolean> {
-  try {
-    return (await client.inheritance.list(namespace, { ...read, key: '_', values: false, layers: true })).data.sources !== undefined;
-  } catch (error) {
-    if (isConfmanError(error, 'invalid-parameter')) return false;
     throw error;
   }
 }

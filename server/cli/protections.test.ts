@@ -185,7 +185,6 @@ async function startNode(backup?: string): Promise<RealCluster> {
 
 beforeAll(async () => {
   memory = await ShardsFixture.start({ nodes: ['n1'] });
-  memory.apis.cluster.raiseLevel();
   [url = ''] = memory.urls;
   await createViewer();
 });

@@ -18,7 +18,6 @@ const confman = async (url: string | undefined, line: string): Promise<CliResult
 /** Writes through n1 what n2 does not apply. @returns the address of n2 */
 async function laggingNode(group = 'default'): Promise<string | undefined> {
   const { apis, urls } = nodes();
-  apis.cluster.raiseLevel();
   if (group !== 'default') {
     await nodes().group(group);
     await nodes().routed('app', group);

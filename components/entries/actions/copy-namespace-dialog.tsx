@@ -34,7 +34,6 @@ import { useConsole } from '../../shell/console-provider.tsx';
 import { unlessMissing } from '../queries/change.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import { NAMESPACE_EXISTS } from './action-messages.ts';
-import { linkConflictOf } from '../../../lib/contract/text-v06.ts';
 import { reachText } from '../../../lib/contract/reach-text.ts';
 import { LATEST, type ConsoleApi } from '../../shell/queries/console-api.ts';
 import { showAcknowledged } from '../../shell/writes/show-acknowledged.ts';
@@ -242,7 +241,7 @@ function CopiedSettings({ source, target }: Readonly<{ source: string; target: s
 async function validateLinks(api: ConsoleApi, target: string, update: (policy: Policy) => Policy): Promise<void> {
   await updatePolicy(api, target, update, { dryRun: true }).catch((error: unknown) => {
     if (!isConfmanError(error, 'link-conflict')) throw error;
-    const link = linkConflictOf(error.problem);
+    const link = error.problem?.link;
     if (link?.reason !== 'missing-namespace' || link.namespace !== target)
       throw new Error(withSettingsLabels(error.message), { cause: error });
   });

@@ -4,7 +4,6 @@ import type { ReactElement } from 'react';
 import { storedContentOf } from '../../../lib/changes/edit.ts';
 import type { Entry } from '../../../lib/contract/model.ts';
 import { pendingFor } from '../../rollouts/rivals.ts';
-import { useHasStops } from '../../rollouts/use-stops.ts';
 import { paths } from '../../shell/paths.ts';
 import { useOpenRequests } from '../../shell/queries/use-open-requests.ts';
 import { Button } from '../../ui/button.tsx';
@@ -37,7 +36,7 @@ function KeepValue({ namespace, entry }: { readonly namespace: string; readonly 
   const before = storedContentOf(entry);
   const edits = [{ namespace, key: entry.key, before, after: { value: before.value, type: before.type } }];
   const isOffered = useEmergencyGroups([{ namespace, edits }]).length > 0;
-  if (!useHasStops() || !isOffered) return null;
+  if (!isOffered) return null;
   const lead = 'Published as an emergency, the current value ends the requests that would replace it.';
   return (
     <Button size="sm" className="ml-2" onClick={() => openReview({ edits, title: 'Keep the published value', lead })}>

@@ -1,6 +1,5 @@
 import { queryOptions } from '@tanstack/react-query';
 import { type AuditOptions, fullClient } from '../../../lib/client/create-client.ts';
-import { isConfmanError } from '../../../lib/client/errors.ts';
 import type { Answer } from '../../../lib/client/types.ts';
 import type { AuditEvent, AuditList } from '../../../lib/contract/schemas/audit.ts';
 import type { TimelinePreview } from '../../../lib/contract/schemas/timeline.ts';
@@ -88,15 +87,7 @@ export function latestChangesQuery(api: ConsoleApi) {
     queryFn: async ({ signal, client: queries }): Promise<Latest> => {
       const client = fullClient(api.client);
       const options = { ...api.options(), limit: PAGE_SIZE, signal };
-      const pageOf = async (page: AuditOptions): Promise<Answer<AuditList>> =>
-        client
-          .audit({ ...options, ...page, previews: true })
-          .page()
-          .catch(async (error: unknown) => {
-            // Nodes up to 0.8.0 have no previews.
-            if (isConfmanError(error) && error.status === 400) return client.audit({ ...options, ...page }).page();
-            throw error;
-          });
+      const pageOf = async (page: AuditOptions): Promise<Answer<AuditList>> => client.audit({ ...options, ...page, previews: true }).page();
       const first = await pageOf({ limit: FIRST_PAGE_SIZE });
       const events = [...first.data.items];
       let cursor = first.data.nextCursor;

@@ -74,7 +74,9 @@ test('drops what a save cannot be added to, and keeps other namespaces', async (
   await cache.query(latestChangesQuery(api));
   await cache.infiniteQuery(historyQuery(api, prod, 'b'));
   for (const name of [dev, prod]) await cache.query(entryQuery(api, name, 'b'));
-  const cachedKeys = (): readonly unknown[] => dehydrate(cache).queries.map(({ queryKey }) => queryKey);
+  // No save alters a past change.
+  const cachedKeys = (): readonly unknown[] =>
+    dehydrate(cache).queries.flatMap(({ queryKey }) => (queryKey[0] === 'past-change' ? [] : [queryKey]));
   const { meta } = await api.client.config.put(prod, 'b', { value: 'by somebody else' });
   await save(cache, prod, 'b', 'mine');
   expect(cachedKeys()).toEqual([keys.entry(dev, 'b'), keys.entry(prod, 'b')]);

@@ -16,7 +16,6 @@ test.each([
   ['a refusal', false, /is not restricted.*first\.$/],
   ['an unknown outcome', true, /is not restricted.*may have been made, or may yet be/],
 ])('a retry after %s saves only while the key is restricted', async (_, outcomeUnknown, message) => {
-  fixture().apis.cluster.raiseLevel();
   const [api, guard] = [apiOf(fixture().apis.adminKey), createRestrictionGuard()];
   const { config, policies } = api.client;
   const save = async (): Promise<unknown> => config.put('shop', 'pin', { value: '1234' });

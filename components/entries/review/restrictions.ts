@@ -1,6 +1,5 @@
 /** Restricts new keys before their values are written, and keeps a restricted value from being stored without its restriction. */
 import { fitsInBatch } from '../../../lib/changes/batches.ts';
-import type { Capabilities } from '../../../lib/changes/capabilities.ts';
 import { operationOf } from '../../../lib/changes/operation.ts';
 import { type Edit, editId } from '../../../lib/changes/edit.ts';
 import { type ConfmanError, isConfmanError } from '../../../lib/client/errors.ts';
@@ -53,10 +52,10 @@ export async function markKeys(api: ConsoleApi, marks: readonly KeyMark[]): Prom
     }));
 }
 
-/** Whether an edit's `ifRestricted` cannot be sent: an older cluster lacks it, as do the routes for a restore and for a very large value. */
-export function lacksPrecondition(edit: Edit, { hasChangeRecords }: Capabilities): boolean {
+/** Whether an edit's `ifRestricted` cannot be sent: the routes for a restore and for a very large value lack it. */
+export function lacksPrecondition(edit: Edit): boolean {
   if (edit.ifRestricted !== true || edit.after === null) return false;
-  return !hasChangeRecords || edit.restores !== undefined || !fitsInBatch(operationOf(edit));
+  return edit.restores !== undefined || !fitsInBatch(operationOf(edit));
 }
 
 /** Checks the latest policies in place of `ifRestricted`. This is not atomic with the write. */

@@ -81,7 +81,7 @@ export function useSubmit(client: CoreClient, targets: readonly string[]): (subm
       await showAcknowledged(queries, keys.policies());
     }
     const edits = withRestrictions(reviewed, marks, policyOf);
-    const unguarded = new Set(edits.filter((edit) => lacksPrecondition(edit, capabilities)));
+    const unguarded = new Set(edits.filter(lacksPrecondition));
     const sent = edits.map((edit) => (unguarded.has(edit) ? { ...edit, ifRestricted: undefined } : edit));
     const editsById = new Map(edits.map((edit) => [editId(edit), edit]));
     const batchOf = ({ namespace, operations }: Step): EditBatch => ({

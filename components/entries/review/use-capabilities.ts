@@ -1,9 +1,8 @@
 'use client';
 
-import { type Capabilities, CAPABILITIES_V06 } from '../../../lib/changes/capabilities.ts';
+import type { BatchLimits } from '../../../lib/changes/batches.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 
-/** What the cluster supported when the console was loaded. An upgrade only adds to that. */
-export function useCapabilities(): Capabilities {
-  return useConsole().session.capabilities ?? CAPABILITIES_V06;
+export function useCapabilities(): BatchLimits {
+  return useConsole().session.capabilities;
 }

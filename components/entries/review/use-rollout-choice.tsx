@@ -8,7 +8,6 @@ import { useReach } from '../../rollouts/use-reach.ts';
 import { PlanChoice, type PlanInput, UNLISTED_INSTANCES, planOf } from '../../rollouts/plan-fields.tsx';
 import type { RolloutPreviews } from '../../rollouts/rollout-notice.tsx';
 import { UndoContext } from './undo-context.ts';
-import { useCapabilities } from './use-capabilities.ts';
 
 const AT_ONCE = 'Reaches all instances that use it, with no stages and no automatic rollback.';
 
@@ -46,8 +45,7 @@ export function useRolloutChoice(rollouts: RolloutPreviews, state: ReviewState):
   const [chosen, setChosen] = useState<boolean | null>(null);
   // Instances drop out while their nodes are unreachable, which must not turn the rollout into a direct write.
   const [offeredIn, setOfferedIn] = useState<readonly string[]>([]);
-  const { isUrgent, rolledBackIn } = useUndo(rollouts);
-  const { hasRolloutQueue = false } = useCapabilities();
+  const isUrgent = useIsUrgentUndo(rollouts);
   const { reachOf, reachesProduction } = useReach(namespaces);
   const changesProduction = (one: string): boolean => !isSame && reachesProduction(one);
   const isPreselected = (one: string): boolean => requiredIn.includes(one) || changesProduction(one);
@@ -69,12 +67,7 @@ export function useRolloutChoice(rollouts: RolloutPreviews, state: ReviewState):
   // Several rollouts each follow the plan of their own policy.
   const isFixed = required || gradualIn.length > 1;
   const edited = isFixed ? null : input;
-  const isBusy =
-    !hasRolloutQueue &&
-    gradualIn.some(
-      (one) => !isRequired(one) && ![...proposed, ...rolledBackIn].includes(one) && isActive(rollouts.get(one)?.latest?.state),
-    );
-  const gradualPlan = (): RolloutPlan | null => (isBusy ? null : edited === null ? {} : planOf(edited));
+  const gradualPlan = (): RolloutPlan | null => (edited === null ? {} : planOf(edited));
   const prefersGradual = (): boolean => chosen ?? (!isUrgent && gradualIn.some(isPreselected));
   const { plan } = sent ?? { plan: required || prefersGradual() ? gradualPlan() : undefined };
   const isGradual = plan !== undefined;
@@ -111,11 +104,11 @@ function isFailing(preview: RolloutPreview | null | undefined): boolean {
 }
 
 /** An undo is urgent once instances have been seen to fail. It stays so, because they drop out of the list while they restart. */
-function useUndo(rollouts: RolloutPreviews): { readonly isUrgent: boolean; readonly rolledBackIn: readonly string[] } {
+function useIsUrgentUndo(rollouts: RolloutPreviews): boolean {
   const ended = use(UndoContext);
   const [isUrgent, setUrgent] = useState(false);
   if (!isUrgent && ended !== null && [...rollouts.values()].some(isFailing)) setUrgent(true);
-  return { isUrgent, rolledBackIn: (ended ?? []).filter(({ rollsBack }) => rollsBack).map(({ namespace }) => namespace) };
+  return isUrgent;
 }
 
 const isOffered = (preview?: RolloutPreview | null): boolean =>

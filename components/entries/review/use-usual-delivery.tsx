@@ -6,7 +6,6 @@ import type { RolloutPlan } from '../../../lib/contract/schemas/rollouts.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import { rivalsOf } from '../../rollouts/rivals.ts';
 import { useKeyPreviews } from '../../rollouts/use-key-previews.ts';
-import { useHasStops } from '../../rollouts/use-stops.ts';
 import { useOpenRequests } from '../../shell/queries/use-open-requests.ts';
 import { CheckField } from '../../ui/form-fields.tsx';
 import type { Delivery, ReviewedChange } from './delivery.ts';
@@ -36,8 +35,8 @@ export function useUsualDelivery(change: ReviewedChange, order: SaveOrder, batch
     sent: locked ? { plan: sentPlan } : null,
   });
   const rolledOut = rolledOutIn(requiredIn, plan, gradualIn);
-  const [open, hasStops] = [useOpenRequests(), useHasStops()];
-  const gradual = hasStops && !isDraft ? groups.filter(({ namespace }) => rolledOut.includes(namespace)) : [];
+  const open = useOpenRequests();
+  const gradual = isDraft ? [] : groups.filter(({ namespace }) => rolledOut.includes(namespace));
   return {
     named: rivalsOf(open, gradual),
     choices: plan === null ? null : { proposed, draft: isDraft, rollout: plan, gradualIn },

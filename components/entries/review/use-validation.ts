@@ -1,7 +1,7 @@
 'use client';
 
 import { useEffect, useMemo, useState } from 'react';
-import type { Capabilities } from '../../../lib/changes/capabilities.ts';
+import type { BatchLimits } from '../../../lib/changes/batches.ts';
 import { type Edit, editId } from '../../../lib/changes/edit.ts';
 import { byNamespace } from '../../../lib/changes/edit-batches.ts';
 import { validateOperations } from '../../../lib/changes/validate-batches.ts';
@@ -24,15 +24,15 @@ interface Validation {
   readonly isValid: (edits: readonly Edit[]) => Promise<boolean>;
 }
 
-async function dryRun(client: CoreClient, capabilities: Capabilities, all: readonly Edit[], signal?: AbortSignal): Promise<Findings> {
+async function dryRun(client: CoreClient, limits: BatchLimits, all: readonly Edit[], signal?: AbortSignal): Promise<Findings> {
   const findings: Findings[] = [];
   for (const { namespace, edits } of byNamespace(all)) {
     const operations = edits.flatMap(({ key, after }): BatchOperation | [] =>
       after === null ? { op: 'delete', key } : after.restricted === true ? [] : { op: 'put', key, value: after.value, type: after.type },
     );
     // The dialog asks for the confirmation itself.
-    const options = { retry: false, signal, confirm: namespace, capabilities: async () => capabilities };
-    for (const { error, keys } of await validateOperations(client, namespace, operations, options))
+    const options = { retry: false, signal, confirm: namespace };
+    for (const { error, keys } of await validateOperations(client, namespace, operations, async () => limits, options))
       if (error.status === 422 || error.status === 413 || error.code === 'required-key')
         findings.push(keys.map((key) => ({ namespace, key, error })));
   }

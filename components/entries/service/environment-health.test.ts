@@ -20,7 +20,7 @@ test.for<[string, Partial<HealthFacts>, string, string]>([
   ['a read has failed', { reads: 'incomplete' }, 'Health unknown', 'neutral'],
   ['the cluster cannot count', { total: undefined }, 'Health unknown', 'neutral'],
   ['the failures are not read yet', { reads: 'loading' }, 'Checking', 'neutral'],
-  ['an older node sends no states', { total: { ...total({}), states: undefined } }, '3 instances', 'neutral'],
+  ['the states are unknown', { total: { ...total({}), states: undefined } }, '3 instances', 'neutral'],
   ['one never confirms', { total: total({ has: 2, told: 1 }) }, '1 of 3 unconfirmed', 'neutral'],
   ['all have gone', { total: total({ disconnected: 3 }) }, '3 disconnected', 'neutral'],
   ['one lacks the change', { total: total({ has: 1, told: 1, behind: 1 }) }, '1 of 3 behind', 'warn'],

@@ -21,7 +21,6 @@ import { cx } from '../../ui/cx.ts';
 import { formatNumber, pluralize } from '../../ui/format.ts';
 import { Link } from '../../ui/link.tsx';
 import { inFilterBatches, readerTotalsQuery } from '../../watch/queries.ts';
-import { useCapabilities } from '../review/use-capabilities.ts';
 import { type Health, healthOf, verdictOf } from './environment-health.ts';
 
 interface EnvironmentStatus {
@@ -54,7 +53,7 @@ const DOTS: Readonly<Record<Tone, string>> = {
  */
 export function useEnvironmentStatus(namespaces: readonly string[], isFinal: boolean): (namespace: string) => EnvironmentStatus {
   const { api } = useConsole();
-  const batches = useCapabilities().hasReaderTotals === true ? inFilterBatches(namespaces) : [];
+  const batches = inFilterBatches(namespaces);
   const results = useQueries({ queries: batches.map((batch) => ({ ...readerTotalsQuery(api, batch), enabled: isFinal })) });
   const places = new Map(batches.flatMap((batch, at) => batch.map((namespace, index) => [namespace, { result: results[at], index }])));
   const troubles = useTroubles();

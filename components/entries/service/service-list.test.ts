@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { CAPABILITIES_V06 } from '../../../lib/changes/capabilities.ts';
 import type { ConsoleApi } from '../../shell/queries/console-api.ts';
 import type { Dependency } from '../../shell/queries/depends-on.ts';
 import type { Listed } from '../../shell/queries/namespace-lists.ts';
@@ -22,7 +21,7 @@ test('a service whose environments may continue on the next page gets no facts f
 
 test('a service whose other environments match a filter less well may continue on the next page too', () => {
   const list = listOf({ 'a-prod/prod': '2020', 'b/prod': '2021', 'c/prod': '2022', 'd-prod/prod': '2023' }, true);
-  const { paths, complete } = servicesIn(list, { search: 'prod', pages: 1, capabilities: { ...CAPABILITIES_V06, hasRankedNames: true } });
+  const { paths, complete } = servicesIn(list, { search: 'prod', pages: 1 });
   expect(paths).toEqual(['b/prod', 'c/prod', 'a-prod']);
   expect(complete.map(({ path }) => path)).toEqual(['b/prod', 'c/prod']);
 });

@@ -4,7 +4,6 @@ import { nameFilter } from '../../../lib/contract/name-order.ts';
 import { byRelevance } from '../../../lib/contract/name-rank.ts';
 import { environmentsOf, serviceOf } from '../../../lib/contract/stages.ts';
 import type { Answer } from '../../../lib/client/types.ts';
-import type { Capabilities } from '../../../lib/changes/capabilities.ts';
 import type { ConsoleApi } from '../../shell/queries/console-api.ts';
 import { dependsOn } from '../../shell/queries/depends-on.ts';
 import {
@@ -34,13 +33,12 @@ export interface ServiceRow {
 export interface ServicesView {
   readonly search: string;
   readonly pages: number;
-  readonly capabilities?: Capabilities | undefined;
 }
 
 const FIRST_PAGE: ServicesView = { search: '', pages: 1 };
 
-function selectionOf({ search, pages, capabilities }: ServicesView): Selection {
-  return searchSelection(search, pages * NAMESPACES_PER_PAGE, capabilities);
+function selectionOf({ search, pages }: ServicesView): Selection {
+  return searchSelection(search, pages * NAMESPACES_PER_PAGE);
 }
 
 interface Services {

@@ -186,8 +186,8 @@ function PhoneColumn({
   );
 }
 
-/** It warns only of values that are required, or that production lacks. A node of 0.7.0 does not count those. */
-function Counts({ comparison: { namespaces, counts, lacking = [] } }: { readonly comparison: Matrix['data'] }): ReactElement {
+/** It warns only of values that are required, or that production lacks. */
+function Counts({ comparison: { namespaces, counts, lacking } }: { readonly comparison: Matrix['data'] }): ReactElement {
   const { missing, type, different, same, own, unknown = 0 } = counts;
   const policies = usePolicies(namespaces);
   const needed = lacking.reduce(

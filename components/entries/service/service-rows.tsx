@@ -17,7 +17,6 @@ import { Link } from '../../ui/link.tsx';
 import { ShowMore } from '../../ui/list-filter.tsx';
 import { Panel } from '../../ui/page.tsx';
 import { Ago } from '../../ui/time.tsx';
-import { useCapabilities } from '../review/use-capabilities.ts';
 import { EnvironmentTile, useEnvironmentStatus } from './environment-tile.tsx';
 import { type ServiceRow, rowAt, serviceQuery, servicesIn, servicesQuery } from './service-list.ts';
 
@@ -41,13 +40,12 @@ export function ServiceList({ folder }: { readonly folder: string }): ReactEleme
   const [{ filter, pages }, setView] = useState({ filter: '', pages: 1 });
   const search = useDeferredValue(filter.trim());
   const isLong = servicesIn(useQuery(servicesQuery(api, folder)).data?.data).hasMore || filter !== '';
-  const capabilities = useCapabilities();
-  const options = servicesQuery(api, folder, { search, pages, capabilities });
+  const options = servicesQuery(api, folder, { search, pages });
   const list = useQuery({ ...options, placeholderData: keepPreviousData });
   // Until its response is there, another filter shows the rows of the previous one.
   const [shown, setShown] = useState({ search, pages });
   if (!list.isPlaceholderData && (shown.search !== search || shown.pages !== pages)) setShown({ search, pages });
-  const { paths: services, complete, hasMore } = servicesIn(list.data?.data, { ...shown, capabilities });
+  const { paths: services, complete, hasMore } = servicesIn(list.data?.data, shown);
   const recent = useRecentServices();
   // The node does not know the recent services, so they may lie beyond the page.
   const matching = shown.search === '' ? [] : recent.filter(nameFilter(shown.search));

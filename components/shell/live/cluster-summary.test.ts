@@ -22,7 +22,7 @@ function replica(node: string, appliedIndex: number, change: Partial<ReplicaRow>
 
 function status(members: readonly ReplicaRow[], ages: Readonly<Record<string, number>> = {}): ClusterStatus {
   return {
-    cluster: { id: '0123abcd', lineage: '89abcdef', name: 'test', level: 1, verdict: 'healthy', reasons: [], canLose: 1 },
+    cluster: { id: '0123abcd', lineage: '89abcdef', name: 'test', level: 12, verdict: 'healthy', reasons: [], canLose: 1 },
     node: 'n2',
     nodes: members.map(({ node }) => ({
       id: node,

@@ -7,8 +7,7 @@ import { changesOf } from './live-changes.ts';
 const fixture = shardsFixture();
 
 test('a viewer of one environment learns of every policy that applies to it, and of no other', async () => {
-  const { api, apis, urls } = fixture();
-  apis.cluster.raiseLevel();
+  const { api, urls } = fixture();
   const { json } = await api.post('/api/v1/keys', { name: 'viewer', role: 'viewer', scope: ['shop/prod'] });
   const authorization = `Bearer ${String(json['secret'])}`;
   const stream = await EventReader.open(`${urls[0]}/api/v1/events?topics=requests,audit`, { authorization });

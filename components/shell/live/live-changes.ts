@@ -37,7 +37,7 @@ export function changesOf(event: string, data: unknown): readonly LiveChange[] {
     case 'summaries':
       return [{ action: 'summaries', namespace: '', key: null, summaries: data as SummariesEvent }];
     case 'request':
-      // Nodes up to 0.6.0 send no summaries.
+      // A stream that lacks a group sends no summaries.
       return (data as { readonly summarized?: true }).summarized === true ? [] : [{ action: 'summaries', namespace: '', key: null }];
     default:
       return [];

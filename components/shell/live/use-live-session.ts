@@ -36,7 +36,7 @@ export function useLiveSession(stream: LiveStream): void {
       if (event !== 'access' && event !== 'resumed') return;
       read.abort();
       if (event === 'access') return adopt((data as AccessEvent).session);
-      // Nodes up to 0.7.0 send no sessions, but they end the stream when a permission is lost.
+      // This tab may have missed an `access` event in the gap.
       read = new AbortController();
       const { signal } = read;
       exchangeOf(api.client)

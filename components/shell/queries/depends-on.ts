@@ -11,7 +11,7 @@ export interface LiveChange {
   readonly key: string | null;
   /** Number of the change request that the write belongs to. */
   readonly request?: number | undefined;
-  /** Name of the API key, user, rule or webhook. Older nodes do not send it. */
+  /** Name of the API key, user, rule or webhook. */
   readonly subject?: string | undefined;
   readonly version?: string | undefined;
   /** With `readers`: what the changed clients follow; undefined if that is unknown. */

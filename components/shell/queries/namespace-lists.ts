@@ -1,14 +1,12 @@
 /** Parts of the list of namespaces. No page loads all of it. */
 import { type DataTag, type QueryKey, type UseQueryOptions, queryOptions } from '@tanstack/react-query';
-import type { Capabilities } from '../../../lib/changes/capabilities.ts';
-import { isConfmanError } from '../../../lib/client/errors.ts';
 import type { Answer, ReadOptions } from '../../../lib/client/types.ts';
 import { isWithin } from '../../../lib/contract/hierarchy.ts';
 import type { Namespace } from '../../../lib/contract/model.ts';
 import { byPath, depthOf, nameFilter } from '../../../lib/contract/name-order.ts';
 import { byRelevance } from '../../../lib/contract/name-rank.ts';
 import type { NameWalk } from '../../../lib/contract/name-walk.ts';
-import { covers, enclosingScope } from '../../../lib/contract/scope.ts';
+import { covers } from '../../../lib/contract/scope.ts';
 import { serviceOf } from '../../../lib/contract/stages.ts';
 import type { ConsoleApi } from './console-api.ts';
 import { dependsOn } from './depends-on.ts';
@@ -44,9 +42,9 @@ export function selectionAt(path: string): Selection {
   return path === '' ? { depth: 1, count: 60 } : { within: path, depth: depthOf(path) + 1 };
 }
 
-/** The first namespaces that contain some words. These are the best matches, if the cluster can rank them. */
-export function searchSelection(search: string, count: number, capabilities: Capabilities | undefined): Selection {
-  return { search, count, ...(search !== '' && capabilities?.hasRankedNames === true ? { order: 'relevance' } : {}) };
+/** The first namespaces that contain some words. These are the best matches. */
+export function searchSelection(search: string, count: number): Selection {
+  return { search, count, ...(search === '' ? {} : { order: 'relevance' }) };
 }
 
 export function orderOf({ order, search = '' }: Selection): (a: string, b: string) => number {
@@ -61,7 +59,7 @@ function toListed({ namespace, description, owner, entries }: ListedNamespace): 
   return { namespace, description, owner, entries };
 }
 
-async function readPages(
+export async function readNamespaces(
   api: ConsoleApi,
   { count = Infinity, isDated, ...selection }: Selection,
   options: ReadOptions,
@@ -78,25 +76,6 @@ async function readPages(
   let cursor = first.data;
   while (cursor !== null && items.length < count) cursor = (await read(cursor)).data;
   return { data: { items, hasMore: cursor !== null }, meta: first.meta };
-}
-
-/** Reads a selection. A node of 0.6.0 can only select by prefix, so the rest is then done here. */
-export async function readNamespaces(api: ConsoleApi, selection: Selection, options: ReadOptions): Promise<Answer<Listed>> {
-  try {
-    return await readPages(api, selection, options);
-  } catch (error) {
-    if (
-      !isConfmanError(error, 'invalid-parameter') ||
-      error.problem?.errors?.some((one) => 'parameter' in one && one.parameter === 'order') !== true
-    )
-      throw error;
-  }
-  const { within = '*', prefix = enclosingScope([within])?.[0] ?? '', count = Infinity } = selection;
-  const { data, meta } = await readPages(api, { order: 'bytes', prefix, isDated: true }, options);
-  const { walkItems } = await import('../../../lib/contract/name-walk.ts');
-  const selected = data.items.filter(({ namespace }) => selects(selection, namespace));
-  const items = walkItems(selected, selection, null, count + 1);
-  return { data: { items: items.slice(0, count), hasMore: items.length > count }, meta };
 }
 
 export function namespacesQuery(

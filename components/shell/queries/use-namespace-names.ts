@@ -51,12 +51,12 @@ function combineLists(lists: readonly UseQueryResult<Answer<Listed>>[]): Pick<Ma
 
 /** Returns the namespaces that contain the words of a text, the best matches first. A small installation needs no request for that. */
 export function useMatchingNamespaces(text: string, count = NAMES_MAX): Matches {
-  const { api, session } = useConsole();
+  const { api } = useConsole();
   const search = useDeferredValue(text.trim());
   const recent = useRecentServices();
   const first = useQuery(namespacesQuery(api, FIRST_NAMESPACES));
   const enabled = search !== '' && first.data?.data.hasMore === true;
-  const options = namespacesQuery(api, searchSelection(search, count, session.capabilities));
+  const options = namespacesQuery(api, searchSelection(search, count));
   const found = useQuery({ ...options, enabled, placeholderData: keepPreviousData });
   const { data, isPending, isPlaceholderData, isError } = enabled ? found : first;
   const hasMore = data?.data.hasMore === true;

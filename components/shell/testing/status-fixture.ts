@@ -20,7 +20,7 @@ export function statusOf({ commit, leader, term = 3, replicas, nodes, silent = [
       id: 'aaaaaaaa',
       lineage: 'bbbbbbbb',
       name: 'test',
-      level: 1,
+      level: 12,
       verdict: leaderId === null ? 'unavailable' : 'healthy',
       reasons: [],
       canLose: Math.floor((replicas.length - 1) / 2),

@@ -1,6 +1,5 @@
 /** Decides whether a failed write may have taken effect, and gives a node the time to respond that it has not. Pure. */
 import { UNKNOWN_OUTCOME } from '../../contract/problem-types.ts';
-import { unknownOutcomeOf } from '../../contract/text-v06.ts';
 import { hasNeverConnected } from '../connection-errors.ts';
 import { ConfmanError } from '../errors.ts';
 
@@ -44,9 +43,9 @@ export function unknownOutcome(last: ConfmanError, ambiguous: ConfmanError | nul
   const error = isRefusal ? (last.retryable ? ambiguous : null) : last;
   if (error === null) return withoutRefusal(last);
   // The detail of the problem has advice for callers without this client.
-  const { reason, partial } =
-    error.problem?.code === 'write-outcome-unknown' ? unknownOutcomeOf(error.problem) : { reason: error.message, partial: false };
-  const message = partial ? reason : `${reason || error.message}; the change ${UNKNOWN_OUTCOME}`;
+  const problem = error.problem?.code === 'write-outcome-unknown' ? error.problem : null;
+  const reason = problem === null ? error.message : (problem.reason ?? problem.detail);
+  const message = problem?.partial === true ? reason : `${reason || error.message}; the change ${UNKNOWN_OUTCOME}`;
   return Object.assign(error, { message, outcomeUnknown: true });
 }
 

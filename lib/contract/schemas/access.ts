@@ -80,8 +80,7 @@ export type CreateKeyAnswer = model.ApiKey & { readonly version: string; readonl
 
 export const PendingNodes = z
   .array(z.string())
-  .optional()
-  .meta({ description: 'Nodes that are not known to have applied the change, and may still serve reads. Absent up to 0.5.0' });
+  .meta({ description: 'Nodes that are not known to have applied the change, and may still serve reads' });
 
 export const RevokeKeyAnswer = z.object({ version: Version, id: z.string(), pendingNodes: PendingNodes }).meta({ id: 'RevokeKeyAnswer' });
 export type RevokeKeyAnswer = z.infer<typeof RevokeKeyAnswer>;
@@ -91,16 +90,19 @@ export const SignInRequest = z
   .meta({ id: 'SignInRequest' });
 export type SignInRequest = z.infer<typeof SignInRequest>;
 
+/** Clients of 0.9.0 use a feature only if its field is true. */
+const Supported = z.boolean().meta({ description: 'Always true' });
+
 /** The signed-in caller and the node that responds. `via` is how the caller signed in. */
 export const Session = z
   .object({
     actor: z.object({ id: z.string(), name: z.string(), kind: z.enum(ACTOR_KINDS) }),
     grants: z.array(Grant).meta({ description: 'What the caller may do: each role where it holds' }),
-    key: z.object({ id: z.string(), name: z.string() }).meta({ description: 'The same as `actor`, for clients before 0.1.0' }),
+    key: z.object({ id: z.string(), name: z.string() }).meta({ description: 'The same as `actor`' }),
     role: Role.meta({ description: 'The highest of the grants' }),
     scope: z.array(z.string()).nullable().meta({ description: 'Of all grants together; null: everywhere' }),
     issuer: z.string().optional().meta({ description: 'Where a user signed in, in sessions that began with SSO or a password' }),
-    groups: z.array(z.string()).optional().meta({ description: 'Of a user, for access rules. Only in `GET /session`. Absent up to 0.7.0' }),
+    groups: z.array(z.string()).optional().meta({ description: 'Of a user, for access rules. Only in `GET /session`' }),
     via: z.enum(['bearer', 'cookie']),
     expiresAt: Time.nullable().meta({ description: 'When the session cookie or the key expires; null: never' }),
     node: z.string(),
@@ -110,17 +112,16 @@ export const Session = z
       .object({
         batchOperationsMax: z.int().meta({ description: 'Maximum number of operations in a batch or change request' }),
         logBytesMax: z.int().optional().meta({ description: 'If the log limits a full batch: bytes of its keys, values and descriptions' }),
-        hasChangeRecords: z.boolean().meta({ description: 'Whether change ids and the fields of a change are stored' }),
-        hasRolloutQueue: z.boolean().optional().meta({ description: 'Whether an approved rollout waits for its turn. Absent up to 0.7.0' }),
-        hasRejections: z.boolean().optional().meta({ description: 'Whether a reader may report `rejected`. Absent up to 0.7.0' }),
-        hasAllRulesInForce: z.boolean().optional().meta({ description: 'Whether `inForce` of a policy has all rules. Absent up to 0.7.0' }),
-        hasReaderTotals: z.boolean().optional().meta({ description: 'Whether the list of readers takes `totalsOf`. Absent up to 0.7.0' }),
-        hasRankedNames: z.boolean().optional().meta({ description: 'Whether namespaces can be listed by relevance. Absent up to 0.7.0' }),
-        hasMetricWindows: z.boolean().optional().meta({ description: 'Whether a bake covers offsets and subqueries. Absent up to 0.7.0' }),
-        hasStops: z.boolean().optional().meta({ description: 'Whether stops and undos are stored. Absent up to 0.8.0' }),
+        hasChangeRecords: Supported,
+        hasRolloutQueue: Supported,
+        hasRejections: Supported,
+        hasAllRulesInForce: Supported,
+        hasReaderTotals: Supported,
+        hasRankedNames: Supported,
+        hasMetricWindows: Supported,
+        hasStops: Supported,
       })
-      .optional()
-      .meta({ description: 'What the whole cluster supports. Nodes before 0.7.0 omit it' }),
+      .meta({ description: 'What the whole cluster supports' }),
   })
   .meta({ id: 'Session' });
 export type Session = z.infer<typeof Session>;

@@ -157,7 +157,7 @@ export const RequestPublication = z
     rollout: RolloutPlan.optional().meta({ description: 'Publish through a staged rollout; `{}` uses the default plan' }),
     emergency: Reason.optional().meta({ description: 'Reason for publishing without approvals; for administrators of the namespace' }),
     unlessStopped: z.literal(true).optional().meta({
-      description: 'For pipelines: refused with `value-stopped`, now or later, if it repeats a stopped value. Needs command level 12',
+      description: 'For pipelines: refused with `value-stopped`, now or later, if it repeats a stopped value',
     }),
   })
   .refine(
@@ -204,7 +204,7 @@ const RolloutWait = z
       .optional()
       .meta({ description: 'The request that goes first, if the caller may read its namespace' }),
   })
-  .meta({ id: 'RolloutWait', description: 'The request is approved, and its rollout cannot start yet. Needs command level 11' });
+  .meta({ id: 'RolloutWait', description: 'The request is approved, and its rollout cannot start yet' });
 
 const PublicationStop = z
   .object({

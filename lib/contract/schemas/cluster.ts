@@ -36,7 +36,7 @@ export const NodeRow = z
     build: z.string().optional(),
     replaces: z.string().optional(),
     readReplica: z.boolean().optional(),
-    levelMax: count.optional().meta({ description: 'Highest command level that its program knows. Nodes up to 0.7.0 omit it' }),
+    levelMax: count.optional().meta({ description: 'Highest command level that its program knows' }),
     autoFinalize: z.boolean().optional().meta({ description: 'Its setting `auto-finalize`' }),
     encryption: NodeEncryption.optional(),
   })

@@ -133,6 +133,5 @@ export const KeepResolvedAt = z
   });
 
 export const RevertsTo = z.int().min(0).optional().meta({
-  description:
-    'Marks an undo: the revision whose content this restores, 0 for a deletion. The later values get a stop. Needs command level 12',
+  description: 'Marks an undo: the revision whose content this restores, 0 for a deletion. The later values get a stop',
 });

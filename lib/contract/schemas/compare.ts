@@ -99,8 +99,7 @@ export const Comparison = z
       .meta({ description: 'Of all keys' }),
     lacking: z
       .array(z.object({ keys: z.int(), required: z.int() }))
-      .optional()
-      .meta({ description: 'How many of all keys each namespace lacks, and how many of those a policy requires. Absent up to 0.7.0' }),
+      .meta({ description: 'How many of all keys each namespace lacks, and how many of those a policy requires' }),
     total: z.int().meta({ description: 'Rows that match `only` and `search`, on all pages' }),
     nextCursor: NextCursor,
   })

@@ -112,21 +112,19 @@ export const PolicyInForce = z
     own: z.array(inForce(z.string())),
     secret: z.array(inForce(z.string())),
     restricted: z.array(inForce(z.string())).optional(),
-    schemas: z.array(inForce(SchemaRule)).optional(),
+    schemas: z.array(inForce(SchemaRule)),
     required: z.array(inForce(z.string())).optional(),
-    review: z.array(inForce(ReviewRule)).optional(),
-    emergency: z.boolean().optional(),
-    emergencyForbiddenBy: z.array(z.string()).optional().meta({ description: 'Paths whose policies have `emergency: false`' }),
+    review: z.array(inForce(ReviewRule)),
+    emergency: z.boolean(),
+    emergencyForbiddenBy: z.array(z.string()).meta({ description: 'Paths whose policies have `emergency: false`' }),
     rollout: inForce(RolloutRule.omit({ paceWrites: true }))
       .nullable()
-      .optional()
-      .meta({ description: 'The required or default plan; null if no policy has one. Nodes up to 0.7.0 omit it' }),
+      .meta({ description: 'The required or default plan; null if no policy has one' }),
     paceWrites: inForce(RolloutRule.pick({ maxUnavailable: true }))
       .nullable()
-      .optional()
       .meta({ description: 'The limit on restarts after a direct write; null if there is none' }),
-    inherits: z.array(inForce(z.string())).optional(),
-    sharedWith: z.array(inForce(z.string())).optional(),
+    inherits: z.array(inForce(z.string())),
+    sharedWith: z.array(inForce(z.string())),
   })
   .meta({ id: 'PolicyInForce' });
 
@@ -235,7 +233,7 @@ export type PatternMatch = z.infer<typeof PatternMatch>;
 const LinkChange = z.object({
   altered: z.array(z.string()).meta({ description: 'The first 100 keys whose resolved values change' }),
   count: z.int(),
-  changes: z.array(OriginChange).optional().meta({ description: 'The same keys with their values and origins' }),
+  changes: z.array(OriginChange).meta({ description: 'The same keys with their values and origins' }),
   lost: z.int().optional().meta({ description: 'How many keys no longer resolve, or get another value' }),
   protected: z
     .literal(true)

@@ -256,7 +256,7 @@ export const RolloutPreview = z
     required: z.boolean(),
     instances: z.int().meta({ description: 'Connected readers that take part in rollouts' }),
     otherReaders: z.int().meta({ description: 'Known readers that get a change only at its publication' }),
-    coverage: RolloutCoverage.optional(),
+    coverage: RolloutCoverage,
     latest: z
       .object({ id: RolloutId, number: z.int(), state: z.enum(ROLLOUT_STATES), keys: z.array(KeyName) })
       .nullable()

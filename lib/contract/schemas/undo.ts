@@ -24,7 +24,7 @@ const keys = z
   .min(1)
   .max(1000)
   .optional()
-  .meta({ description: 'Undoes only these keys. A request with one of them ends as a whole. Needs command level 12' });
+  .meta({ description: 'Undoes only these keys. A request with one of them ends as a whole' });
 
 export const UndoTarget = z
   .union(
@@ -49,11 +49,7 @@ export const UndoTarget = z
       }),
       z.strictObject({
         rollouts: NamespaceName.meta({ description: 'Undoes the newest running or waiting rollout that reaches this path' }),
-        request: z
-          .int()
-          .min(1)
-          .optional()
-          .meta({ description: 'Instead the one of this request in that namespace. Needs command level 12' }),
+        request: z.int().min(1).optional().meta({ description: 'Instead the one of this request in that namespace' }),
         keys,
         keep,
       }),
@@ -133,7 +129,7 @@ export const UndoPlan = z
   .object({
     edits: z.array(UndoEdit).meta({ description: 'Without the keys that are already as they were' }),
     obstacles: z.array(Obstacle).meta({ description: 'What cannot be undone. Unless this is empty, ask before writing the rest' }),
-    kept: z.array(KeptEntry).optional().meta({ description: 'Every entry that stays, with the obstacles. Absent up to 0.6.0' }),
+    kept: z.array(KeptEntry).meta({ description: 'Every entry that stays, with the obstacles' }),
     requests: z.array(UndoRequest).optional().meta({
       description: 'Running and waiting rollouts, and open requests of the change. End them as marked, in this order, before the edits',
     }),
@@ -146,7 +142,7 @@ export const UndoPlan = z
       .object({ author: z.string(), time: Time })
       .nullable()
       .optional()
-      .meta({ description: 'Who began the reverted change, and when. Null if it did nothing `within` the paths. Absent up to 0.7.0' }),
+      .meta({ description: 'Who began the reverted change, and when. Null if it did nothing `within` the paths' }),
     notes: z.array(z.string()),
     commands: commandsIn('notes'),
   })

@@ -30,7 +30,6 @@ async function run(program: string, code: string): Promise<string> {
   });
   mkdirSync(join(cwd, '.confman'));
   writeFileSync(join(cwd, '.confman', 'admin-key'), `${apis.adminKey}\n`);
-  apis.cluster.raiseLevel();
   const urls = await apis.listen();
   const behind = apis.cluster.engine('n3');
   behind.pauseApply(true);

@@ -1,6 +1,5 @@
 /** Says how changes are divided by the cluster's limits. */
-import { inBatches } from '../../../lib/changes/batches.ts';
-import { batchLimitsFor } from '../../../lib/changes/send-batch.ts';
+import { batchLimitsFor, inBatches } from '../../../lib/changes/batches.ts';
 import { BATCH_BYTES_MAX } from '../../../lib/contract/batch-limits.ts';
 import type { BatchOperation } from '../../../lib/contract/schemas/entries.ts';
 import type { Connection } from '../connect.ts';

@@ -41,8 +41,6 @@ export interface Change extends Origin {
   /** Known for a key that is added again, where it is the deletion. */
   readonly lastRevision?: Revision | undefined;
   readonly wholeFile?: boolean | undefined;
-  /** What changes the key's type, if it is an option, or an annotation or export. */
-  readonly retypedBy?: 'file' | 'option' | undefined;
   readonly isRestricted?: boolean | undefined;
   /** Whether an undo returns a secret whose key is no longer restricted. */
   readonly wasRestricted?: boolean | undefined;
@@ -197,16 +195,15 @@ export async function makePlan(connection: Connection, readSource: SourceReader,
   const saved = { files, prunes: deletes !== 'none', prefix: deletes === 'prefix' ? source.prefix : null, spared };
   return {
     ...plan,
-    changes: await withIfChanged(connection, plan.changes),
+    changes: withIfChanged(plan.changes),
     mayDelete,
     linked,
     coverage: new Coverage(saved, (namespace, key) => pruner.spares(namespace, key)),
   };
 }
 
-/** Leaves it to the server to compare the values that the caller cannot read, if the cluster supports that. */
-export async function withIfChanged({ capabilities }: Connection, changes: Change[]): Promise<Change[]> {
-  if (!changes.some(mayBeEqual) || !(await capabilities()).hasChangeRecords) return changes;
+/** Leaves it to the server to compare the values that the caller cannot read. */
+export function withIfChanged(changes: readonly Change[]): Change[] {
   return changes.map((change) => (mayBeEqual(change) ? { ...change, operation: { ...change.operation, ifChanged: true } } : change));
 }
 
@@ -310,7 +307,6 @@ async function planPut(entry: SourceEntry, now: Entry | null, plan: Plan, option
   else if (row.reason !== null) refuse(row.reason, row.valueLine);
   else if (conflict !== null) refuse(CONFLICT, conflict);
   else {
-    const cause = retypedBy(entry, row, options);
     const put = operationOf({
       key: row.key,
       before: now,
@@ -318,8 +314,8 @@ async function planPut(entry: SourceEntry, now: Entry | null, plan: Plan, option
       description: row.desired.description,
       ifRestricted: entry.isSecret,
     });
-    const operation = withTypeOrigin(put, cause);
-    plan.changes.push({ ...origin, namespace, wholeFile, now, operation, retypedBy: cause, lastRevision: entry.lastRevision });
+    const operation = withTypeOrigin(put, isRetypedByFile(entry, row));
+    plan.changes.push({ ...origin, namespace, wholeFile, now, operation, lastRevision: entry.lastRevision });
     for (const text of [note, row.desired.note, contentNote(value)]) if (typeof text === 'string') plan.notes.push({ ...origin, text });
   }
 }
@@ -330,14 +326,13 @@ async function fileTypeOf({ path, isSecret }: SourceEntry, value: string): Promi
   return { type, note: isSecret === true && type !== typeOfName(path) ? `not valid ${typeOfName(path)}, so it is kept as text` : note };
 }
 
-function retypedBy(entry: SourceEntry, { current, desired }: ImportRow, options: PlanOptions): Change['retypedBy'] {
-  if (((current ?? entry.lastRevision)?.type ?? desired.type) === desired.type) return undefined;
-  if (statesType(entry)) return entry.isLiteral === true ? undefined : 'file';
-  return isRetyped(entry.key, options) ? 'option' : undefined;
+/** Whether a file gives an entry another type than it has, or had before its deletion. */
+function isRetypedByFile(entry: SourceEntry, { current, desired }: ImportRow): boolean {
+  return ((current ?? entry.lastRevision)?.type ?? desired.type) !== desired.type && statesType(entry) && entry.isLiteral !== true;
 }
 
-export function withTypeOrigin(operation: BatchOperation, cause: Change['retypedBy']): BatchOperation {
-  return operation.op === 'put' && cause === 'file' ? { ...operation, typeOrigin: 'file' } : operation;
+export function withTypeOrigin(operation: BatchOperation, isFromFile: boolean): BatchOperation {
+  return operation.op === 'put' && isFromFile ? { ...operation, typeOrigin: 'file' } : operation;
 }
 
 function contentNote(value: string): string | null {

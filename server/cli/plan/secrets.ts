@@ -6,8 +6,6 @@ import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { shellWord } from '../../../lib/kernel/shell-word.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import { leavesOf } from '../../../lib/values/leaves.ts';
-import type { Connection } from '../connect.ts';
-import { CommandError } from '../exit.ts';
 import type { DesiredEntry, Plan, PlannedNamespace } from './plan.ts';
 import type { Refused } from './source.ts';
 import { hint } from '../hints.ts';
@@ -38,15 +36,9 @@ function restrictAdvice(namespace: string, keys: readonly string[], policyOf: Po
   return `have an administrator run${caveat}: ${hint(`policy set ${namespace} ${shellWord(`restricted=${list}`)}`)}`;
 }
 
-/**
- * Refuses the secrets whose keys are not restricted, even those that are already stored there.
- *
- * @throws CommandError if the cluster cannot enforce the restriction when it writes
- */
-export async function withoutExposedSecrets({ capabilities }: Connection, plan: Plan, policyOf: PolicyOf): Promise<Plan> {
+/** Refuses the secrets whose keys are not restricted, even those that are already stored there. */
+export function withoutExposedSecrets(plan: Plan, policyOf: PolicyOf): Plan {
   if (!hasSecrets(plan)) return plan;
-  if (!(await capabilities()).hasChangeRecords)
-    throw new CommandError('--secrets needs a cluster whose nodes are all newer than 0.6.0: finish the upgrade first');
   const isExposed = (namespace: string, key: string): boolean =>
     plan.namespaces.get(namespace)?.desired.get(key)?.isSecret === true && !isRestrictedKey({ origin: { namespace, policyOf } }, key);
   const exposed = [...plan.namespaces].flatMap(([namespace, { desired, current }]) => {

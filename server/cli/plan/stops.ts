@@ -9,12 +9,11 @@ import type { Change } from './plan.ts';
 import type { Note } from './source.ts';
 import { hint } from '../hints.ts';
 
-/** Undefined if the cluster stores no stops. A value that is still encrypted cannot be compared. */
+/** A value that is still encrypted cannot be compared. */
 export async function readStops(
-  { client, compare, capabilities }: Connection,
+  { client, compare }: Connection,
   changes: readonly Pick<Change, 'namespace' | 'operation' | 'isEncrypted'>[],
-): Promise<FoundStops | undefined> {
-  if (changes.length === 0 || (await capabilities()).hasStops !== true) return undefined;
+): Promise<FoundStops> {
   const known = changes.filter(({ isEncrypted }) => isEncrypted !== true);
   return repeatedStops(client, known, compare);
 }
@@ -30,8 +29,7 @@ export function liftCommand([{ namespace, change, key }]: StopGroup, path = name
 }
 
 /** @param effectOf what the command does about a group of stops, as a sentence */
-export function stopNotes(stops: RepeatedStops | undefined, effectOf: (group: StopGroup) => string): readonly Note[] {
-  const { repeated = [], uncompared = [] } = stops ?? {};
+export function stopNotes({ repeated, uncompared }: RepeatedStops, effectOf: (group: StopGroup) => string): readonly Note[] {
   const byUsers = uncompared.filter(({ cause }) => !isBlaming(cause));
   return [
     ...stopGroups(repeated).map((group) => ({ path: group[0].namespace, text: `${stopText(group)}. ${effectOf(group)}` })),

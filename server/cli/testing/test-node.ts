@@ -7,6 +7,7 @@ import { type TestApiOptions, type TestApis, startTestApis } from '../../feature
 import { toEntry } from '../../services/rows.ts';
 import type { Entry, EntryType } from '../../../lib/contract/model.ts';
 import type { CommandBody } from '../../state/types.ts';
+import { COMMAND_LEVEL_MAX } from '../../../lib/contract/command-levels.ts';
 
 export const apiKey = TEST_ADMIN_SECRET;
 const ALL = { prefix: '', after: null, rowsMax: 100_000 } as const;
@@ -30,6 +31,7 @@ export class TestNode {
   /** Starts a cluster. The proxy leads to its node `n1`. */
   static async start(options: TestApiOptions = {}): Promise<TestNode> {
     const apis = startTestApis({ clusterId: 'aaaaaaaa', ...options });
+    // Takes one entry of the log. Tests name the versions that follow it, from 1:3 on.
     apis.cluster.raiseLevel();
     const [upstream = ''] = await apis.listen();
     return new TestNode(apis, await ScriptedServer.start(), upstream);
@@ -74,7 +76,13 @@ export class TestNode {
   #commit(body: CommandBody): void {
     if (this.apis.cluster.engine('n1').read('default', { type: 'guard' }).data > 0)
       throw new Error('the cluster has rules by now, and would ignore this write: use the API');
-    this.apis.cluster.append({ level: 1, actor: { keyId: 'admin', name: 'tester' }, requestId: 'test', idempotency: null, body });
+    this.apis.cluster.append({
+      level: COMMAND_LEVEL_MAX,
+      actor: { keyId: 'admin', name: 'tester' },
+      requestId: 'test',
+      idempotency: null,
+      body,
+    });
   }
 }
 

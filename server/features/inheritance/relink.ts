@@ -149,7 +149,7 @@ export async function planRelink(services: RolloutServices, caller: Call, edit: 
 }
 
 /** @throws ServiceError `required-key`, `link-conflict` */
-function linkChangeOf(services: Services, edit: LinkEdit, changes: readonly ResolvedChange<LayerEntry>[]): LinkChange {
+function linkChangeOf(services: Services, edit: LinkEdit, changes: readonly ResolvedChange<LayerEntry>[]): Omit<LinkChange, 'changes'> {
   const { path } = edit;
   const policyOf = policiesAfter(services, edit);
   const altered = changes.map(({ key }) => key);

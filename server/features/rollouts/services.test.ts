@@ -144,7 +144,7 @@ test('reports before the start who is not covered, and refuses what the policy d
     .toMatchObject({ instances: 2, otherReaders: 3, coverage: { services, withoutHealthCheck: 1, disconnected: 1, consulReaders: 3 } });
   expect(await env.start()).toBe('no-instances');
   env.skip(300_000);
-  expect((await preview(env)).coverage?.disconnected).toBe(0);
+  expect((await preview(env)).coverage.disconnected).toBe(0);
   for (const maxUnavailable of [0, '0%', '101%', '2']) expect(await env.start({ maxUnavailable })).toBe('invalid-body');
 });
 

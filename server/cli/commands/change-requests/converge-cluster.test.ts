@@ -1,10 +1,8 @@
-/** Superseding together with rollouts, encryption, moves and rolling upgrades. */
-import { afterAll, expect, onTestFinished, test } from 'vitest';
+/** Superseding together with rollouts, encryption and moves. */
+import { afterAll, expect, test } from 'vitest';
 import { EncryptionFixture, OLD_KEY } from '../../../features/encryption/testing/encryption-fixture.ts';
-import { TestNamespace } from '../../../features/change-requests/testing/review-fixture.ts';
+import type { TestNamespace } from '../../../features/change-requests/testing/review-fixture.ts';
 import { rolloutFixture } from '../../../features/rollouts/testing/rollout-fixture.ts';
-import { ShardsFixture } from '../../../features/shards/testing/shards-fixture.ts';
-import { TestClock } from '../../../features/testing/test-clock.ts';
 import { type CliResult, TestWorkspace } from '../../testing/test-io.ts';
 
 const prepared = rolloutFixture();
@@ -39,7 +37,6 @@ test('a rerun leaves a rollout running, the next commit takes its place, and a r
 
 test('--when-approved starts a required rollout, which a rerun and rollout start leave running', async () => {
   const r = await prepared();
-  r.ns.fixture.apis.cluster.raiseLevel();
   await r.ns.setPolicy({ rollout: { required: true, bake: 'manual' } });
   const instance = await r.connect();
   expect((await apply(r.ns, 'a=2', '--when-approved')).stdout).toContain('is being rolled out');
@@ -62,20 +59,4 @@ test('encrypted parts keep their order, and are recognised, after a move to anot
   expect((await apply(n, keys(1001), '--propose')).stdout.match(/still open/g)).toHaveLength(2);
   expect((await apply(n, 'k=1', '--propose')).stdout.match(/superseded/g)).toHaveLength(2);
   expect(await n.act('root', '1/reopen')).toBe('request-state');
-});
-
-test('during a rolling upgrade, requests are superseded, and parts are opened with a warning', async () => {
-  const clock = new TestClock();
-  const fixture = await ShardsFixture.start({ nodes: ['n1'], sources: clock });
-  onTestFinished(async () => fixture.apis.close());
-  const body = { type: 'raise-level', level: 5 } as const;
-  fixture.apis.cluster.append({ level: 1, actor: { keyId: '', name: '' }, requestId: '', idempotency: null, body });
-  const n = new TestNamespace(fixture, new Map([['root', fixture.apis.adminKey]]), 'shop');
-  // The node first waits for the level to rise.
-  const propose = async (text: string) => clock.skippingWaits(async () => apply(n, text, '--propose'));
-  await propose('a=1');
-  expect((await propose('a=1')).stdout).toContain('#1: change request is still open');
-  const { stdout, stderr } = await propose(keys(129));
-  expect([stdout, stderr]).toEqual([expect.stringContaining('#1: superseded'), expect.stringContaining('order of parts is not enforced')]);
-  expect(await n.listed('root', '?state=open')).toEqual([3, 2]);
 });

@@ -1,10 +1,8 @@
-/** Publishing while calls fail, race with the cluster, or reach an earlier version. */
+/** Publishing while calls fail, or race with the cluster. */
 import { expect, onTestFinished, test } from 'vitest';
 import { problem } from '../../../../lib/client/testing/scripted-server.ts';
-import type { ChangeRequest } from '../../../../lib/contract/schemas/change-requests.ts';
 import { EventReader } from '../../../http/testing/sse.ts';
 import { apiKey } from '../../testing/test-node.ts';
-import { stopOf } from './supersede.ts';
 import { pipelineFixture } from './testing/pipeline-fixture.ts';
 
 const pipeline = pipelineFixture();
@@ -82,20 +80,4 @@ test('a request that cannot be opened stops no other namespace', async () => {
   const { code, stderr } = await pipeline.run('ci', `apply ${pipeline.SOURCE} --when-approved --yes`);
   expect([code, stderr]).toEqual([4, expect.stringContaining('shop/dev: too many requests are open')]);
   expect(await pipeline.open()).toMatchObject([{ namespace: 'shop/prod' }]);
-});
-
-test("a user's rollback is recognised without the fields that earlier nodes lack", async () => {
-  await pipeline.start(FIRST);
-  await connectInstance();
-  await pipeline.ok('root', 'policy set shop review.except=shop/prod --yes');
-  await pipeline.ok('ci', 'put shop/prod a 1 --rollout --detach');
-  await pipeline.ok('bob', 'rollout rollback shop/prod');
-  const request = JSON.parse(await pipeline.ok('bob', 'requests show shop/prod 1 -o json')) as ChangeRequest;
-  const withCause = (cause: ChangeRequest['steps'][number]['cause']): ChangeRequest => ({
-    ...request,
-    stopped: undefined,
-    steps: request.steps.map((step) => ({ ...step, cause })),
-  });
-  expect([request, withCause('manual'), withCause(undefined)].map(stopOf)).toEqual(Array(3).fill('bob has rolled it back'));
-  expect(stopOf(withCause('rejected'))).toBeUndefined();
 });

@@ -48,7 +48,7 @@ test('without the reveal permission, an outdated restricted value has to be give
   expect(await p.open()).toMatchObject([{ outOfDate: [] }]);
 });
 
-test('a dependency that is typed in a description is added, as in 0.6.0', async () => {
+test('a dependency that is typed in a description is added', async () => {
   await p.start({ 'prod.env': 'a=0' });
   await p.job({ 'prod.env': 'a=1' });
   await p.ok('ci', "requests edit shop/prod 1 --description 'Depends-On: shop/prod #9 (iteration 1)'");

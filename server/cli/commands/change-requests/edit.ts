@@ -23,10 +23,7 @@ type ProposedChange = ChangeRequest['changes'][number];
 
 async function dependenciesOption(run: Run, connection: Connection, request: ChangeRequest): Promise<RequestEdit['dependsOn']> {
   const text = textOption(run, 'dependsOn');
-  if (text === undefined) {
-    const stated = withAddedDependencies(request, textOption(run, 'description') ?? '');
-    return stated !== undefined && (await connection.capabilities()).hasChangeRecords ? stated : undefined;
-  }
+  if (text === undefined) return withAddedDependencies(request, textOption(run, 'description') ?? '');
   const names = text === 'none' ? [] : text.split(',').map((one) => requestArguments(one.trim().split(/ ?#/)));
   const requests = await Promise.all(names.map(async (name) => readRequest(connection, name)));
   return requests.map(({ namespace, number, iteration }) => ({ namespace, number, iteration }));

@@ -117,12 +117,11 @@ test.each(['--wait 30', '--wait 8d', '--wait 1m --emergency why', '--wait 1m --d
   expect([(await p.run(`put NS a 2 ${flags}`)).code, await p.r.ns.listed('ann')]).toEqual([2, [1]]);
 });
 
-test('an approval promises a turn only if the cluster has a queue', async () => {
+test('an approval promises a turn', async () => {
   const p = await prepared({ ...REVIEW, ...ROLLOUT });
   await p.ok('put NS a 2 --when-approved');
   const request = { ...(await p.r.ns.show('ann', 2)), approved: true };
-  expect(nextLines(request, true)).toEqual([expect.stringContaining('starts in its turn')]);
-  expect(nextLines(request, false)).toEqual([expect.stringContaining('cancelled if another one is running')]);
+  expect(nextLines(request)).toEqual([expect.stringContaining('starts in its turn')]);
 });
 
 test('a plan says that a stopped request is not started, and a wait says so once', async () => {

@@ -1,13 +1,11 @@
 /** Sends the changes of a writing command as change requests: `--when-approved`, `--wait`, `--propose`, `--rollout` and `--emergency`. */
 import { ConfmanError, isConfmanError } from '../../../../lib/client/errors.ts';
 import { isActive } from '../../../../lib/contract/rollouts.ts';
-import { hasMixedBuilds } from '../../../../lib/contract/cluster-health.ts';
 import type { RequestReceipt, RequestSummary } from '../../../../lib/contract/schemas/change-requests.ts';
 import type { BatchOperation } from '../../../../lib/contract/schemas/entries.ts';
 import type { Stop } from '../../../../lib/contract/schemas/stops.ts';
 import type { RolloutPlan } from '../../../../lib/contract/schemas/rollouts.ts';
 import { ChangeExecutor, type DoneStep } from '../../../../lib/changes/executor.ts';
-import { batchBody } from '../../../../lib/changes/send-batch.ts';
 import type { NamespaceChange } from '../../../../lib/changes/steps.ts';
 import { isRefusal, needsRequest, refusalsIn } from '../../../../lib/changes/validate-batches.ts';
 import { confirmOption, flagOption, textOption } from '../../arguments.ts';
@@ -15,25 +13,19 @@ import type { Connection } from '../../connect.ts';
 import { CommandError, EXIT, UsageError, exitCodeOf, explain } from '../../exit.ts';
 import type { Run } from '../../declaration.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
-import { nameOf } from '../rollouts/attempt.ts';
 import { type Proposed, type ProposedRequest, reportAll, reportOne } from './report.ts';
 import { type Skipped, isRerun, skippedText } from './skipped.ts';
 import type { ReusedRequest, SupersedeResult } from './supersede.ts';
 import type { OpenedRequest } from '../../../../lib/changes/proposal.ts';
 import type { RequestName } from '../../../../lib/client/resources/change-requests.ts';
 import { covers } from '../../../../lib/contract/scope.ts';
-import type { WriteOrder } from '../../../../lib/changes/write-order.ts';
-import { COMMENT_CHARS_MAX } from '../../../../lib/contract/change-requests.ts';
-import { dependenciesOf, dependencyLine } from '../../../../lib/contract/text-v06.ts';
+import { dependenciesOf } from '../../../../lib/contract/text-v06.ts';
 import { joinTruncated } from '../../../../lib/kernel/truncate.ts';
-import { canListLayers } from '../../inherited.ts';
 import { absentOf, reportNewInRequest } from '../../new-namespace.ts';
 import { dryRunPreview } from '../../plan/dry-run.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { type Batches, type Changes, batchesFor, requireOneBatch } from '../../plan/batches.ts';
 import { hint, requestHint } from '../../hints.ts';
-
-type Order = WriteOrder['after'] | undefined;
 
 interface ProposeOptions {
   /** What `apply` has done with the requests of its earlier runs. */
@@ -77,12 +69,11 @@ async function openRequests(
 ): Promise<Proposed> {
   const rollout = await rolloutPlanOf(run);
   const [emergency, whenApproved] = [textOption(run, 'emergency'), flagOption(run, 'whenApproved') || rollout !== undefined];
-  const { hasChangeRecords, hasStops } = await connection.capabilities();
   // A user may stop a value after the plan, also while this run's request waits.
-  const unlessStopped = (earlier !== undefined && hasStops === true) || undefined;
+  const unlessStopped = earlier !== undefined || undefined;
   const publication = emergency !== undefined || whenApproved ? { emergency, whenApproved, rollout, unlessStopped } : undefined;
-  // Scripts for 0.6.0 state dependencies in --message. They become fields here, and later edits of the text change nothing.
-  const dependsOn = hasChangeRecords ? dependenciesOf(textOption(run, 'message') ?? '') : [];
+  // Dependencies that --message states become fields here, and later edits of the text change nothing.
+  const dependsOn = dependenciesOf(textOption(run, 'message') ?? '');
   // An emergency does not rely on the approvals that a stopped request still has.
   const allKept = (earlier?.kept ?? []).map((one) => (emergency === undefined ? one : { ...one, stop: undefined }));
   const keptIn = groupBy(allKept, ({ request }) => request.namespace);
@@ -121,12 +112,10 @@ async function openRequests(
   const unreached = new Set(changes.flatMap(([namespace, { length }]) => (length === 0 ? [] : namespace)));
   const afterStep = async ({ namespace, operations, request, proposal }: DoneStep): Promise<void> => {
     if (request === undefined) return;
-    const { receipt, failure, unordered } = request;
+    const { receipt, failure } = request;
     const kept = keptIn.get(namespace)?.find((one) => one.receipt.number === receipt.number);
     const isFirst = unreached.delete(namespace);
     if (isFirst && failure === undefined && absent.has(namespace)) await reportNewInRequest(run, receipt);
-    if (unordered)
-      await run.io.stderr.write(`confman: ${nameOf(receipt)}: until all nodes are upgraded, the order of parts is not enforced\n`);
     requests.push(proposedRequest(request, proposal, kept));
     if (request.requiresRollout === true) await warnOfUncompared(run, receipt, operations);
     if (failure === undefined) return;
@@ -169,7 +158,7 @@ async function warnOfUncompared({ io }: Run, { namespace, number }: RequestRecei
 }
 
 function proposedRequest(
-  { receipt, change, requiresRollout, failure }: Omit<OpenedRequest, 'replayed' | 'unordered'>,
+  { receipt, change, requiresRollout, failure }: Omit<OpenedRequest, 'replayed'>,
   { part, dependsOn = [] }: DoneStep['proposal'] = {},
   kept?: ReusedRequest,
 ): ProposedRequest {
@@ -210,9 +199,7 @@ export async function requireEmergencyRole(run: Run, { client, write }: Connecti
   const reason = textOption(run, 'emergency');
   if (reason?.trim() === '') throw new UsageError('--emergency needs a reason');
   if (reason === undefined || namespaces.length === 0) return;
-  const session = (await client.signIn.whoAmI({ ...write, consistency: 'linearizable' })).data;
-  // Early releases report only one role.
-  const grants = (session.grants as typeof session.grants | undefined) ?? [session];
+  const { grants } = (await client.signIn.whoAmI({ ...write, consistency: 'linearizable' })).data;
   const denied = namespaces.filter((namespace) => !grants.some(({ role, scope }) => role === 'admin' && covers(scope, namespace)));
   if (denied.length === 0) return;
   const text = `--emergency needs the role admin in ${joinTruncated(denied, NAMED_MAX)}, so no change request was opened`;
@@ -237,6 +224,8 @@ export async function propose(
   title?: string,
 ): Promise<void> {
   const { client, write, print } = connection;
+  // Refuses a cluster that is too old, although the command may be a plain one such as `put`.
+  await connection.capabilities();
   await requireOneBatch(connection, namespace, operations);
   await requireEmergencyRole(run, connection, [namespace]);
   if (!flagOption(run, 'dryRun'))
@@ -268,30 +257,13 @@ export async function batchesOf(run: Run, connection: Connection, changes: Chang
     changes.map(([namespace]) => namespace),
   );
   const batches = new Map<string, Batches>();
-  const asSent = async (batch: Batches[number]): Promise<Batches[number]> =>
-    (await batchBody(batch, '', connection.capabilities)).operations;
-  for (const [namespace, operations] of changes)
-    batches.set(namespace, await Promise.all((await batchesFor(connection, operations)).map(asSent)));
+  for (const [namespace, operations] of changes) batches.set(namespace, await batchesFor(connection, operations));
   const { length } = [...batches.values()].flat();
   if (length > 0 && (await rolloutPlanOf(run)) !== undefined && length !== 1)
     throw new UsageError(
       `a rollout takes one batch in one namespace, but these changes need ${length}: --when-approved starts the rollouts that policies require; for others, use --propose, then run ${hint('rollout start NAMESPACE NUMBER')} for each request`,
     );
   return batches;
-}
-
-/** @throws CommandError if requests have to wait for each other, and cannot */
-export async function requireEnforcedOrder(run: Run, { client, write, capabilities }: Connection, order: Order): Promise<void> {
-  const [[dependent, prerequisites] = []] = [...(order ?? [])].toSorted(([, a], [, b]) => b.size - a.size);
-  if (dependent === undefined || prerequisites === undefined || !isProposing(run) || textOption(run, 'emergency') !== undefined) return;
-  if ((await capabilities()).hasChangeRecords) return;
-  const steps = `propose the changes of ${joinTruncated([...prerequisites], NAMED_MAX)} first, and those of ${dependent} once they are published`;
-  const lines = Array.from(prerequisites, (namespace) => dependencyLine({ namespace, number: 100_000, iteration: 10 }));
-  if ([textOption(run, 'message'), '', ...lines].join('\n').length > COMMENT_CHARS_MAX)
-    throw new CommandError(`a request cannot wait for ${prerequisites.size} others: ${steps}`);
-  // A node of version 0.4.0 would publish a request whatever it depends on.
-  if (hasMixedBuilds((await client.cluster.status()).data.nodes) || !(await canListLayers(client, dependent, write)))
-    throw new CommandError(`until all nodes are upgraded, requests cannot wait for each other: ${steps}`);
 }
 
 /**

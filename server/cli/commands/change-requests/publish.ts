@@ -13,13 +13,12 @@ import { type ProposedRequest, reportOne } from './report.ts';
 import { iterationOf, readRequest } from '../../read-request.ts';
 import { requestArguments } from './requests.ts';
 import { requestHint } from '../../hints.ts';
+import { connectToSupported } from '../../supported-cluster.ts';
 
 /** The rollout plan that a request has of its own; undefined if it has none, or if a policy prescribes one. */
-async function ownPlanOf({ client, compare }: Connection, request: ChangeRequest): Promise<RolloutPlan | undefined> {
-  const { state, requiresRollout, plan, lastPlan, rollout, stopped, publishMode } = request;
+function ownPlanOf({ state, requiresRollout, plan, lastPlan, stopped, publishMode }: ChangeRequest): RolloutPlan | undefined {
   if (state !== 'open' || requiresRollout === true) return undefined;
-  // Nodes up to 0.8.0 report no `lastPlan`. Of a cancelled rollout they only say that a user has stopped it.
-  const stored = plan ?? lastPlan ?? (rollout && (await client.changeRequests.rollout(request, compare)).data.plan);
+  const stored = plan ?? lastPlan;
   // Metrics always come from the policy.
   if (stored !== undefined) return { ...stored, metrics: undefined };
   return publishMode === 'gradual' || stopped?.byUser === true ? {} : undefined;
@@ -43,7 +42,7 @@ async function publishByPolicy(run: Run, connection: Connection, request: Change
   const isReady = request.approved && request.waitsFor === undefined && typeof request.part?.waitsFor !== 'number';
   // With `whenApproved`, a request waits for its turn. Without it, the server says what it lacks.
   const rollOut = async (rollout: RolloutPlan): Promise<RequestReceipt> => send({ whenApproved: whenApproved || isReady, rollout });
-  const plan = emergency === undefined ? await ownPlanOf(connection, request) : undefined;
+  const plan = emergency === undefined ? ownPlanOf(request) : undefined;
   if (plan !== undefined) return { ...followed, receipt: await rollOut(plan), hasOwnPlan: true };
   const receipt = await send({ emergency, whenApproved }).catch(async (error: unknown) => {
     if (emergency !== undefined || !isConfmanError(error, 'rollout-required')) throw error;
@@ -54,7 +53,7 @@ async function publishByPolicy(run: Run, connection: Connection, request: Change
 
 export async function publish(run: Run, args: readonly string[]): Promise<void> {
   const name = requestArguments(args);
-  const connection = await run.connect();
+  const connection = await connectToSupported(run);
   const request = await readRequest(connection, name);
   const absent = await absentOf(run, connection, [request.namespace]);
   const published = await publishByPolicy(run, connection, request).catch((error: unknown) => {

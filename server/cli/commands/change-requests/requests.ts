@@ -88,7 +88,7 @@ export function choiceLines(request: ChangeRequest): readonly string[] {
 }
 
 /** Says what follows an approval, or who has to act. */
-export function nextLines(request: ChangeRequest, hasRolloutQueue: boolean): readonly string[] {
+export function nextLines(request: ChangeRequest): readonly string[] {
   const { approved, status, waiting } = request;
   const watch = watchCommand(request);
   const phase = phaseOf(request);
@@ -97,8 +97,7 @@ export function nextLines(request: ChangeRequest, hasRolloutQueue: boolean): rea
   if (phase === 'closed') return [status];
   if (!approved) return [status, ...choiceLines(request)];
   if (waiting !== undefined) return [`Its rollout waits for ${waiting.text}: ${watch}`];
-  const start = hasRolloutQueue ? 'starts in its turn' : 'is requested, but is cancelled if another one is running in the namespace';
-  if (awaitsRollout(request)) return [`Its rollout ${start}: ${watch}`];
+  if (awaitsRollout(request)) return [`Its rollout starts in its turn: ${watch}`];
   if (phase === 'scheduled') return ['It is being published.'];
   return choiceLines(request);
 }
@@ -115,11 +114,8 @@ export function review(verdict: RequestReview['verdict']): Action {
     if (verdict !== 'approve') return;
     const obstacle = obstacleOf(request);
     if (obstacle !== null) return void (await run.io.stderr.write(`confman: warning: ${nameOf(request)} ${printable(obstacle)}\n`));
-    // The approval is stored, so a failure of these reads must not fail the command.
-    const lines = await Promise.all([readRequest(connection, name), connection.capabilities()]).then(
-      ([after, { hasRolloutQueue = false }]) => nextLines(after, hasRolloutQueue),
-      () => [],
-    );
+    // The approval is stored, so a failure of this read must not fail the command.
+    const lines = await readRequest(connection, name).then(nextLines, () => []);
     for (const line of lines) await run.io.stderr.write(`${printable(line)}\n`);
   };
 }

@@ -6,7 +6,6 @@
  */
 import { isConfmanError } from '../../../../lib/client/errors.ts';
 import type { ListRequestsOptions, RequestName } from '../../../../lib/client/resources/change-requests.ts';
-import { phaseOf } from '../../../../lib/contract/life-cycle.ts';
 import type { ChangeRequest, RequestReceipt, RequestSummary } from '../../../../lib/contract/schemas/change-requests.ts';
 import type { BatchOperation } from '../../../../lib/contract/schemas/entries.ts';
 import { type WriteOrder, inWaves } from '../../../../lib/changes/write-order.ts';
@@ -43,7 +42,7 @@ export interface OpenRequest {
 
 export interface ReusedRequest extends Pick<OpenRequest, 'request' | 'attempt' | 'stop'> {
   readonly receipt: RequestReceipt;
-  /** Id of a change that includes it: that of this run, or on older nodes that of the run which has opened it. */
+  /** Id of this run's change, which includes it. */
   readonly change: string | undefined;
 }
 
@@ -57,14 +56,7 @@ export interface SupersedeResult {
 
 /** Yields the requests that the caller may see, newest first. */
 export async function* requestsOf(connection: Connection, options: ListRequestsOptions): AsyncGenerator<RequestSummary> {
-  try {
-    yield* connection.client.changeRequests.list({ ...planReads(connection), ...options });
-  } catch (error) {
-    // The node has an earlier version, without that parameter or without requests.
-    if (options.prefix !== undefined && isConfmanError(error, 'invalid-parameter'))
-      yield* requestsOf(connection, { ...options, prefix: undefined });
-    else if (!isConfmanError(error, 'not-found')) throw error;
-  }
+  yield* connection.client.changeRequests.list({ ...planReads(connection), ...options });
 }
 
 /**
@@ -89,21 +81,14 @@ export async function listOpenRequests(
   return listed;
 }
 
-/** Releases before 0.2.0 recorded no origin. Such a request counts as one of `apply` if an API key or workload has opened it. */
+/** A request that was stored before 0.2.0 has no origin. It counts as one of `apply` if an API key or workload has opened it. */
 function isFromOwnApply({ mine, origin, author, reverts }: RequestSummary): boolean {
   return mine === true && (origin === undefined ? author.kind !== 'person' && reverts === null : origin === 'apply');
 }
 
-/** Nodes up to 0.7.0 do not report `stopped`. Those before 0.7.0 store no cause in a step, but its text tells a user's rollback. */
-export function stopOf(request: ChangeRequest): string | undefined {
-  const { stopped, steps } = request;
-  if (stopped !== undefined)
-    return stopped.byUser
-      ? `${stopped.by.name} has ${stopped.kind === 'cancelled' ? 'cancelled its rollout' : 'rolled it back'}`
-      : undefined;
-  const last = phaseOf(request) === 'rolled-back' ? steps.findLast(({ kind }) => kind === 'rollout-rollback') : undefined;
-  const isManual = last !== undefined && (last.cause === undefined ? last.text.startsWith('requested by ') : last.cause === 'manual');
-  return isManual ? `${last.actor.name} has rolled it back` : undefined;
+function stopOf({ stopped }: ChangeRequest): string | undefined {
+  if (stopped?.byUser !== true) return undefined;
+  return `${stopped.by.name} has ${stopped.kind === 'cancelled' ? 'cancelled its rollout' : 'rolled it back'}`;
 }
 
 /** Reads the listed requests that concern a plan, oldest first. They may have been published or closed since. */
@@ -144,23 +129,17 @@ export function noteOf({ request, covered, uncovered, isReplaced, stop }: OpenRe
 /** @returns null if the request was published or edited meanwhile */
 async function supersedeOne(
   run: Run,
-  { client, write, capabilities }: Connection,
+  { client, write }: Connection,
   request: RequestSummary,
   batch: readonly BatchOperation[] | undefined,
 ): Promise<Pick<ReusedRequest, 'receipt' | 'change'> | null> {
-  const keepsStopped = (await capabilities()).hasRolloutQueue === true || undefined;
   const { iteration } = request;
   const message = preview(textOption(run, 'message')?.trim() ?? '', 200);
   const reason = `Superseded by a later run of apply${message === '' ? '' : `: ${message}`}`;
   try {
-    const { data, meta } = await client.changeRequests
-      .supersede(request, { iteration, reason, unless: batch === undefined ? undefined : [...batch], keepsStopped }, write)
-      .catch(async (error: unknown) => {
-        // During a rolling upgrade, this call may reach a node of an earlier version.
-        if (isConfmanError(error, 'not-found')) return client.changeRequests.close(request, { iteration }, write);
-        throw error;
-      });
-    return data.state === 'published' ? null : { receipt: data, change: keepsStopped === true ? meta.change : request.change };
+    const unless = batch === undefined ? undefined : [...batch];
+    const { data, meta } = await client.changeRequests.supersede(request, { iteration, reason, unless, keepsStopped: true }, write);
+    return data.state === 'published' ? null : { receipt: data, change: meta.change };
   } catch (error) {
     if (isConfmanError(error, 'iteration-changed') || isConfmanError(error, 'request-state')) return null;
     throw error;
@@ -220,20 +199,20 @@ export async function supersede(
 /**
  * Warns of the changes that a user has stopped, and that a run makes again after it has superseded their request.
  *
- * @param uncompared the stops that the server has not compared; undefined if it stores none
+ * @param uncompared the stops that the server has not compared
  */
 export async function warnOfRepeats(
   { io }: Run,
   superseded: readonly OpenRequest[],
   planned: Changes,
-  uncompared: readonly Stop[] | undefined,
+  uncompared: readonly Stop[],
 ): Promise<void> {
   for (const { request, changes, stop } of superseded) {
     if (stop === undefined) continue;
     const operations = new Map(planned.find(([namespace]) => namespace === request.namespace)?.[1].map((one) => [one.key, one]));
     const repeated = changes.filter(({ key, op, value, restricted }) => {
       const operation = operations.get(key);
-      if (uncompared?.some((one) => one.namespace === request.namespace && one.key === key) === false) return false;
+      if (!uncompared.some((one) => one.namespace === request.namespace && one.key === key)) return false;
       return operation?.op === op && (operation.op !== 'put' || restricted === true || operation.value === value);
     });
     if (repeated.length === 0) continue;

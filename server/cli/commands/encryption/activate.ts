@@ -15,14 +15,13 @@ const RETRY_MS = 250;
 /** Nodes need a second to reload a key file that has just changed. */
 const RELOAD_MS = 3000;
 
-/** Activates a key, and retries for `waitMs` while nodes have yet to load it or to complete an upgrade. */
+/** Activates a key, and retries for `waitMs` while nodes have yet to load it. */
 export async function activateKey(client: ConfmanClient, keyId: string, waitMs: number, options: WriteOptions): Promise<KeyActivated> {
   for (const deadline = performance.now() + waitMs; ; await delay(RETRY_MS)) {
     try {
       return (await client.cluster.activateKey({ keyId }, options)).data;
     } catch (error) {
-      const isEarly = isConfmanError(error) && ['key-not-distributed', 'level-too-low'].includes(error.code);
-      if (!isEarly || performance.now() > deadline) throw error;
+      if (!isConfmanError(error, 'key-not-distributed') || performance.now() > deadline) throw error;
     }
   }
 }

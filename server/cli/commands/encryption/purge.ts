@@ -6,10 +6,7 @@ import { confirm } from '../../confirm.ts';
 import type { Run } from '../../declaration.ts';
 import { hint, keyedWords } from '../../hints.ts';
 
-type Preview = Omit<PurgeDryRun, 'drafts'> & Partial<Pick<PurgeDryRun, 'drafts'>>;
-
-/** @param drafts missing in the response of a node before 0.2.0 */
-function textOf(headline: string, { revisions, finishedRequests, openRequests, drafts = [], sameValue }: Preview): string {
+function textOf(headline: string, { revisions, finishedRequests, openRequests, drafts, sameValue }: PurgeDryRun): string {
   const draftLabels = new Map(drafts.map(({ number, author }) => [number, `draft #${number} of ${author}`]));
   const remaining = [
     ...openRequests.map((number) =>

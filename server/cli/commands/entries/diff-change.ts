@@ -2,7 +2,7 @@
 import { isConfmanError, isNotFound } from '../../../../lib/client/errors.ts';
 import { CHANGE_ID } from '../../../../lib/contract/change-key.ts';
 import type { TimelineChange, TimelinePart } from '../../../../lib/contract/schemas/timeline.ts';
-import { type RolloutPart, hasVersion, isRolloutPart, knownExtras, rolloutStateText } from '../../../../lib/contract/timeline.ts';
+import { type RolloutPart, hasVersion, isRolloutPart, rolloutStateText } from '../../../../lib/contract/timeline.ts';
 import { mapConcurrently } from '../../../../lib/kernel/concurrently.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
@@ -26,10 +26,9 @@ interface Side {
   readonly secret?: boolean | undefined;
 }
 
-async function findChange({ client, read, capabilities }: Connection, namespace: string, name: string): Promise<TimelineChange> {
+async function findChange({ client, read }: Connection, namespace: string, name: string): Promise<TimelineChange> {
   const versions = CHANGE_ID.test(name) ? [] : versionsIn(name);
-  const include = knownExtras(await capabilities(), ['rollouts', 'waiting']);
-  for await (const change of client.timeline(namespace, { ...read, include }))
+  for await (const change of client.timeline(namespace, { ...read, include: ['rollouts', 'waiting'] }))
     if (change.id === name || versions.some((version) => hasVersion(change, version))) return change;
   throw new CommandError(`${namespace} has no change ${name}: see ${hint('history', namespace)}`, EXIT.notFound);
 }

@@ -9,7 +9,6 @@ test('masks and skips detected secrets, and promotes a missing environment-speci
     workspace.remove();
     await apis.close();
   });
-  apis.cluster.raiseLevel();
   const endpoints = await apis.listen();
   const client = createClient({ endpoints, key: apis.adminKey });
   const values = { 'db/password': 'hunter2', dsn: 'postgres://app:hunter2@db', 'queue/url': 'amqp://queue' };

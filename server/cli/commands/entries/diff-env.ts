@@ -35,6 +35,7 @@ import { isAttended } from '../../likely-mistake.ts';
 import { checkNewNamespaces, reportCreated } from '../../new-namespace.ts';
 import { failWithNamespace } from '../../resolve-namespace.ts';
 import { RESTRICTED } from '../../restricted.ts';
+import { connectToSupported } from '../../supported-cluster.ts';
 
 const READS_AT_ONCE = 16;
 const VALUE_CHARS = 40;
@@ -86,7 +87,7 @@ async function readComparison(
   const [from, to] = [namespaceArgument(fromText), namespaceArgument(toText)];
   const keys = keyTexts.map(keyArgument);
   if (from === to) throw new UsageError('name two different namespaces');
-  const connection = await run.connect();
+  const connection = await (purpose === 'compare' ? run.connect() : connectToSupported(run));
   const { rows, absence } = await compare(connection, from, to, flagOption(run, 'own'));
   if (absence !== null && purpose !== 'create')
     await failWithNamespace(connection, to, absence).catch((error: unknown) => {

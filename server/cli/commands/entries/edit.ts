@@ -38,7 +38,6 @@ async function readEntry({ client, read }: Connection, namespace: string, key: s
 
 async function store(run: Run, connection: Connection, namespace: string, key: string, entry: Entry | null, value: string): Promise<void> {
   const isOwn = entry?.namespace === namespace;
-  // Nodes of version 0.4.0 would make an override text.
   const type = (textOption(run, 'type') as EntryType | undefined) ?? (isOwn ? undefined : entry?.type);
   if (value === (entry?.value ?? '') && (type === undefined || entry === null || type === entry.type)) {
     await run.io.stderr.write('confman: nothing was changed\n');

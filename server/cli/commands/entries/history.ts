@@ -9,6 +9,7 @@ import { isProposing, propose } from '../change-requests/propose.ts';
 import { CommandError, EXIT } from '../../exit.ts';
 import { RESTRICTED } from '../../restricted.ts';
 import type { Revision } from '../../../../lib/contract/schemas/entries.ts';
+import { connectToSupported } from '../../supported-cluster.ts';
 
 function valueCell({ deleted, purged, restricted, value, masked: isMasked }: Masked<Revision>): string {
   if (deleted) return '(deleted)';
@@ -41,13 +42,12 @@ export async function history(run: Run, [namespaceText, keyText]: readonly strin
 export async function restore(run: Run, [namespaceText, keyText, revisionText]: readonly string[]): Promise<void> {
   const [namespace, key] = [namespaceArgument(namespaceText), keyArgument(keyText)];
   const revision = numberArgument(revisionText ?? '', 'the revision', 1);
-  const connection = await run.connect();
+  const connection = await connectToSupported(run);
   const { client, write, print } = connection;
   if (isProposing(run)) {
     const { value, type } = (await client.config.getRevision(namespace, key, revision, { ...write, consistency: 'linearizable' })).data;
     if (value === null) throw new CommandError(`revision ${revision} deleted the entry: it has no value`, EXIT.notFound);
-    const revertsTo = (await connection.capabilities()).hasStops === true ? revision : undefined;
-    const operation = { op: 'put', key, value, type, revertsTo, ifMatch: versionOption(run, 'ifMatch') } as const;
+    const operation = { op: 'put', key, value, type, revertsTo: revision, ifMatch: versionOption(run, 'ifMatch') } as const;
     return propose(run, connection, namespace, [operation], `Restore revision ${revision} of ${key}`);
   }
   const { data, meta } = await client.config.restore(

@@ -21,8 +21,8 @@ async function pendingFor({ client, write }: Connection, namespace: string, keys
     const isPending = (one: RequestSummary): boolean => (one.whenApproved !== null || rollsOut(one)) && one.outOfDate.length === 0;
     return open.filter((one) => isPending(one) && one.keys?.some((key) => keys.has(key)));
   } catch (error) {
-    // A viewer sees no requests, and the first releases have none.
-    if (isConfmanError(error, 'forbidden') || isConfmanError(error, 'not-found')) return [];
+    // A viewer sees no requests.
+    if (isConfmanError(error, 'forbidden')) return [];
     throw error;
   }
 }
@@ -36,7 +36,7 @@ export async function mayStayUnchanged(run: Run, connection: Connection, namespa
   const pending = await pendingFor(connection, namespace, keys);
   if (pending.length > 0 && textOption(run, 'emergency') !== undefined) return false;
   const isScheduling = flagOption(run, 'whenApproved') || flagOption(run, 'rollout');
-  if (isScheduling && pending.some(rollsOut) && (await connection.capabilities()).hasStops === true) return false;
+  if (isScheduling && pending.some(rollsOut)) return false;
   for (const request of pending) {
     const { number } = request;
     const shared = joinTruncated(request.keys?.filter((key) => keys.has(key)) ?? [], NAMED_MAX);

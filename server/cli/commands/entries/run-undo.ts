@@ -18,7 +18,7 @@ import { type Plan, readLinked, readNamespace } from '../../plan/plan.ts';
 import { planData, planText, readSecrecy } from '../../plan/show-plan.ts';
 import { confirm } from '../../confirm.ts';
 import { printable } from '../../text-table.ts';
-import { batchesOf, isProposing, proposeAll, requireEnforcedOrder } from '../change-requests/propose.ts';
+import { batchesOf, isProposing, proposeAll } from '../change-requests/propose.ts';
 import { operationsOf } from '../import-export/apply-plan.ts';
 import { confirmPlan, failOnErrors, writePlan } from '../import-export/apply.ts';
 import { checkPlan } from '../import-export/check-plan.ts';
@@ -91,8 +91,8 @@ async function draftPlan(connection: Connection, data: UndoPlan, path: string): 
     const after = typeof revealed?.value === 'string' ? { value: revealed.value, type: revealed.type } : content;
     if (after !== null) plan.namespaces.get(namespace)?.desired.set(key, { key, value: after.value });
     const guarded = operationOf({ ...rest, key, before, after, ifRestricted: content?.restricted });
-    // Neither an older cluster nor the route for a very large value has that condition.
-    const canGuard = content?.restricted === true && fitsInBatch(guarded) && (await connection.capabilities()).hasChangeRecords;
+    // The route for a very large value lacks that condition.
+    const canGuard = content?.restricted === true && fitsInBatch(guarded);
     const operation = canGuard ? guarded : operationOf({ ...rest, key, before, after });
     plan.changes.push({ path: `${namespace} ${key}`, namespace, now: current.get(key) ?? null, operation, wasRestricted });
     if (warning !== undefined) plan.notes.push({ path, text: warning });
@@ -223,7 +223,6 @@ async function checkedPlan(run: Run, connection: Connection, undo: Undo, data: U
   if (isProposing(run)) for (const [namespace, some] of batches) duplicates.push(...(await duplicatesIn(connection, namespace, some)));
   if (duplicates[0] !== undefined && !isEmergency(run))
     throw new CommandError(await withEmergencyAdvice(duplicateText(duplicates[0])), EXIT.conflict);
-  await requireEnforcedOrder(run, connection, plan.after);
   return checked;
 }
 

@@ -7,7 +7,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, assert, expect, test } from 'vitest';
 import type { ConfmanClient } from '../../../../lib/client/create-client.ts';
-import { RETYPE_MARK, dependencyLine, partLabel } from '../../../../lib/contract/text-v06.ts';
+import { RETYPE_MARK, dependencyLine } from '../../../../lib/contract/text-v06.ts';
 import { modelSeeds } from '../../../../testing/harness/seeds.ts';
 import { Random } from '../../../../testing/sim/random.ts';
 import { linksFixture } from '../../../features/inheritance/testing/links-fixture.ts';
@@ -93,7 +93,7 @@ class Service {
   #title(): string {
     const noise = this.#noise;
     if (noise === null) return 'Deploy';
-    const part = partLabel({ index: noise([1, 2]), count: noise([2, 3]) });
+    const part = ` (part ${noise([1, 2])} of ${noise([2, 3])})`;
     return noise(['', `${RETYPE_MARK} `, '#1: ']) + noise(['Deploy', 'Revert 1:9', 'Größe ✓']) + noise(['', part, `${part} (#1)`]);
   }
 

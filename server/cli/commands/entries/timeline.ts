@@ -4,7 +4,7 @@ import {
   type RolloutPart,
   hasVersion,
   isPartlyRolledBack,
-  knownExtras,
+  TIMELINE_EXTRAS,
   rolloutStateText,
   standingParts,
   summaryOf,
@@ -76,10 +76,9 @@ function rolloutNotesOf(change: TimelineChange): readonly string[] {
 
 export async function timeline(run: Run, namespace: string): Promise<undefined> {
   const notes = new Set<string>();
-  const { client, read, output, capabilities } = await run.connect();
-  const include = knownExtras(await capabilities());
+  const { client, read, output } = await run.connect();
   async function* open(limit: number): AsyncGenerator<TimelineChange> {
-    for await (const { data } of client.timeline(namespace, { ...read, limit, include }).pages()) {
+    for await (const { data } of client.timeline(namespace, { ...read, limit, include: TIMELINE_EXTRAS }).pages()) {
       for (const { namespace: source, lastChanged } of data.hiddenSources) {
         const state = lastChanged === null ? 'it is no longer a source' : `its values last changed at ${lastChanged}`;
         notes.add(`changes of ${source} are left out, because you may not read its history; ${state}`);

@@ -22,6 +22,7 @@ import { type Undo, keysOf, runUndo } from './run-undo.ts';
 import { endAdvice, versionsIn } from './timeline.ts';
 import { requestLine, say } from './undo-requests.ts';
 import { givenOptions, hint, requestHint } from '../../hints.ts';
+import { connectToSupported } from '../../supported-cluster.ts';
 
 const keyFlags = (run: Run): string => (keysOf(run) ?? []).map((key) => ` --only=${shellWord(key)}`).join('');
 
@@ -66,7 +67,7 @@ function titleOf(name: string, message: string, origin: UndoPlan['origin']): str
 
 /** The timeline lacks a change that has only open requests, so the server's plan has to say whether it exists. */
 function undoOfId(path: string, change: string): Undo {
-  const heading = ({ origin, message = '', kept = [], requests = [] }: UndoPlan): readonly string[] => {
+  const heading = ({ origin, message = '', kept, requests = [] }: UndoPlan): readonly string[] => {
     if (origin !== null) return [titleOf(change, message, origin)];
     const other = kept[0] ?? requests.find((request) => request.change === change);
     const advice =
@@ -129,12 +130,6 @@ async function undoOfNamed(run: Run, connection: Connection, path: string, wante
   return undoOfId(path, id);
 }
 
-/** Without a level-12 cluster, a node would refuse the field that an option needs. */
-async function requireStops({ capabilities }: Connection, what: string, instead: string): Promise<void> {
-  if ((await capabilities()).hasStops !== true)
-    throw new CommandError(`${what} needs a cluster whose upgrade to 0.9.0 is finalized. Until then, ${instead}`, EXIT.conflict);
-}
-
 /** A request stands for its change. It has none if several users have edited it. */
 async function undoOfRequest(connection: Connection, path: string, number: number): Promise<Undo> {
   const name = { namespace: path, number };
@@ -143,7 +138,6 @@ async function undoOfRequest(connection: Connection, path: string, number: numbe
   const undo = { path, command: `revert ${path} --request ${number}`, heading: () => [line] };
   if (change !== undefined) return { ...undo, target: { change, within: [path] } };
   if (version !== null) return { ...undo, target: { writes: [{ namespace: path, version }], within: [path] } };
-  await requireStops(connection, `--request for #${number}, which has no change id,`, `use ${requestHint('rollout rollback', name)}`);
   const heading = (plan: UndoPlan): readonly string[] => {
     if (endedRequests(plan).length > 0) return [line];
     throw new CommandError(`#${number} has no rollout that this undo can end: see ${requestHint('requests show', name)}`, EXIT.conflict);
@@ -163,15 +157,13 @@ async function revertChange(run: Run, [namespaceText, wanted]: readonly string[]
         `${printable(wanted)} is not a version, such as 5:42, nor a change id.\nTry: ${printable(hint(meant, ...givenOptions('revert')))}`,
       );
   }
-  const keys = keysOf(run);
   if (wanted === undefined && request === undefined && !flagOption(run, 'dryRun'))
     refuseOptions(
       run,
       ['yes'],
       `needs the version or change id, or --request, so that a second run does not undo the undo: see ${hint('history', path)}`,
     );
-  const connection = await run.connect();
-  if (keys !== undefined) await requireStops(connection, '--only', 'name the version, and its other keys with --keep');
+  const connection = await connectToSupported(run);
   if (request !== undefined) return runUndo(run, connection, await undoOfRequest(connection, path, request));
   await runUndo(
     run,
@@ -202,7 +194,7 @@ export async function restore(run: Run, args: readonly string[]): Promise<void> 
   const point = parseRestorePoint(to, Date.now());
   const heading = (plan: UndoPlan): readonly string[] => [`Restoring ${namespace} as of ${plan.restore?.time ?? point}`];
   const undo = { target: { namespace, to: point }, path: namespace, command: `restore ${namespace} --to ${point}`, heading };
-  const connection = await run.connect();
+  const connection = await connectToSupported(run);
   await runUndo(run, connection, undo).catch(async (error: unknown) => {
     if (isConfmanError(error) && /^[12]?\d:[0-5]\d$/.test(point))
       await say(run, [`${point} was read as a version. --to takes ${POINT_FORMS}`]);

@@ -56,7 +56,7 @@ async function remove(
   const { data } = await send(connection);
   const warning = pendingNodesText(data);
   if (warning !== null) await run.io.stderr.write(`confman: ${warning}\n`);
-  // A node of an earlier version names only the rules.
+  // If the leftovers could not be read, only the rules are known.
   const rules =
     data.leftovers === undefined && data.remainingRules.length > 0
       ? `; these access rules still name the user: ${data.remainingRules.join(', ')}`

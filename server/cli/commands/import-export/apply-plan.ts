@@ -8,7 +8,7 @@ import { EMPTY_TOKEN, REGISTRY_GROUP, type Token, formatToken, mergeTokens } fro
 import { confirmOption, flagOption, textOption } from '../../arguments.ts';
 import { mapConcurrently } from '../../../../lib/kernel/concurrently.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
-import { type Change, NAMESPACES_AT_ONCE, type Plan, isUncompared, keepsValue } from '../../plan/plan.ts';
+import { type Change, NAMESPACES_AT_ONCE, type Plan, isUncompared } from '../../plan/plan.ts';
 import { checkNewNamespaces, reportCreated } from '../../new-namespace.ts';
 import { Progress } from '../../progress.ts';
 import { isProposing } from '../change-requests/propose.ts';
@@ -32,7 +32,7 @@ export interface AppliedPlan extends Plan {
   readonly equalIds: ReadonlySet<string>;
   /** Includes all writes. */
   readonly token: string;
-  /** Id of the change; null if nothing was written, or the cluster stores none. */
+  /** Id of the change; null if nothing was written. */
   readonly change: string | null;
 }
 
@@ -66,11 +66,10 @@ export async function validatePlan(
   const { client, write, capabilities } = connection;
   const refusals = new Map<string, readonly Refusal[]>();
   const notes = [...plan.notes];
-  const outdated = new Set<string>();
   const known = plan.changes.filter(({ isEncrypted }) => isEncrypted !== true);
   await mapConcurrently(operationsOf({ ...plan, changes: known }), NAMESPACES_AT_ONCE, async ([namespace, operations]) => {
-    const options = { ...write, capabilities, message: textOption(run, 'message'), confirm: confirmOption(run, namespace) };
-    const found = await validateOperations(client, namespace, operations, options);
+    const options = { ...write, message: textOption(run, 'message'), confirm: confirmOption(run, namespace) };
+    const found = await validateOperations(client, namespace, operations, capabilities, options);
     const errors = found
       .filter((one) => !mayPropose || !needsRequest(one))
       .map(({ error, keys }) => ({ error, keys: keys.filter((key) => !isResolved(namespace, key, error)) }));
@@ -78,24 +77,9 @@ export async function validatePlan(
     const meetsRollout = flagOption(run, 'rollout') || flagOption(run, 'whenApproved') || textOption(run, 'emergency') !== undefined;
     const isMet = need === 'rollout' ? meetsRollout : isProposing(run);
     if (errors.length < found.length && !isMet) notes.push({ path: namespace, text: REQUIREMENT_NOTES[need] });
-    if (errors.some(isOutdated)) outdated.add(namespace);
-    else refusals.set(namespace, errors);
+    refusals.set(namespace, errors);
   });
-  for (const path of outdated)
-    notes.push({ path, text: 'not validated on the server, and descriptions are left out: a node has an earlier version' });
-  const changes = plan.changes.flatMap((change) => (outdated.has(change.namespace) ? withoutDescription(change) : [change]));
-  return withoutRefused(run, { ...plan, changes, notes, equal: plan.equal + plan.changes.length - changes.length }, refusals);
-}
-
-/** Earlier versions have neither dry runs of batches nor descriptions. */
-function isOutdated({ error: { code, problem } }: Refusal): boolean {
-  return code === 'level-too-low' || (code === 'invalid-parameter' && problem?.errors?.some((one) => one.parameter === 'dryRun') === true);
-}
-
-function withoutDescription(change: Change): readonly Change[] {
-  const { operation } = change;
-  if (operation.op !== 'put') return [change];
-  return keepsValue(change) ? [] : [{ ...change, operation: { ...operation, description: undefined } }];
+  return withoutRefused(run, { ...plan, notes }, refusals);
 }
 
 /**

@@ -32,7 +32,7 @@ import { warnOfPruneOptions } from '../../plan/prune.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
 import { nameOf } from '../rollouts/attempt.ts';
-import { batchesOf, isProposing, proposeAll, requireEnforcedOrder } from '../change-requests/propose.ts';
+import { batchesOf, isProposing, proposeAll } from '../change-requests/propose.ts';
 import {
   type OpenRequest,
   type SupersedeResult,
@@ -42,6 +42,7 @@ import {
   supersede,
   warnOfRepeats,
 } from '../change-requests/supersede.ts';
+import { connectToSupported } from '../../supported-cluster.ts';
 
 /** Options that decide what a plan contains. */
 const PLANNING_OPTIONS = [
@@ -78,7 +79,7 @@ interface ValidatedPlan {
   readonly open: readonly OpenRequest[];
   /** Requests of earlier runs that are published by now. */
   readonly published: readonly OpenRequest[];
-  readonly stops: FoundStops | undefined;
+  readonly stops: FoundStops;
 }
 
 /** Makes and validates a plan, with a note for each open request and stop. @param knownRequests requests that were open when a saved plan was made */
@@ -109,7 +110,7 @@ export async function showPlan(run: Run, [path = '']: readonly string[]): Promis
   const planner = plannerOf(run, path, out === undefined);
   await warnOfPruneOptions(run);
   if (out === '-') throw new UsageError('--out takes a file, because a saved plan contains secrets; --output json prints a masked plan');
-  const connection = await run.connect();
+  const connection = await connectToSupported(run);
   const { plan, open, published, stops } = await makeValidatedPlan(run, connection, planner, true, []);
   const secrecy = await readSecrecy(connection, plan);
   const openRequests = open.map(({ request: { namespace, number }, covered, isReplaced }) => ({
@@ -118,7 +119,9 @@ export async function showPlan(run: Run, [path = '']: readonly string[]): Promis
     keys: covered,
     supersedes: isReplaced,
   }));
-  await connection.print({ ...planData(plan, secrecy), openRequests, stops: stops?.repeated }, () => planText(plan, secrecy));
+  await connection.print({ ...planData(plan, secrecy), openRequests, stops: plan.changes.length === 0 ? undefined : stops.repeated }, () =>
+    planText(plan, secrecy),
+  );
   await failOnErrors(run, plan, out === undefined ? 'the plan has errors' : 'the plan has errors, and was not saved');
   if (out !== undefined)
     await savePlan(
@@ -139,7 +142,7 @@ function sourceToSave(run: Run, path: string): SavedSource | undefined {
 export async function apply(run: Run, [path = '']: readonly string[]): Promise<void> {
   const planner = plannerOf(run, path, false);
   await warnOfPruneOptions(run);
-  const connection = await run.connect();
+  const connection = await connectToSupported(run);
   const { plan, skipped, ...earlier } = await prepare(run, connection, planner);
   if (isProposing(run)) return proposeAll(run, connection, operationsOf(plan), { earlier, plan, skipped });
   return writePlan(run, connection, plan, flagOption(run, 'allowSplit'), earlier.superseded);
@@ -170,7 +173,6 @@ async function prepare(
       if (saved !== null) plan.refused.push(...published.flatMap((one) => publishedConflicts(saved, one)));
       await failOnErrors(run, plan, 'nothing was applied');
       const batches = await batchesOf(run, connection, isProposing(run) ? operationsOf(plan) : []);
-      await requireEnforcedOrder(run, connection, plan.after);
       await confirmPlan(run, connection, plan, saved === null && !flagOption(run, 'yes'), open);
       const isEmergency = textOption(run, 'emergency') !== undefined;
       const skipped = skippedFor(isProposing(run) ? stops : undefined, plan, isEmergency);
@@ -181,7 +183,7 @@ async function prepare(
         run,
         open.filter(({ request }) => closed.has(nameOf(request)) && !skipped.namespaces.has(request.namespace)),
         operationsOf(plan),
-        stops?.uncompared,
+        stops.uncompared,
       );
       ({ overtaken } = result);
       if (overtaken === undefined) return { plan, skipped, superseded, kept: result.kept };

@@ -1,6 +1,5 @@
 /** Validates a plan as a whole, orders its namespaces, and adds the resolved values that result from it. */
 import { editId, storedContentOf } from '../../../../lib/changes/edit.ts';
-import { withoutTypeOrigin } from '../../../../lib/changes/send-batch.ts';
 import { type Precedence, writeOrder } from '../../../../lib/changes/write-order.ts';
 import type { ConfmanError } from '../../../../lib/client/errors.ts';
 import { isRestrictedKey } from '../../../../lib/contract/policy.ts';
@@ -86,14 +85,6 @@ async function withoutHazards(run: Run, plan: Plan, linked: LinkedNamespaces, co
   return checked;
 }
 
-/** Without change records, the origin of types holds for a whole write. A type that an option sets must then not count as one from files. */
-async function withStorableOrigins({ capabilities }: Connection, plan: Plan): Promise<Plan> {
-  const corrected = new Set(plan.changes.flatMap(({ namespace, retypedBy }) => (retypedBy === 'option' ? namespace : [])));
-  if (corrected.size === 0 || (await capabilities()).hasChangeRecords) return plan;
-  const changes = plan.changes.map((one) => (corrected.has(one.namespace) ? { ...one, operation: withoutTypeOrigin(one.operation) } : one));
-  return { ...plan, changes };
-}
-
 /** Returns the plan without the changes that would be refused. */
 export async function checkPlan(
   run: Run,
@@ -105,7 +96,7 @@ export async function checkPlan(
   const { policyOf } = linked;
   await linked.readReach(new Set(draft.changes.map(({ namespace }) => namespace)));
   const outcomes = outcomesOf(linked, draft.changes);
-  const safeDraft = await withoutHazards(run, await withoutExposedSecrets(connection, draft, policyOf), linked, draft.coverage);
+  const safeDraft = await withoutHazards(run, withoutExposedSecrets(draft, policyOf), linked, draft.coverage);
   const checkedDraft = checkFiles(run, safeDraft, policyOf, outcomes);
   const putKeys = new Set(checkedDraft.changes.flatMap(({ operation }) => (operation.op === 'put' ? operation.key : [])));
   // The server validates each namespace alone, before a key that moves has arrived in another.
@@ -115,7 +106,7 @@ export async function checkPlan(
     if (validation === 'local') return validateLocally(run, checkedDraft, linked, outcomes);
     return validation === 'none' ? checkedDraft : validatePlan(run, connection, checkedDraft, validation === 'propose', isMoving);
   };
-  const plan = withWriteOrder(await withStorableOrigins(connection, await validate()), linked);
+  const plan = withWriteOrder(await validate(), linked);
   plan.notes.push(...(await splitNotes(connection, operationsOf(plan))));
   return withPreview(plan, linked);
 }

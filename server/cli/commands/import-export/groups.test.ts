@@ -8,7 +8,6 @@ const nodes = shardsFixture();
 
 test('import, plan and apply work while another group has no leader', async () => {
   const { api, apis, urls } = nodes();
-  apis.cluster.raiseLevel();
   await nodes().group('g');
   await nodes().routed('far', 'g');
   await api.put(entry('near/old'), { value: 'v' });

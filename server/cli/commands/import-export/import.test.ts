@@ -1,7 +1,5 @@
 import { readFileSync, symlinkSync } from 'node:fs';
-import { expect, onTestFinished, test } from 'vitest';
-import { problem } from '../../../../lib/client/testing/scripted-server.ts';
-import { startTestApis } from '../../../features/testing/test-api.ts';
+import { expect, test } from 'vitest';
 import { CliFixture } from '../../testing/cli-fixture.ts';
 
 const cli = new CliFixture({ settings: { valueBytesMax: 100 } });
@@ -34,13 +32,6 @@ test('a dry run finds sizes and permissions, and --from then stores nothing', as
   const key = (await confman('keys create ci --role editor --scope mine')).stdout;
   expect((await confman(`import tree --dry-run --key ${key}`)).stdout).toMatch(/refused {2}other\/a: .*forbidden.*\n1 new/);
   expect(stored()).toEqual([]);
-});
-
-test('a node of an earlier version, which has no dry run of batches, still takes imports', async () => {
-  const errors = [{ parameter: 'dryRun', detail: 'unknown' }];
-  cli.api.intercept = ({ path }) => (path.includes('dryRun') ? problem('invalid-parameter', { errors }) : null);
-  expect((await confman('import --from env - -n shop', { stdin: 'A=1' })).stdout).toContain('not validated on the server');
-  expect(stored()).toEqual(['shop A=1']);
 });
 
 test('--prune makes a rename one version, and names namespaces that have no folder', async () => {
@@ -90,12 +81,4 @@ test('descriptions are imported without a new revision, kept, and exported', asy
   expect((await confman('plan out --exit-code')).code).toBe(0);
   expect((await confman('apply out --prefix copy -y')).stdout).toContain('description: "Pool size"');
   expect((await confman('export -n copy/app --format env')).stdout).toBe('# Pool size\nA=1\n');
-});
-
-test('comments do not stop an import during a rolling upgrade', async () => {
-  const old = startTestApis();
-  onTestFinished(() => old.close());
-  const [url] = await old.listen();
-  const ended = await confman(`import --from env - -n app --endpoint ${url} --max-wait 1ms`, { stdin: '# Pool size\nA=1' });
-  expect(ended.stdout).toMatch(/descriptions are left out.*\n1 new/);
 });

@@ -16,7 +16,8 @@ import { warnOfPruneOptions } from '../../plan/prune.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
 import type { Origin } from '../../plan/source.ts';
-import { isProposing, proposeAll, requireEnforcedOrder } from '../change-requests/propose.ts';
+import { isProposing, proposeAll } from '../change-requests/propose.ts';
+import { connectToSupported } from '../../supported-cluster.ts';
 
 const LINES_MAX = 20;
 
@@ -32,7 +33,7 @@ export async function importPath(run: Run, [path = '']: readonly string[]): Prom
   const allowsPartial = !shouldDelete && (flagOption(run, 'skipRefused') || (isFolder && !flagOption(run, 'documents')));
   const source = openSource(run, path);
   await warnOfPruneOptions(run);
-  const connection = await run.connect();
+  const connection = await connectToSupported(run);
   const draft = await makePlan(connection, source, {
     ...valueOptions(run),
     strict: false,
@@ -54,7 +55,6 @@ export async function importPath(run: Run, [path = '']: readonly string[]): Prom
   );
   if (dryRun) return report(run, connection, plan);
   if (plan.refused.some(({ isHazard }) => !allowsPartial || isHazard === true)) throw refusalError(plan, shouldDelete);
-  await requireEnforcedOrder(run, connection, plan.after);
   await warnOfSplits(run, connection, operationsOf(plan));
   await confirmImport(run, plan);
   if (isProposing(run)) {

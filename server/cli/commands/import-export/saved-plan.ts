@@ -90,9 +90,8 @@ async function deletedRevisions(
 }
 
 async function seenRequests(connection: Connection): Promise<SavedPlan['seen']> {
-  // The earliest versions name no grants.
-  const session: Partial<Session> = (await connection.client.signIn.whoAmI({ ...connection.read, session: false })).data;
-  const scopes = (session.grants ?? []).filter(({ role }) => role !== 'viewer').map(({ scope }) => scope);
+  const { grants } = (await connection.client.signIn.whoAmI({ ...connection.read, session: false })).data;
+  const scopes = grants.filter(({ role }) => role !== 'viewer').map(({ scope }) => scope);
   if (scopes.length === 0) return undefined;
   const newest = await requestsOf(connection, { limit: 1 }).next();
   const scope = scopes.includes(null) ? null : scopes.flatMap((one) => one ?? []);
@@ -135,7 +134,6 @@ export async function savePlan(
     cluster: await clusterOf(connection),
     unchanged: plan.equal,
     namespaces,
-    // Earlier versions can still apply a plan without this field.
     resolved: resolved.length === 0 ? undefined : resolved,
     coverage: plan.coverage.saved,
     requests,
@@ -229,14 +227,14 @@ export async function resumePlan(connection: Connection, saved: SavedPlan, secre
       const wasDeleted = deletedNow.has(operation.key) && deletedNow.get(operation.key) !== deletedThen.get(operation.key);
       if (isDone(operation, now)) plan.equal += 1;
       else if (operation.ifMatch === now?.version && !wasDeleted)
-        plan.changes.push({ path, namespace, operation: withTypeOrigin(operation, retypedBy), now });
+        plan.changes.push({ path, namespace, operation: withTypeOrigin(operation, retypedBy === 'file'), now });
       else plan.refused.push({ path, reason: await staleReason(now), exitCode: EXIT.conflict });
     }
   }
   const files = saved.namespaces.map(({ namespace, operations }) => ({ namespace, keys: operations.map(({ key }) => key) }));
   return {
     ...plan,
-    changes: await withIfChanged(connection, plan.changes),
+    changes: withIfChanged(plan.changes),
     linked: await readLinked(connection, plan),
     coverage: new Coverage(saved.coverage ?? { files, prunes: false, prefix: null, spared: [] }),
   };

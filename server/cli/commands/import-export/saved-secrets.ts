@@ -51,7 +51,7 @@ export async function readSecrets(run: Run, { path, options }: SavedSource, list
   );
 }
 
-/** `ifChanged` is left out too: it depends on who applies the plan, and earlier releases cannot read it. */
+/** `ifChanged` is left out too: it depends on who applies the plan. */
 export function operationToSave(operation: BatchOperation): BatchOperation {
   if (operation.op !== 'put') return operation;
   return { ...operation, value: operation.ifRestricted === true ? '' : operation.value, ifChanged: undefined };

@@ -173,17 +173,11 @@ test.each(['closed', 'edited', 'superseded'])('deletions keep waiting if the add
   expect([p.cli.api.entry(API, 'CACHE'), seen]).toEqual([null, new Set(['a'])]);
 });
 
-test('a request cannot depend on one that its author may not see, or on a cluster that would not wait', async () => {
+test('a request cannot depend on one that its author may not see', async () => {
   await start(HELD, [SHARED]);
   const key = JSON.parse(await p.ok('root', `keys create api --role editor --scope ${API} -o json`)) as { secret: string };
   const message = `Probe\nDepends-On: ${SHARED} #1 (iteration 1)`;
   expect((await p.cli.confman(`put ${API} k v --propose -m '${message}'`, { env: { CONFMAN_KEY: key.secret } })).code).toBe(6);
-  const { api } = p.cli;
-  const session = { actor: { name: 'ci' }, key: { name: 'ci' }, role: 'editor' };
-  api.intercept = (request) =>
-    request.path.includes('/session') ? { body: session } : api.pass({ ...request, path: request.path.replace('layers=', 'later=') });
-  p.commit(MOVED);
-  expect((await p.run('ci', `apply ${p.SOURCE} --when-approved -y`)).stderr).toContain('propose the changes of shop/shared first');
   expect(await p.open()).toEqual([]);
 });
 

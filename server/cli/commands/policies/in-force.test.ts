@@ -4,7 +4,6 @@ import { Policy, type PolicyAnswer } from '../../../../lib/contract/schemas/poli
 import { RolloutRule } from '../../../../lib/contract/schemas/rollouts.ts';
 import { rulesInForce } from '../../../../lib/contract/in-force.ts';
 import { CliFixture } from '../../testing/cli-fixture.ts';
-import { inForceLines } from './in-force.ts';
 
 const cli = new CliFixture({ runsJobs: true });
 const { confman } = cli;
@@ -74,11 +73,4 @@ test('the plan and the pacing in force can come from different policies', async 
 test('a long list is shown whole', async () => {
   await set('pay', { own: Array.from({ length: 50 }, (_, at) => `key-${at}`) });
   expect(await shown('pay/prod')).toEqual([expect.stringMatching(/^own "key-0", .*"key-49" \(from pay\)$/)]);
-});
-
-test('says what a node up to 0.7.0 leaves out', () => {
-  expect(inForceLines({ label: null, colour: null, protectedBy: [], own: [], secret: [], emergency: false }, {})).toEqual([
-    'In force: emergency false',
-    expect.stringContaining('confman policy list'),
-  ]);
 });

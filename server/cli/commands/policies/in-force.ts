@@ -1,10 +1,8 @@
 /** Describes the rules in force for `policy get`. */
-import type { Capabilities } from '../../../../lib/changes/capabilities.ts';
 import type { InForce } from '../../../../lib/contract/policy.ts';
 import type { PolicyAnswer } from '../../../../lib/contract/schemas/policies.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { preview, printable } from '../../text-table.ts';
-import { hint } from '../../hints.ts';
 
 const SCHEMA_CHARS_MAX = 200;
 
@@ -17,20 +15,11 @@ function ruleLines(name: string, rules: readonly InForce<unknown>[]): readonly s
 }
 
 /** A line for each field and policy that sets it. */
-export function inForceLines(
-  { protectedBy, emergency, emergencyForbiddenBy, ...others }: PolicyAnswer['inForce'],
-  { hasAllRulesInForce }: Pick<Capabilities, 'hasAllRulesInForce'>,
-): readonly string[] {
+export function inForceLines({ protectedBy, emergency: _, emergencyForbiddenBy, ...others }: PolicyAnswer['inForce']): readonly string[] {
   const rules: Readonly<Record<string, InForce<unknown> | readonly InForce<unknown>[] | null | undefined>> = {
     protected: protectedBy.map((from) => ({ value: true, from })),
     ...others,
-    emergency: emergencyForbiddenBy?.map((from) => ({ value: false, from })),
+    emergency: emergencyForbiddenBy.map((from) => ({ value: false, from })),
   };
-  const lines = Object.entries(rules).flatMap(([name, found]) => ruleLines(name, [found ?? []].flat()));
-  if (hasAllRulesInForce === true) return lines;
-  return [
-    ...lines,
-    ...(emergency === false && rules['emergency'] === undefined ? ['In force: emergency false'] : []),
-    `Until the cluster's upgrade is finalized, rules for rollouts and shared values may be missing here: see ${hint('policy list')}`,
-  ];
+  return Object.entries(rules).flatMap(([name, found]) => ruleLines(name, [found ?? []].flat()));
 }

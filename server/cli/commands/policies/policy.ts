@@ -18,6 +18,7 @@ import { inForceLines } from './in-force.ts';
 import type { Run } from '../../declaration.ts';
 import { jsonData } from '../../../../lib/values/json-data.ts';
 import { nodeText } from '../../hints.ts';
+import { connectToSupported } from '../../supported-cluster.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -38,9 +39,9 @@ export async function listPolicies(run: Run): Promise<undefined> {
 /** Prints the policy as YAML that `policy set --file` accepts, and the settings in force as comments. */
 export async function getPolicy(run: Run, [pathText]: readonly string[]): Promise<undefined> {
   const path = pathArgument(pathText);
-  const { client, read, print, capabilities } = await run.connect();
+  const { client, read, print } = await connectToSupported(run);
   const { data } = await client.policies.get(path, read);
-  const inForce = inForceLines(data.inForce, await capabilities()).map((line) => `# ${line}\n`);
+  const inForce = inForceLines(data.inForce).map((line) => `# ${line}\n`);
   await print(data, () => stringify(data.own?.policy ?? {}) + inForce.join(''));
 }
 
@@ -171,15 +172,10 @@ function changeText(
 
 function linkLines(links: PolicyChange['links']): readonly string[] {
   if (links === undefined) return [];
-  const { altered, count, emergency, changes = [] } = links;
+  const { count, emergency, changes } = links;
   if (count === 0) return ['no resolved value changes'];
-  const lines = changes.map(linkChangeText);
   const emergencySuffix = emergency ? ' without review, as an emergency' : '';
-  // Nodes of version 0.4.0 name only the keys.
-  return [
-    `resolved values change${emergencySuffix}:${lines.length === 0 ? ` ${truncateList(altered, altered.length, count).join(', ')}` : ''}`,
-    ...truncateList(lines, lines.length, lines.length && count),
-  ].map(printable);
+  return [`resolved values change${emergencySuffix}:`, ...truncateList(changes.map(linkChangeText), changes.length, count)].map(printable);
 }
 
 function mismatchLines(mismatches: PolicyChange['mismatches']): readonly string[] {

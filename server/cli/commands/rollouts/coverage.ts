@@ -2,7 +2,7 @@
 import { gapLines, obstacleLines, planEffect, serviceLines } from '../../../../lib/changes/rollout-text.ts';
 import { countOf } from '../../../../lib/kernel/count-of.ts';
 import { isConfmanError } from '../../../../lib/client/errors.ts';
-import { type Plan, completePlan } from '../../../../lib/contract/rollouts.ts';
+import { completePlan } from '../../../../lib/contract/rollouts.ts';
 import type { RolloutPreview } from '../../../../lib/contract/schemas/rollouts.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
@@ -21,11 +21,6 @@ export async function previewOf({ client, write }: Connection, namespace: string
   }
 }
 
-/** Whether the cluster is known to wait for the whole windows of a plan's metrics. A failed request is no reason to fail the rollout. */
-export async function coversWindows(connection: Connection, { metrics = [] }: Pick<Plan, 'metrics'>): Promise<boolean> {
-  return metrics.length === 0 || (await connection.capabilities().catch(() => null))?.hasMetricWindows === true;
-}
-
 /** @param planLines what a plan does with the instances */
 export function coverageLines(preview: RolloutPreview, planLines: readonly string[] = []): readonly string[] {
   return [...serviceLines(preview).map((line) => `  ${line}`), ...planLines, ...gapLines(preview)];
@@ -42,8 +37,6 @@ export async function printCoverage(run: Run, connection: Connection, namespace:
   if (preview === null) return io.stderr.write(linesText([UNKNOWN_COVERAGE]));
   const title = `${namespace}: ${countOf(preview.instances, 'instance')} can take part`;
   const plan = completePlan(planOf(run), preview.plan);
-  // The effect is a lower bound, so it leaves out windows that the nodes may not wait for.
-  const metrics = (await coversWindows(connection, plan)) ? plan.metrics : [];
-  const planLines = preview.instances === 0 ? [] : [planEffect({ ...plan, metrics }, preview)];
+  const planLines = preview.instances === 0 ? [] : [planEffect(plan, preview)];
   return io.stderr.write(linesText([title, ...coverageLines(preview, planLines), ...obstacleLines(preview)]));
 }

@@ -15,7 +15,7 @@ import { CommandError, EXIT, withHint } from '../../exit.ts';
 import type { Output } from '../../io.ts';
 import { NAMESPACES_AT_ONCE } from '../../plan/plan.ts';
 import { printable } from '../../text-table.ts';
-import { UNKNOWN_COVERAGE, coversWindows, previewOf } from './coverage.ts';
+import { UNKNOWN_COVERAGE, previewOf } from './coverage.ts';
 import { Progress, fetchAdvice, returnLines } from './progress.ts';
 import { type Attempt, type Ending, endingOf, latestAttempt, nameOf, waitText, watchCommand } from './attempt.ts';
 
@@ -85,14 +85,13 @@ class Follower {
   async #show(connection: Connection, rollout: Rollout): Promise<void> {
     this.followed = { ...this.followed, rollout };
     if (this.#firstPreview === undefined) this.#firstPreview = await previewOf(connection, rollout.namespace);
-    await this.progress.show(rollout, await coversWindows(connection, rollout.plan));
+    await this.progress.show(rollout);
   }
 
   async #showEnd(connection: Connection, { outcome, text }: Ending): Promise<void> {
     const { namespace, rollout } = this.followed;
     const gaps = this.followed.request?.rollout?.gaps;
     if (outcome !== rollout?.state) await this.progress.printLine(text);
-    // Nodes up to 0.7.0 report only the gaps of metrics.
     else await this.progress.show({ ...rollout, metricWarning: gaps?.join('; ') ?? rollout.metricWarning });
     if (rollout === undefined || this.#firstPreview === undefined) return;
     if (rollout.state !== 'published') return this.progress.printLines([...fetchAdvice(rollout), ...returnLines(rollout)]);
@@ -165,7 +164,7 @@ function exitCodeOf(run: Run, { ending, rollout }: Followed): number {
   if (ending === null) return EXIT.unfinished;
   if (ending.outcome === 'rolled-back') return EXIT.rolledBack;
   if (textOption(run, 'wait') !== undefined) return EXIT.conflict;
-  // Without --wait, scripts rely on the codes of 0.7.0. Closing or editing a request rolls back a rollout that has started.
+  // Without --wait there is no code for a conflict. Closing or editing a request rolls back a rollout that has started.
   return rollout?.state === 'rolled-back' ? EXIT.rolledBack : EXIT.other;
 }
 

@@ -18,7 +18,7 @@ function numberOrText(text: string | undefined): number | string | undefined {
   return text !== undefined && /^\d+$/.test(text) ? Number(text) : text;
 }
 
-/** Has only the fields that were given, because older nodes refuse those that they do not know. */
+/** Has only the fields that were given, so that the policy supplies the others. */
 export function planOf(run: Run): RolloutPlan {
   const { data, error } = RolloutPlan.safeParse({
     stages: textOption(run, 'stages')

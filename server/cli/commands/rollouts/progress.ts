@@ -126,13 +126,12 @@ export class Progress {
     for (const text of texts) await this.printLine(text);
   }
 
-  /** @param coversWindows whether the cluster is known to wait for the whole windows of the metrics */
-  async show(rollout: Rollout, coversWindows = false): Promise<void> {
+  async show(rollout: Rollout): Promise<void> {
     const { state, status, plan, publishedVersion, metricWarning } = rollout;
     const published = `published, version ${publishedVersion}${metricWarning === undefined ? '' : `; ${metricWarning}`}`;
     const { isTerminal, columns } = this.#output;
     await this.printLines([
-      ...this.#takeUnprinted(isActive(state) ? windowLines(plan, coversWindows) : []),
+      ...this.#takeUnprinted(isActive(state) ? windowLines(plan) : []),
       ...this.#stageLines(rollout),
       ...this.#takeUnprinted([...(isActive(state) ? [...shareLines(rollout), ...sourceLines(rollout)] : []), ...eventLines(rollout)]),
       ...this.#metricLines(rollout),

@@ -85,9 +85,8 @@ async function controlStarted(
   const { client, write, print } = connection;
   const readRollout = async (): Promise<Rollout> =>
     (await client.changeRequests.rollout(name, { ...write, ...LATEST }).catch(rethrowWithQuorumHint)).data;
-  const { id, plan } = await readRollout();
-  // Without a limit every rollback is immediate, and the nodes may not know the field.
-  const immediate = (flagOption(run, 'immediate') && plan.maxUnavailable !== undefined) || undefined;
+  const { id } = await readRollout();
+  const immediate = flagOption(run, 'immediate') || undefined;
   try {
     await client.changeRequests.controlRollout(name, { id, action, immediate, emergency: textOption(run, 'emergency') }, write);
   } catch (cause) {

@@ -42,7 +42,6 @@ async function consumerOf(r: RolloutFixture, service: string): Promise<Consumer>
 
 async function shared(): Promise<RolloutFixture> {
   const r = await prepared({ rollout: { paceWrites: true } });
-  r.ns.fixture.apis.cluster.raiseLevel();
   await r.ns.setPolicy({ rollout: { paceWrites: true }, sharedWith: [`web-${r.ns.name}`, `api-${r.ns.name}`] });
   return r;
 }

@@ -5,7 +5,7 @@ import type { RequestName } from '../../../../lib/client/resources/change-reques
 import { failureText } from '../../../../lib/contract/instances.ts';
 import type { Restarts } from '../../../../lib/contract/schemas/restarts.ts';
 import type { Rollout, RolloutInstance, RolloutPreview } from '../../../../lib/contract/schemas/rollouts.ts';
-import { knownExtras, rolloutStateText } from '../../../../lib/contract/timeline.ts';
+import { rolloutStateText } from '../../../../lib/contract/timeline.ts';
 import { mapConcurrently } from '../../../../lib/kernel/concurrently.ts';
 import { countOf } from '../../../../lib/kernel/count-of.ts';
 import { flagOption } from '../../arguments.ts';
@@ -17,9 +17,11 @@ import { immediateCommand, resumeLines, stageLines, stageNumber } from './progre
 import { type Queue, cancelLine, queueData, queueLine, readEnded, readQueue } from './queue.ts';
 import { printNotes, restartLines, restartsOf } from './restarts.ts';
 import { type Scope, coveredBy } from './scope.ts';
-import { readStopsWithin, stopLines } from './stops.ts';
+import { stopLines } from './stops.ts';
 import { LATEST, argumentsOf, latestQueue, latestRollout, noQuorumText, noRolloutText } from './target.ts';
 import { watchRollout } from './wait.ts';
+import { stopsWithin } from '../../../../lib/changes/stops.ts';
+import { connectToSupported } from '../../supported-cluster.ts';
 
 /** A short timeout, because the status is needed most when no leader confirms it. */
 const CONFIRM_TIMEOUT_MS = 2000;
@@ -129,9 +131,8 @@ async function editorReport(
 
 /** A viewer sees no requests, but the history shows their rollouts: the unfinished ones, or else the newest. */
 async function viewerReport(connection: Connection, namespace: string, givenNumber: number | undefined): Promise<Report> {
-  const { client, read, capabilities } = connection;
-  const include = knownExtras(await capabilities(), ['rollouts', 'waiting']);
-  const { items } = (await client.timeline(namespace, { ...read, include }).page()).data;
+  const { client, read } = connection;
+  const { items } = (await client.timeline(namespace, { ...read, include: ['rollouts', 'waiting'] }).page()).data;
   const all = items
     .flatMap(({ parts }) => parts)
     .flatMap(({ namespace: own, request, rollout }) =>
@@ -172,20 +173,20 @@ async function reportOf(connection: Connection, namespace: string, number: numbe
 
 export async function status(run: Run, args: readonly string[]): Promise<void> {
   const [path, number] = argumentsOf(args);
-  const connection = await run.connect();
+  const connection = await connectToSupported(run);
   const { scope, below } = number === undefined ? await coveredBy(run, connection, path) : { scope: { namespace: path }, below: [] };
   if (flagOption(run, 'watch'))
     return watchRollout(run, connection, number === undefined ? await nextToWatch(run, connection, scope) : { namespace: path, number });
   if ('namespace' in scope) {
     const { data, lines } = await reportOf(connection, path, number);
-    const stops = (await readStopsWithin(connection, path, connection.read))?.filter(
+    const stops = (await stopsWithin(connection.client, path, connection.read)).filter(
       (stop) => stop.namespace === path && (number === undefined || stop.request === number),
     );
     await printNotes(run, await quorumLines(connection, path));
     return connection.print({ ...data, stops }, () => linesText([...lines, ...stopLines(stops, path)]));
   }
-  const stops = await readStopsWithin(connection, path, connection.read);
-  const all = [...new Set([...below.slice(0, NAMESPACES_SHOWN_MAX), ...(stops ?? []).map(({ namespace }) => namespace)])];
+  const stops = await stopsWithin(connection.client, path, connection.read);
+  const all = [...new Set([...below.slice(0, NAMESPACES_SHOWN_MAX), ...stops.map(({ namespace }) => namespace)])];
   const shown = all.slice(0, 2 * NAMESPACES_SHOWN_MAX);
   const reports = await mapConcurrently(shown, CONCURRENCY, async (namespace) => ({
     namespace,
@@ -196,7 +197,7 @@ export async function status(run: Run, args: readonly string[]): Promise<void> {
     new Set([...below, ...all]).size > shown.length ? [`${path} has more namespaces than these ${shown.length}: name a longer path`] : [];
   await printNotes(run, [...new Set(reports.flatMap(({ notes }) => notes)), ...omission]);
   return connection.print(
-    reports.map(({ namespace, data }) => ({ namespace, ...data, stops: stops?.filter((stop) => stop.namespace === namespace) })),
+    reports.map(({ namespace, data }) => ({ namespace, ...data, stops: stops.filter((stop) => stop.namespace === namespace) })),
     () =>
       [...reports.map(({ lines }) => lines), stopLines(stops, path)]
         .filter((lines) => lines.length > 0)

@@ -1,6 +1,5 @@
 /** Shows the stopped values of a namespace or a service, and lifts their stops. */
 import { liftStops, stopGroups, stopText, stopsWithin } from '../../../../lib/changes/stops.ts';
-import type { ReadOptions } from '../../../../lib/client/types.ts';
 import type { LiftedStops, Stop, StopLift } from '../../../../lib/contract/schemas/stops.ts';
 import { isBlaming } from '../../../../lib/contract/stops.ts';
 import { joinTruncated } from '../../../../lib/kernel/truncate.ts';
@@ -12,24 +11,15 @@ import { liftCommand } from '../../plan/stops.ts';
 import { printable } from '../../text-table.ts';
 import { changeOfVersion, idOfFormerVersion } from '../../find-change.ts';
 import { linesText } from './coverage.ts';
-import { hint } from '../../hints.ts';
+import { connectToSupported } from '../../supported-cluster.ts';
 
 const GROUPS_SHOWN_MAX = 10;
 const KEYS_NAMED_MAX = 5;
 const VERSION = /\d:\d+$/;
 
-/** The stops at and below a path; undefined if the cluster stores none. */
-export async function readStopsWithin(
-  { client, capabilities }: Connection,
-  path: string,
-  options: ReadOptions,
-): Promise<readonly Stop[] | undefined> {
-  return (await capabilities()).hasStops === true ? stopsWithin(client, path, options) : undefined;
-}
-
 /** Users' stops come first, and of each kind the newest. */
-export function stopLines(stops: readonly Stop[] | undefined, path: string): readonly string[] {
-  const groups = stopGroups(stops ?? []).toSorted(([a], [b]) => Number(isBlaming(a.cause)) - Number(isBlaming(b.cause)));
+export function stopLines(stops: readonly Stop[], path: string): readonly string[] {
+  const groups = stopGroups(stops).toSorted(([a], [b]) => Number(isBlaming(a.cause)) - Number(isBlaming(b.cause)));
   const more = groups.length - GROUPS_SHOWN_MAX;
   return [
     ...groups.slice(0, GROUPS_SHOWN_MAX).flatMap((group) => {
@@ -51,13 +41,9 @@ async function selectionOf(connection: Connection, path: string, stops: readonly
 
 export async function lift(run: Run, [pathText, wanted]: readonly string[]): Promise<void> {
   const path = namespaceArgument(pathText);
-  const connection = await run.connect();
+  const connection = await connectToSupported(run);
   const { client, write, print } = connection;
-  const stops = await readStopsWithin(connection, path, { ...write, consistency: 'linearizable' });
-  if (stops === undefined)
-    throw new CommandError(
-      `this cluster stores no stops until its upgrade is finalized: "${hint('rollout start', path, 'NUMBER')}" tries a request again`,
-    );
+  const stops = await stopsWithin(client, path, { ...write, consistency: 'linearizable' });
   const selection = await selectionOf(connection, path, stops, wanted ?? '');
   const only = listOption(run, 'only').map((key) => keyArgument(key));
   if (only.length > 0 && selection.key !== undefined)

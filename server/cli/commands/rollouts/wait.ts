@@ -9,7 +9,7 @@ import type { Run } from '../../declaration.ts';
 import { printable } from '../../text-table.ts';
 import { type Attempt, nameOf } from './attempt.ts';
 import { failureOf, followRequests } from './follow.ts';
-import { coversWindows, linesText } from './coverage.ts';
+import { linesText } from './coverage.ts';
 import { hint } from '../../hints.ts';
 
 interface Started {
@@ -41,7 +41,7 @@ export async function watchOrDetach(run: Run, connection: Connection, { receipt,
   const started =
     request?.whenApproved === null ? await connection.client.changeRequests.rollout(receipt, options).catch(() => null) : null;
   const plan = completePlan(started?.data.plan ?? request?.plan ?? {});
-  await run.io.stderr.write(linesText(windowLines(plan, await coversWindows(connection, plan))));
+  await run.io.stderr.write(linesText(windowLines(plan)));
   const isPending = request !== undefined && request.whenApproved !== null && !request.approved;
   const turn = request?.waiting === undefined ? '' : `, and waits for ${printable(request.waiting.text)}`;
   const next = hint(isPending ? 'requests show' : 'rollout status', namespace, number);

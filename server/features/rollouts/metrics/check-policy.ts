@@ -95,5 +95,5 @@ export async function checkMetrics(services: RolloutServices, call: Call, path: 
       warnings.push(`the metric ${name} has no effect, because ${policyName(inForce.requiredBy ?? path)} prescribes the plan`);
     return warnings;
   };
-  return [...(await Promise.all(metrics.map(check))).flat(), ...windowLines({ bake, metrics }, true)];
+  return [...(await Promise.all(metrics.map(check))).flat(), ...windowLines({ bake, metrics })];
 }

@@ -6,7 +6,6 @@ import { connectDemoInstances, loadDemo, loadDemoReview } from './demo.ts';
 test('loads the demo into an empty cluster, and never overwrites data', async () => {
   const apis = startTestApis({ nodes: ['n1'] });
   onTestFinished(async () => apis.close());
-  apis.cluster.raiseLevel();
   const access = { endpoints: await apis.listen(), key: apis.adminKey };
   const client = createClient(access);
   const ending = new AbortController();

@@ -139,8 +139,7 @@ export async function loadDemo({ config, namespaces, policies }: ConfmanClient):
   const existing = await namespaces.list({ limit: 1, consistency: 'linearizable' }).page();
   if (existing.data.items.length > 0) return false;
   for (const { path, rows, ...metadata } of SERVICES) {
-    // A new cluster accepts policies only after it has raised its command level.
-    await policies.put(path, { own: ['*/url', 'log-level'] }, { maxWaitMs: 10_000 });
+    await policies.put(path, { own: ['*/url', 'log-level'] });
     await policies.put(`${path}/prod`, PRODUCTION);
     for (const [column, environment] of ENVIRONMENTS.entries()) {
       const operations = rows.flatMap(([key, type, ...values]) => {

@@ -10,8 +10,8 @@ import { UsageError } from '../../../exit.ts';
 import type { Io } from '../../../io.ts';
 import { hint } from '../../../hints.ts';
 
-/** A cluster of the previous version first has to raise its command level. */
-const UPGRADE_MS = 30_000;
+/** Nodes that have just started may have yet to report their keys. */
+const KEY_WAIT_MS = 30_000;
 
 /** Validates the key file and returns the id of its first key. A missing file is created, unless the cluster has had one. */
 export async function ensureKeyFile(io: Io, path: string, directory: string, hadKeyFile: boolean): Promise<string> {
@@ -37,6 +37,6 @@ export async function ensureEncrypted(io: Io, client: ConfmanClient, keyId: stri
     await io.stderr.write(`confman: the first admin key is revoked, so encryption was not checked; see ${hint('encryption status')}\n`);
     return;
   }
-  await activateKey(client, keyId, UPGRADE_MS, { signal: io.interrupted });
+  await activateKey(client, keyId, KEY_WAIT_MS, { signal: io.interrupted });
   await io.stderr.write(`confman: enabled encryption; stored values are rewritten in the background, see ${hint('encryption status')}\n`);
 }

@@ -55,7 +55,6 @@ class Run {
   async start(): Promise<void> {
     const { random, client, model, cwd } = this.#world;
     const { apis, urls } = this.#fixture;
-    apis.cluster.raiseLevel();
     await this.#fixture.group('g');
     for (const namespace of NAMESPACES) {
       this.#groups.set(namespace, random.pick(GROUPS));
