@@ -24,7 +24,7 @@ const shared = {
 
 /** The longest files, which come first, so that no stage ends with one of them alone. Vitest orders the others by their size. */
 const FIRST = [
-  ['disk-space', 'faults/upgrade', 'lagging/postgres', 'faults/external-log', 'upgrade-features', 'faults/no-space'],
+  ['disk-space', 'faults/upgrade', 'lagging/postgres', 'faults/external-log', 'upgrade-unfinalized', 'faults/no-space'],
   // Files that leave a cluster in the pool, and those that use one up. A worker's pool ends with a file of another project.
   ['faults/one-bad-node', 'faults/leader', 'faults/backpressure', 'faults/moves', 'faults/rollout'],
   ['faults/seeded', 'faults/kill', 'crashes-of-all', 'full-batch', 'rollouts/credentials'],

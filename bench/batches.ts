@@ -2,13 +2,13 @@
 import { randomBytes } from 'node:crypto';
 import { parseArgs } from 'node:util';
 import { RealCluster } from '../e2e/cluster/cluster.ts';
-import { BATCH_BYTES_MAX, BATCH_OPERATIONS_MAX, BATCH_OPERATIONS_MAX_V06 } from '../lib/contract/batch-limits.ts';
+import { BATCH_BYTES_MAX, BATCH_OPERATIONS_MAX } from '../lib/contract/batch-limits.ts';
 import { must } from '../lib/kernel/assert.ts';
 import { spreadOf } from './stats.ts';
 
 const KEY_CHARS = 16;
 const CASES = [
-  { count: BATCH_OPERATIONS_MAX_V06, writers: 1 },
+  { count: 128, writers: 1 },
   { count: BATCH_OPERATIONS_MAX, writers: 1 },
   { count: BATCH_OPERATIONS_MAX, writers: 4 },
   { count: BATCH_OPERATIONS_MAX + 1, writers: 1 },

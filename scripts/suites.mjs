@@ -27,7 +27,7 @@ export const NIGHTLY = {
   'e2e/encryption/stores.test.ts': 'it repeats e2e/simulated/encryption.test.ts on PostgreSQL and etcd',
   'e2e/encryption/crashes-of-leader.test.ts': 'CI kills a simulated leader, and a single real node at each step',
   'e2e/rollouts/failures.test.ts': 'the simulation shows its cases for a cluster that has no leader for a while',
-  'e2e/rollouts/upgrade.test.ts': 'it builds and upgrades a release; the API tests of permits and of the queue cover its cases',
+  'e2e/rollouts/upgrade.test.ts': 'it upgrades a cluster for one hold; the API tests of permits cover its case',
   'e2e/faults/external-log-inheritance.test.ts': 'it repeats e2e/simulated/inheritance.test.ts on PostgreSQL',
   'e2e/faults/external-log-agent-routes.test.ts': 'the same, for the routes of the agent',
   'e2e/faults/status-advice.test.ts': 'it starts five clusters to follow the advice of the status',

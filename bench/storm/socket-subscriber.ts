@@ -1,6 +1,6 @@
 /**
- * A subscriber on a bare TLS socket, with the retry rules of the client 0.6.0. They are spelled out here, because nodes have to cope with
- * that client whatever later ones do. Every handshake is a full one. To spare the generator, the certificate is not verified.
+ * A subscriber on a bare TLS socket, with its own eager retry rules, because nodes have to cope with other clients than
+ * the library. Every handshake is a full one. To spare the generator, the certificate is not verified.
  */
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls, createSecureContext } from 'node:tls';

@@ -5,10 +5,12 @@
 import { execFile, spawnSync } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { mkdir, mkdtemp, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Plugin } from 'esbuild';
+import { COMMAND_LEVEL_FLOOR } from '../../lib/contract/command-levels.ts';
+import { PREVIOUS_RELEASE } from '../../lib/contract/upgrades.ts';
 import { bundleServer } from '../../scripts/bundle.mjs';
 import { withLock } from '../../scripts/lock.mjs';
 
@@ -36,13 +38,6 @@ interface BundleOptions {
   readonly modules?: Readonly<Record<string, string>>;
 }
 
-/** Gives a build the SQLite drivers under the names that they had up to 0.6.0. */
-async function linkFormerDrivers(folder: string): Promise<void> {
-  await mkdir(join(folder, 'node_modules'));
-  for (const [former, current] of Object.entries({ 'better-sqlite3': 'better-sqlite3-12', 'better-sqlite3-13': 'better-sqlite3' }))
-    await symlink(join(ROOT, 'node_modules', current), join(folder, 'node_modules', former));
-}
-
 async function bundle(sources: string, source: string, suffix: string, { modules, ...options }: BundleOptions): Promise<Build> {
   await mkdir(CACHE, { recursive: true });
   const folder = await mkdtemp(join(CACHE, 'confman-build-'));
@@ -50,34 +45,18 @@ async function bundle(sources: string, source: string, suffix: string, { modules
   const result = await bundleServer({ root: sources, entries: { ...entries, ...modules }, outDir: join(folder, 'dist'), ...options });
   await mkdir(join(folder, 'dist'));
   for (const { path, contents } of result.outputFiles) await writeFile(path, contents);
-  const manifest = JSON.parse(await readFile(join(sources, 'package.json'), 'utf8')) as {
-    readonly version: string;
-    readonly devDependencies: object;
-  };
-  if (!('better-sqlite3-12' in manifest.devDependencies)) await linkFormerDrivers(folder);
+  const manifest = JSON.parse(await readFile(join(sources, 'package.json'), 'utf8')) as { readonly version: string };
   const version = `${manifest.version}+${suffix}`;
   await writeFile(join(folder, 'package.json'), JSON.stringify({ ...manifest, version }));
   return { program: join(folder, 'dist', 'node.mjs'), version, source, remove: () => rm(folder, { recursive: true, force: true }) };
 }
 
-/** Commit of a pre-release, whose clients know neither rollouts nor restricted values. No upgrade starts from its nodes. */
-export const PRE_RELEASE = '14b631a';
-/** The commit of each release. The architecture test compares the versions with those in `docs/operating/upgrades.md`. */
-export const RELEASES = {
-  '0.1.0': '6b0b2d0',
-  '0.2.0': '3d2ffdc',
-  '0.3.0': '5462f28',
-  '0.4.0': '1939e9a',
-  '0.5.0': '9ae5689',
-  '0.6.0': 'c2c7700',
-  '0.7.0': '0c4f662',
-  '0.8.0': 'a848861',
-} as const;
+/** The commit of `PREVIOUS_RELEASE`, from which the upgrade tests start. */
+export const PREVIOUS_COMMIT = '9016cb34';
 
 /** False in a checkout without the git history. */
-export function hasCommit(revision: string): boolean {
-  return spawnSync('git', ['rev-parse', '--verify', '--quiet', `${revision}^{commit}`], { cwd: ROOT }).status === 0;
-}
+export const HAS_PREVIOUS_RELEASE: boolean =
+  spawnSync('git', ['rev-parse', '--verify', '--quiet', `${PREVIOUS_COMMIT}^{commit}`], { cwd: ROOT }).status === 0;
 
 export async function buildOfCommit(revision: string, options: BundleOptions = {}): Promise<Build> {
   const commit = (await run('git', ['rev-parse', '--verify', `${revision}^{commit}`], { cwd: ROOT })).stdout.trim();
@@ -93,34 +72,66 @@ export async function buildOfCommit(revision: string, options: BundleOptions = {
   }
 }
 
-export interface Release {
-  /** Paths of the node's program and of the CLI. */
-  readonly program: string;
-  readonly cli: string;
+/** Pairs of a text and its replacement, by the path of a source file. */
+type Edits = Readonly<Record<string, readonly (readonly [string, string])[]>>;
+
+/** Returns a plugin that edits sources while they are bundled. */
+function editing(edits: Edits): Plugin {
+  return {
+    name: 'edits',
+    setup: (build) => {
+      for (const [file, pairs] of Object.entries(edits))
+        build.onLoad({ filter: new RegExp(`/${file}$`) }, async ({ path }) => ({
+          contents: pairs.reduce(
+            (before, [from, to]) => {
+              if (before.split(from).length !== 2) throw new Error(`${file} no longer has one place that says: ${from}`);
+              return before.replace(from, () => to);
+            },
+            await readFile(path, 'utf8'),
+          ),
+          loader: 'ts',
+        }));
+    },
+  };
 }
 
-/** Returns the build of a released commit. All tests share it, until the packages or the way of bundling change. */
-export async function releaseOf(commit: string): Promise<Release> {
+function levelEdit(from: number, to: number): Edits {
+  return { 'lib/contract/command-levels.ts': [[`COMMAND_LEVEL_MAX = ${from};`, `COMMAND_LEVEL_MAX = ${to};`]] };
+}
+
+export interface Release {
+  /** Paths of the node's program, of the CLI and of the client library. */
+  readonly program: string;
+  readonly cli: string;
+  readonly library: string;
+  /** Highest command level that it knows. */
+  readonly level: number;
+}
+
+/**
+ * Returns the build of the previous release. All tests share it, until the packages or the way of bundling change.
+ * @param level a lower one than its own gives a program that forms clusters which the release has not finalized
+ */
+export async function previousRelease(level: number = COMMAND_LEVEL_FLOOR): Promise<Release> {
   const inputs = ['package-lock.json', 'scripts/bundle.mjs', 'e2e/cluster/builds.ts'].map(async (file) => readFile(join(ROOT, file)));
-  const { stdout: id } = await run('git', ['rev-parse', '--verify', `${commit}^{commit}`], { cwd: ROOT });
-  const key = hash('sha256', Buffer.concat([Buffer.from(ROOT + id), ...(await Promise.all(inputs))]));
+  const key = hash('sha256', Buffer.concat([Buffer.from(ROOT + PREVIOUS_RELEASE + level), ...(await Promise.all(inputs))]));
   const folder = join(CACHE, `confman-release-${key.slice(0, 16)}`);
+  // The edit fails unless the floor is the release's level.
+  const plugins = [editing(levelEdit(COMMAND_LEVEL_FLOOR, level))];
+  const options = { plugins, modules: { client: 'lib/client/node/index.ts' }, sharesAll: true };
   await mkdir(CACHE, { recursive: true });
   await withLock(
     `${folder}.lock`,
     () => undefined,
     async () => {
-      if (!existsSync(folder)) await rename(dirname(dirname((await buildOfCommit(commit, { sharesAll: true })).program)), folder);
+      if (existsSync(folder)) return;
+      const { program, version } = await buildOfCommit(PREVIOUS_COMMIT, options);
+      if (!version.startsWith(`${PREVIOUS_RELEASE}+`)) throw new Error(`PREVIOUS_COMMIT is ${version}, not ${PREVIOUS_RELEASE}`);
+      await rename(dirname(dirname(program)), folder);
     },
   );
-  return { program: join(folder, 'dist', 'node.mjs'), cli: join(folder, 'dist', 'cli.mjs') };
-}
-
-function replaced(text: string, pairs: readonly (readonly [string, string])[]): string {
-  return pairs.reduce((before, [from, to]) => {
-    if (before.split(from).length !== 2) throw new Error(`the sources have no longer one place that says: ${from}`);
-    return before.replace(from, () => to);
-  }, text);
+  const dist = join(folder, 'dist');
+  return { program: join(dist, 'node.mjs'), cli: join(dist, 'cli.mjs'), library: join(dist, 'client.mjs'), level };
 }
 
 /**
@@ -129,22 +140,13 @@ function replaced(text: string, pairs: readonly (readonly [string, string])[]): 
  */
 export async function nextLevelBuild(current: number): Promise<Build> {
   const next = current + 1;
-  const edits: Readonly<Record<string, readonly (readonly [string, string])[]>> = {
-    'lib/contract/command-levels.ts': [[`COMMAND_LEVEL_MAX = ${current};`, `COMMAND_LEVEL_MAX = ${next};`]],
+  const edits: Edits = {
+    ...levelEdit(current, next),
     'server/state/codec.ts': [
       ['      requestId: command.requestId,\n', `      [level >= ${next} ? 'request' : 'requestId']: command.requestId,\n`],
       ["'header', names)", `'header', level < ${next} ? names : names.map((name) => (name === 'requestId' ? 'request' : name)))`],
       ["text(header['requestId'], 'requestId')", "text(header['request'] ?? header['requestId'], 'requestId')"],
     ],
   };
-  const edit: Plugin = {
-    name: 'next-level',
-    setup: (build) => {
-      build.onLoad({ filter: /(contract\/command-levels|state\/codec)\.ts$/ }, async ({ path }) => ({
-        contents: replaced(await readFile(path, 'utf8'), edits[path.slice(ROOT.length + 1)] ?? []),
-        loader: 'ts',
-      }));
-    },
-  };
-  return bundle(ROOT, `these sources at level ${next}`, `level-${next}`, { plugins: [edit], sharesAll: true });
+  return bundle(ROOT, `these sources at level ${next}`, `level-${next}`, { plugins: [editing(edits)], sharesAll: true });
 }

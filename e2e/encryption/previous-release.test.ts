@@ -1,9 +1,9 @@
-/** The plaintext of the first release, and a client that knows no restricted values. */
+/** The plaintext of the previous release, and its client with restricted values. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { expect, onTestFinished, test } from 'vitest';
 import { entryPath } from '../../lib/contract/api-paths.ts';
-import { hasCommit, PRE_RELEASE, RELEASES, releaseOf } from '../cluster/builds.ts';
+import { HAS_PREVIOUS_RELEASE, previousRelease } from '../cluster/builds.ts';
 import { PROGRAM } from '../cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
 import { EncryptionFixture, OLD_KEY } from './fixture.ts';
@@ -41,8 +41,8 @@ function previousRun(cli: string, { cluster }: EncryptionFixture, key: string): 
 }
 
 for (const log of logsOf(RAFT))
-  test.runIf(hasCommit(RELEASES['0.1.0']) && log.isInstalled)(`the data of 0.1.0 is encrypted after an upgrade, ${log.title}`, async () => {
-    const { program } = await releaseOf(RELEASES['0.1.0']);
+  test.runIf(HAS_PREVIOUS_RELEASE && log.isInstalled)(`its data is encrypted after an upgrade, ${log.title}`, async () => {
+    const { program } = await previousRelease();
     const fixture = await EncryptionFixture.start(log, { nodes: 1, program });
     const node = fixture.cluster.node('n1');
     const markers = new Markers(fixture, 'shop');
@@ -72,8 +72,8 @@ for (const log of logsOf(RAFT))
     expect(await markers.readAll()).toEqual(before);
   });
 
-test.runIf(hasCommit(PRE_RELEASE))('an old `run` never starts a program with an empty restricted value', async () => {
-  const { cli } = await releaseOf(PRE_RELEASE);
+test.runIf(HAS_PREVIOUS_RELEASE)('its `run` never starts a program with an empty restricted value', async () => {
+  const { cli } = await previousRelease();
   const fixture = await EncryptionFixture.start(RAFT, { nodes: 1, keys: [OLD_KEY] });
   const keyWith = async (reveal: boolean): Promise<string> =>
     String((await fixture.ok('POST', '/api/v1/keys', { name: `reveal-${reveal}`, role: 'viewer', reveal })).json['secret']);

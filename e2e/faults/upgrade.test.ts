@@ -1,207 +1,308 @@
-/** A rolling upgrade: node by node, under load, from each release to a program of the next level. */
-import { execFileSync, spawnSync } from 'node:child_process';
-import { cp, rename, rm } from 'node:fs/promises';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { COMMAND_LEVEL_MAX, INHERITANCE_LEVEL, REVIEW_LEVEL } from '../../lib/contract/command-levels.ts';
-import { casesOf, chosenSuite } from '../../scripts/suites.mjs';
+/**
+ * One finalized cluster of the previous release goes to this checkout, back, forward again, and on to a program of the next level. The
+ * clients of each version meet the nodes of the other. The tests run in this order.
+ */
+import { cp, mkdir, rename, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import type * as Library from '../../lib/client/node/index.ts';
+import { entryPath } from '../../lib/contract/api-paths.ts';
+import { COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
+import { until, untilSettled } from '../../testing/harness/until.ts';
+import { HAS_PREVIOUS_RELEASE, type Release, nextLevelBuild, previousRelease } from '../cluster/builds.ts';
+import { type CliResult, confman } from '../cluster/cli.ts';
+import type { RealCluster } from '../cluster/cluster.ts';
 import { expectAllWritten } from '../cluster/convergence.ts';
-import { type Build, RELEASES, type Release, hasCommit, nextLevelBuild, releaseOf } from '../cluster/builds.ts';
-import { RealCluster } from '../cluster/cluster.ts';
+import { rawRequest } from '../cluster/http.ts';
 import { Load, TRICKLE_MS } from '../cluster/load.ts';
 import { type NodeProcess, PROGRAM } from '../cluster/node-process.ts';
-import { until, untilSettled } from '../../testing/harness/until.ts';
+import { COMPARING, expectPending, finalize, install, startRelease, statesAgree, untilLevel } from '../cluster/upgrade-steps.ts';
+import { RAFT } from '../encryption/logs.ts';
+import { CLI, Fleet } from '../rollouts/fleet.ts';
 
-const COMMITS = Object.values(RELEASES);
-/** CI starts from the oldest and the newest release. `CONFMAN_UPGRADE_FROM` names other commits. */
-const FROM =
-  process.env['CONFMAN_UPGRADE_FROM']?.split(',') ?? casesOf([...COMMITS.slice(0, 1), ...COMMITS.slice(-1)], COMMITS.slice(1, -1));
-/** First commit whose leader authenticates a new key for a lagging node of this version. */
-const RELAYED_AUTHENTICATION = 'e729e148';
-const WRITERS = 4;
 const NEXT = COMMAND_LEVEL_MAX + 1;
+const LATEST = { 'x-confman-consistency': 'linearizable' } as const;
+const MIN_UPTIME = ['--min-uptime', '1s'];
 
-let cluster: RealCluster;
+const cleanups: (() => Promise<void>)[] = [];
+const onEnd = (end: () => Promise<void>): void => void cleanups.push(end);
 let previous: Release;
-let next: Build;
-/** Highest command level of the release. */
-let level: number;
+let cluster: RealCluster;
+let n1: NodeProcess;
+let n2: NodeProcess;
+let n3: NodeProcess;
+let subscribers: Subscribers;
+/** Instances whose rollout lasts through the upgrades. */
+let rolling: Fleet;
 
-beforeAll(async () => {
-  next = await nextLevelBuild(COMMAND_LEVEL_MAX);
-});
-afterAll(async () => next?.remove());
-
-async function startFrom(commit: string): Promise<void> {
-  previous = await releaseOf(commit);
-  // Two nodes make every pair of versions meet. Three also keep their quorum, which does not depend on the release.
-  const nodes = commit === FROM.at(-1) || chosenSuite() === 'all' ? 3 : 2;
-  cluster = await RealCluster.prepare({ nodes, flags: ['--compare-interval', '2s'] });
-  for (const node of cluster.nodes) {
-    node.program = previous.program;
-    node.start();
-  }
-  await cluster.ready();
-  const levels = execFileSync('git', ['grep', '-h', 'COMMAND_LEVEL_MAX = ', commit, '--', 'lib', 'server'], { encoding: 'utf8' });
-  level = Number(/= (\d+);/.exec(levels)?.[1]);
-  await untilSettled(`the cluster is at level ${level}`, async () => (await levelAt(await cluster.leader())) === level);
+function beginLoad(): Load {
+  const load = Load.begin(cluster, 4);
+  load.pauseMs = TRICKLE_MS;
+  onTestFinished(async () => load.end());
+  return load;
 }
 
-/** Stores something of each kind that the release has. @returns the paths that read it */
-async function storeSamples(node: NodeProcess): Promise<readonly string[]> {
-  const operations = [{ op: 'put', key: 'size', value: '3' }];
-  const samples = [
-    [1, 'PUT', '/namespaces/kept/config/size', { value: '1', type: 'number' }, '/namespaces/kept/config'],
-    [1, 'PUT', '/namespaces/kept/config/size', { value: '2', message: 'Größer' }, '/namespaces/kept/config/size/history'],
-    [1, 'POST', '/keys', { name: 'reader', role: 'viewer', scope: ['kept'] }, '/namespaces/kept/audit'],
-    [3, 'PUT', '/namespaces/kept/policy', { secret: ['password'] }, '/namespaces/kept/policy'],
-    [REVIEW_LEVEL, 'POST', '/namespaces/kept/change-requests', { title: 'Three', operations }, '/namespaces/kept/change-requests/1'],
-    [REVIEW_LEVEL, 'POST', '/users', { username: 'invited', role: 'editor' }, '/users'],
-  ] as const;
-  const supported = samples.filter(([since]) => since <= level);
-  for (const [, method, path, body] of supported) expect((await cluster.api(node, path, { method, body })).status, path).toBeLessThan(300);
-  return supported.map((sample) => sample[4]);
+interface Subscribers {
+  readonly fleet: Fleet;
+  /** Reads through the agent, which accepts a candidate only after a read. */
+  readAgent(): Promise<string>;
+  untilAllHave(value: string): Promise<void>;
+  /** Writes with the library, and expects the value from all. */
+  write(value: string): Promise<void>;
 }
 
-async function readSamples(node: NodeProcess, paths: readonly string[]): Promise<Record<string, unknown>> {
-  const read = async (path: string) => cluster.api(node, path, { headers: { 'x-confman-consistency': 'linearizable' } });
-  return Object.fromEntries(await Promise.all(paths.map(async (path) => [path, (await read(path)).json] as const)));
-}
-
-async function setPolicy(node: NodeProcess, path: string, body: object): ReturnType<RealCluster['api']> {
-  return cluster.api(node, `/namespaces/${path}/policy`, { method: 'PUT', body, headers: { 'x-confman-max-wait': '1s' } });
-}
-
-async function levelAt(node: NodeProcess): Promise<number> {
-  return (await cluster.status(node)).cluster.level;
-}
-
-async function levelRaises(node: NodeProcess): Promise<readonly unknown[]> {
-  const { json } = await cluster.api(node, '/audit?action=cluster.level-raised', { headers: { 'x-confman-consistency': 'linearizable' } });
-  return (json['items'] as readonly Record<string, unknown>[]).map(({ message }) => message);
-}
-
-/** Has an upgraded node send what it can to nodes of the release. Up to 0.4.0, they exit on an unknown relayed method. */
-async function relayToRelease(node: NodeProcess, commit: string): Promise<void> {
-  const others = cluster.others(node);
-  const expectRunning = (after: string): void => {
-    for (const other of others) expect(other.isRunning, `${after}: ${other.output.slice(-1000)}`).toBe(true);
+/** Starts the previous release's agent, and a subscription of its library that rejects `bad`. */
+async function subscribe(): Promise<Subscribers> {
+  const fleet = await Fleet.open(cluster, onEnd);
+  const { namespace } = fleet;
+  const { createNodeClient } = (await import(previous.library)) as typeof Library;
+  const old = createNodeClient({ endpoints: cluster.nodes.map(({ url }) => url), key: cluster.adminKey, onNotice: () => undefined });
+  onEnd(async () => old.close());
+  let applied: string | undefined;
+  await old.client.subscribe(namespace, {
+    apply: ({ entries }) => {
+      const value = entries.get('v')?.value;
+      if (value === 'bad') throw new Error('the value is invalid');
+      applied = value;
+    },
+  });
+  const agent = await fleet.agent(MIN_UPTIME, previous.cli);
+  const readAgent = async (): Promise<string> => (await rawRequest(`${agent}/v1/kv/${namespace}/v?raw`)).text;
+  const untilAllHave = async (value: string): Promise<void> =>
+    expect.poll(async () => [applied, await readAgent()]).toEqual([value, value]);
+  const write = async (value: string): Promise<void> => {
+    const { meta } = await old.client.config.put(namespace, 'v', { value });
+    const headers = { 'x-confman-min-version': meta.token ?? '', 'x-confman-max-wait': '20s' };
+    await expect.poll(async () => (await rawRequest(agent + entryPath(namespace, 'v'), { headers })).json).toMatchObject({ value });
+    expect((await old.client.config.get(namespace, 'v')).data.value).toBe(value);
+    await untilAllHave(value);
   };
-  const leader = others[0] as NodeProcess;
-  await cluster.makeLeader(leader);
+  return { fleet, readAgent, untilAllHave, write };
+}
 
+/** Does the work of a pipeline, of a user who undoes its change, and of an operator, all below `prefix`. */
+async function expectCliToWork(cli: string, prefix: string): Promise<void> {
+  const folder = join(cluster.folder, prefix);
+  const [base, prod] = [`${prefix}/base`, `${prefix}/prod`];
+  await mkdir(folder);
+  const run = async (exitCode: number, ...args: string[]): Promise<CliResult> => {
+    const result = await confman(args, { HOME: cluster.folder, CONFMAN_ENDPOINT: n1.url, CONFMAN_KEY: cluster.adminKey }, cli);
+    expect(result.code, `${args.join(' ')}: ${result.out}${result.err}`).toBe(exitCode);
+    return result;
+  };
+  const apply = async (exitCode: number, files: Readonly<Record<string, string>>, ...options: string[]): Promise<string> => {
+    for (const [name, text] of Object.entries(files)) await writeFile(join(folder, `${name}.env`), text);
+    const { out, err } = await run(exitCode, 'apply', folder, '--documents', '--prefix', prefix, '--prune', '--yes', ...options);
+    return out + err;
+  };
+  const values = async (): Promise<unknown> =>
+    (await cluster.api(n1, `/namespaces/${encodeURIComponent(prod)}/resolved?format=json&plain=true`, { headers: LATEST })).json;
+  const latestVersion = async (): Promise<string> => String((await cluster.get(n1, prod, 'pool', LATEST)).json['version']);
+
+  await apply(0, { base: 'region=eu\n', prod: 'host=db1\npool=10\n' });
+  await run(0, 'policy', 'set', base, `sharedWith=${prod}`, '--yes');
+  await run(0, 'policy', 'set', prod, `inherits=${base}`, 'required=host', '--yes');
+  // A required key moves into the source, so the requests need an order.
+  const moved = await apply(0, { base: 'region=eu\nhost=db1\n', prod: 'pool=20\n' }, '--propose');
+  expect(moved).toContain(`waits for ${base} #1`);
+  expect((await apply(0, {}, '--when-approved')).match(/: published|superseded/g)).toEqual([': published', ': published']);
+  const good = await latestVersion();
+
+  await apply(0, { prod: 'pool=0\n' }, '--message', 'No connections');
+  expect((await run(0, 'history', prefix)).out).toMatch(/pool 20 → 0 +No connections/);
+  await run(0, 'revert', prod, await latestVersion(), '--yes');
+  expect(await apply(7, { prod: 'pool=0\nport=80\n' }, '--when-approved')).toContain('the change of pool is stopped');
+  expect(await values()).toEqual({ region: 'eu', host: 'db1', pool: '20' });
+  await apply(0, { prod: 'pool=30\nport=80\n' }, '--when-approved');
+  expect((await run(0, 'run', '-n', prod, '--', 'printenv', 'HOST', 'POOL')).out).toBe('db1\n30\n');
+  await run(0, 'restore', prod, '--to', good, '--yes');
+  expect(await values()).toEqual({ region: 'eu', host: 'db1', pool: '20' });
+
+  expect((await run(0, 'status')).out).toContain('n3');
+  await run(0, 'backup', `${folder}.confman-backup`);
+}
+
+/** Reads something of each kind that `expectCliToWork` has stored. */
+async function readSamples(node: NodeProcess, prefix: string): Promise<readonly unknown[]> {
+  const paths = ['config', 'config/pool/history', 'audit', 'policy', 'change-requests/1'];
+  const read = async (path: string): Promise<unknown> => {
+    const { status, json } = await cluster.api(node, `/namespaces/${prefix}%2Fprod/${path}`, { headers: LATEST });
+    expect(status, path).toBe(200);
+    return json;
+  };
+  return Promise.all(paths.map(read));
+}
+
+/** Has a node relay what it can to a leader of the other version. */
+async function expectRelaying(node: NodeProcess, leader: NodeProcess): Promise<void> {
+  await cluster.makeLeader(leader);
   const { json: document } = await cluster.api(node, '/openapi.json');
   for (const [template, { get }] of Object.entries(document['paths'] as Record<string, { get?: unknown }>)) {
     if (get === undefined || /event-stream|octet-stream/.test(JSON.stringify(get))) continue;
-    await cluster.api(node, template.replace('{namespace}', 'kept').replaceAll(/\{\w+\}/g, '1'));
-    expectRunning(template);
+    const { status } = await cluster.api(node, template.replace('{namespace}', 'first%2Fprod').replaceAll(/\{\w+\}/g, '1'));
+    expect(status, template).not.toBe(500);
+    expect(leader.isRunning, `${template}: ${leader.output.slice(-1000)}`).toBe(true);
   }
 
   // A node that has not applied a new key asks the leader to authenticate it.
   await cluster.lab(node, { holdApply: true });
-  const { json, token } = await cluster.api(leader, '/keys', { method: 'POST', body: { name: 'late', role: 'viewer' } });
+  const { json, token } = await cluster.api(leader, '/keys', { method: 'POST', body: { name: `late-${node.id}`, role: 'viewer' } });
   const request = { key: String(json['secret']), headers: { 'x-confman-min-version': token, 'x-confman-max-wait': '1s' } };
-  const canAuthenticate = spawnSync('git', ['merge-base', '--is-ancestor', RELAYED_AUTHENTICATION, commit]).status === 0;
-  const status = async (): Promise<number> => (await cluster.api(node, '/session', request)).status;
   // The relay times out after a second, which a busy machine can exceed.
-  if (canAuthenticate) await until('the leader authenticates the key', async () => (await status()) === 200);
-  else expect(await status()).toBe(503);
+  await until('the leader authenticates the key', async () => (await cluster.api(node, '/session', request)).status === 200);
   await cluster.lab(node, { holdApply: false });
-  await until('the key works', async () => (await status()) === 200);
-  expectRunning('a new key');
 }
 
-/** The data of n3 as it was before the level rose, as from a disk that somebody puts back. */
+async function raisesToNext(node: NodeProcess): Promise<number> {
+  const { json } = await cluster.api(node, '/audit?action=cluster.level-raised', { headers: LATEST });
+  return (json['items'] as readonly { readonly message: string }[]).filter(({ message }) => message === `to level ${NEXT}`).length;
+}
+
+/** The data of a node as it was before the level rose, as from a disk that somebody puts back. */
 const aside = (node: NodeProcess): string => `${node.spec.data}.aside`;
 
-describe.runIf(FROM.every(hasCommit)).each(FROM)('with the git history, a cluster of %s', (commit) => {
-  beforeAll(async () => startFrom(commit));
-  afterAll(async () => cluster?.stop());
+describe.runIf(HAS_PREVIOUS_RELEASE)('with the git history, a cluster of the previous release', () => {
+  beforeAll(async () => {
+    previous = await previousRelease();
+    cluster = await startRelease(previous, RAFT, { flags: COMPARING, onEnd });
+    [n1, n2, n3] = [cluster.node('n1'), cluster.node('n2'), cluster.node('n3')];
+    subscribers = await subscribe();
+    rolling = await Fleet.open(cluster, onEnd);
+    rolling.run(2, MIN_UPTIME, previous.cli);
+  });
+  afterAll(async () => {
+    for (const cleanUp of cleanups.toReversed()) await cleanUp();
+  });
 
-  test('goes to the next level, node by node under load, without a failed write', async () => {
-    const last = cluster.nodes.at(-1) as NodeProcess;
-    const paths = await storeSamples(await cluster.leader());
-    const samples = await readSamples(last, paths);
-    const load = Load.begin(cluster, WRITERS);
-    load.pauseMs = TRICKLE_MS;
-    try {
-      for (const node of cluster.nodes) {
-        await load.burst(25);
-        // A member still runs the old program, so nobody may propose what it would not understand.
-        expect(await levelRaises(node)).not.toContain(`to level ${NEXT}`);
-        expect((await node.terminate()).code).toBe(0);
-        if (node === last) await cp(node.spec.data, aside(node), { recursive: true });
-        node.program = next.program;
-        node.start();
-        await cluster.ready();
-        if (node !== cluster.nodes[0]) continue;
-        // A lagging follower would forward the request to a leader of the release, which does not know it.
-        await cluster.makeLeader(node);
-        expect((await setPolicy(node, 'shared', { sharedWith: ['heir'] })).code).toBe(level < INHERITANCE_LEVEL ? 'level-too-low' : null);
-        await relayToRelease(node, commit);
-        await load.burst(25);
-        const all = cluster.nodes.map(({ id }) => id).join();
-        const agreements = (): number => node.logged('states-equal').filter((line) => String(line['nodes']) === all).length;
-        const before = agreements();
-        await until('both versions compute the same state hash', () => agreements() > before);
-      }
-      await untilSettled(`every node is at level ${NEXT}`, async () => {
-        const levels = await Promise.all(cluster.nodes.map(levelAt));
-        return levels.every((one) => one === NEXT);
-      });
-      // What is written now has the new spelling.
-      await load.burst(25);
-    } finally {
-      await load.end();
+  test('serves the current CLI', async () => expectCliToWork(CLI, 'first'));
+
+  test('is upgraded, returns and is upgraded again, node by node under load and during a rollout', async () => {
+    const samples = await readSamples(n3, 'first');
+    await rolling.confirmed(2);
+    await rolling.start('better', { stages: [50, 100], bake: 'manual' });
+    const expectAccepted = async (count: number): Promise<void> => {
+      await rolling.connected();
+      expect(await rolling.until(({ counts }) => counts.accepted === count)).toMatchObject({ state: 'running' });
+      expect(rolling.starts.filter((starts) => starts !== 'good')).toEqual(Array.from({ length: count }, () => 'good better'));
+      expect(await rolling.revision()).toBe(1);
+    };
+    await expectAccepted(1);
+    const load = beginLoad();
+
+    await install(load, PROGRAM, [n1]);
+    await expectRelaying(n1, n2);
+    await expectRelaying(n2, n1);
+    // A new leader drives the second stage on old followers.
+    await expectAccepted(1);
+    await rolling.control('advance');
+    await statesAgree(cluster);
+    await expectAccepted(2);
+    await install(load, PROGRAM, [n2, n3]);
+    await expectPending(load);
+    await subscribers.write('upgraded');
+
+    await install(load, previous.program);
+    await subscribers.write('returned');
+    await expectAccepted(2);
+
+    await install(load, PROGRAM);
+    await expectPending(load);
+    await finalize(cluster);
+    await subscribers.write('finalized');
+    await expectAccepted(2);
+    await rolling.control('advance');
+    await load.end();
+    await expectAllWritten(cluster, load);
+    expect(await readSamples(n3, 'first')).toMatchObject(samples);
+  });
+
+  test("then serves that release's CLI", async () => expectCliToWork(previous.cli, 'second'));
+
+  test("then has that release's library, agent and `run` take part in rollouts", async () => {
+    const { fleet } = subscribers;
+    fleet.run(1, MIN_UPTIME, previous.cli);
+    await fleet.connected(3);
+    const plan = { stages: [100], bake: 'manual', maxUnavailable: 3 };
+    for (const [value, action, state] of [
+      ['better', 'advance', 'published'],
+      ['worse', 'rollback', 'rolled-back'],
+    ] as const) {
+      await fleet.start(value, plan);
+      await subscribers.untilAllHave(value);
+      expect(await fleet.until(({ counts }) => counts.accepted === 3)).toMatchObject({ state: 'running' });
+      await fleet.control(action);
+      expect(await fleet.until()).toMatchObject({ state });
+      await subscribers.untilAllHave('better');
     }
-    // This level is reached once. Lower levels may have been reached earlier, right after the cluster formed.
-    expect((await levelRaises(last)).filter((message) => message === `to level ${NEXT}`)).toHaveLength(1);
+    await expect.poll(() => fleet.starts[1]).toBe('finalized better worse better');
+    await fleet.stop(1);
+    await fleet.connected(2);
+    await fleet.start('bad', plan);
+    await until('the rollout ends', async () => {
+      await subscribers.readAgent();
+      return (await fleet.until(() => true)).state !== 'running';
+    });
+    expect(await fleet.until()).toMatchObject({ state: 'rolled-back', cause: 'rejected' });
+    await subscribers.write('last');
+  });
+
+  // A new leader gives the instances time to reconnect, which the tests in between have used.
+  test('then publishes the rollout that it began before the upgrade', async () => {
+    expect([(await rolling.until()).state, await rolling.revision()]).toEqual(['published', 2]);
+    expect(rolling.starts).toEqual(['good better', 'good better']);
+  });
+
+  test('goes on to the next level by itself, once the last node knows it', async () => {
+    const next = await nextLevelBuild(COMMAND_LEVEL_MAX);
+    onEnd(async () => next.remove());
+    const load = beginLoad();
+    for (const node of cluster.nodes) {
+      await load.burst(25);
+      // A member still runs the old program, so nobody may propose what it would not understand.
+      expect(await raisesToNext(node)).toBe(0);
+      expect((await node.terminate()).code).toBe(0);
+      if (node === n3) await cp(node.spec.data, aside(node), { recursive: true });
+      node.program = next.program;
+      node.spec = { ...node.spec, env: { ...node.spec.env, CONFMAN_AUTO_FINALIZE: 'true' } };
+      node.start();
+      await cluster.ready();
+    }
+    await untilLevel(cluster, NEXT);
+    // What is written now has the new spelling.
+    await load.burst(25);
+    await load.end();
+    expect(await raisesToNext(n3)).toBe(1);
     await untilSettled('every node shows its new version', async () =>
-      (await cluster.status(last)).nodes.every(({ version }) => version === next.version),
+      (await cluster.status(n3)).nodes.every(({ version }) => version === next.version),
     );
     await expectAllWritten(cluster, load);
-    expect(await readSamples(last, paths)).toMatchObject(samples);
   });
 
-  test('can then link namespaces, of which a client of the release keeps reading own entries', async () => {
-    const node = cluster.node('n1');
-    for (const namespace of ['shared', 'heir']) await cluster.put(node, namespace, namespace, 'v');
-    await setPolicy(node, 'shared', { sharedWith: ['heir'] });
-    await setPolicy(node, 'heir', { inherits: ['shared'] });
-    expect((await cluster.api(node, '/namespaces/heir/resolved?format=json&plain=true')).json).toEqual({ heir: 'v', shared: 'v' });
-    const env = { PATH: process.env['PATH'], HOME: cluster.folder, CONFMAN_ENDPOINT: node.url, CONFMAN_KEY: cluster.adminKey };
-    const args = [previous.cli, 'ls', 'heir', '-o', 'json', ...(level < INHERITANCE_LEVEL ? [] : ['--own'])];
-    const listed = execFileSync(process.execPath, args, { env: env as unknown as NodeJS.ProcessEnv, encoding: 'utf8' });
-    expect(JSON.parse(listed)).toMatchObject([{ key: 'heir' }]);
-  });
+  test('then takes no program back that does not know the level, whatever its data says', async () => {
+    const { program } = n3;
+    await n3.terminate();
+    n3.program = PROGRAM;
 
-  // What follows is between this program and the next, whichever release the cluster has come from.
-  if (commit !== FROM.at(-1)) return;
-
-  test('takes no program back that does not know the level, whatever its data says', async () => {
-    const node = cluster.node('n3');
-    await node.terminate();
-    node.program = PROGRAM;
-
-    node.start();
-    expect((await node.ended()).code).toBe(1);
-    expect(node.output).toContain(
+    n3.start();
+    expect((await n3.ended()).code).toBe(1);
+    expect(n3.output).toContain(
       `this cluster has risen to level ${NEXT}, this program knows levels up to ${COMMAND_LEVEL_MAX}: start a newer version of Confman`,
     );
 
     // Data of before the rise knows nothing of it; the other members do.
-    await rename(node.spec.data, `${node.spec.data}.new`);
-    await rename(aside(node), node.spec.data);
-    node.start();
-    expect((await node.ended()).code).toBe(1);
-    expect(node.output).toMatch(
+    await rename(n3.spec.data, `${n3.spec.data}.new`);
+    await rename(aside(n3), n3.spec.data);
+    n3.start();
+    expect((await n3.ended()).code).toBe(1);
+    expect(n3.output).toMatch(
       new RegExp(`the cluster has risen to level ${NEXT}, as n[12] says.*: start a newer version of Confman on this data`),
     );
 
-    await rm(node.spec.data, { recursive: true });
-    await rename(`${node.spec.data}.new`, node.spec.data);
-    node.program = next.program;
-    node.start();
+    await rm(n3.spec.data, { recursive: true });
+    await rename(`${n3.spec.data}.new`, n3.spec.data);
+    n3.program = program;
+    n3.start();
     await cluster.ready();
-    expect(await levelAt(node)).toBe(NEXT);
+    expect((await cluster.status(n3)).cluster.level).toBe(NEXT);
   });
 });

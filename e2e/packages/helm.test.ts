@@ -166,7 +166,6 @@ describe.runIf(program !== null)('the Helm chart', () => {
     expect(metadata('jobs.podAnnotations.inject=disabled,jobs.podLabels.team=a')).toEqual(
       [backup, backup, check].map((name) => ({ labels: { ...name, team: 'a' }, annotations: { inject: 'disabled' } })),
     );
-    // The values of 0.6.0 have no `jobs`.
     expect(metadata('jobs=null')).toEqual([
       { labels: { ...backup, mesh: 'on' } },
       { labels: { ...backup, mesh: 'on' } },

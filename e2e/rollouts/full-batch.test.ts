@@ -7,14 +7,12 @@ import { KEY_CHARS_MAX } from '../../lib/contract/names.ts';
 import { MESSAGE_CHARS_MAX } from '../../lib/contract/schemas/common.ts';
 import { groupBy } from '../../lib/kernel/group-by.ts';
 import { until } from '../../testing/harness/until.ts';
-import { RELEASES, hasCommit, releaseOf } from '../cluster/builds.ts';
 import type { RawResponse } from '../cluster/http.ts';
 import { EncryptionFixture, OLD_KEY } from '../encryption/fixture.ts';
 import { ETCD, RAFT, logsOf } from '../encryption/logs.ts';
-import { CLI, Fleet } from './fleet.ts';
+import { Fleet } from './fleet.ts';
 import { KEYS, RUN, puts } from './full-batch.ts';
 
-const HAS_RELEASE = hasCommit(RELEASES['0.6.0']);
 const ROLLOUT = ['--rollout', '--stages', '100', '--bake', '1s', '--max-unavailable', '100%'];
 
 /** How often each value occurs. A mixture reads like `128 new 872 old`. */
@@ -39,8 +37,8 @@ async function revertLatest(fleet: Fleet, ...flags: readonly string[]): Promise<
 }
 
 /** Starts an agent, and records every state that its blocking queries return. */
-async function followAgent(fleet: Fleet, cli: string): Promise<readonly string[]> {
-  const url = await fleet.agent(['--min-uptime', '0s'], cli);
+async function followAgent(fleet: Fleet): Promise<readonly string[]> {
+  const url = await fleet.agent(['--min-uptime', '0s']);
   const states: string[] = [];
   const ended = new AbortController();
   onTestFinished(() => ended.abort());
@@ -55,18 +53,17 @@ async function followAgent(fleet: Fleet, cli: string): Promise<readonly string[]
   return states;
 }
 
-/** Starts a view, `run`, the agent, and that of 0.6.0. @returns a function that waits until all have had exactly one more state */
+/** Starts a view, `run` and the agent. @returns a function that waits until all have had exactly one more state */
 async function subscribeAll(fleet: Fleet): Promise<(value: string) => Promise<void>> {
   const view: string[] = [];
   fleet.spawn('run', RUN);
-  const release = await releaseOf(RELEASES['0.6.0']);
-  const agents = await Promise.all([CLI, release.cli].map(async (cli) => followAgent(fleet, cli)));
+  const agent = await followAgent(fleet);
   await fleet.client.subscribe(fleet.namespace, {
     apply: ({ entries }) => void view.push(tally([...entries.values()].map(({ value }) => value))),
   });
-  await fleet.connected(4);
+  await fleet.connected(3);
   const seen = (): readonly (readonly string[])[] =>
-    [view, fleet.members[0]!.output.trim().split('\n'), ...agents].map((states) => states.filter((state, at) => state !== states[at - 1]));
+    [view, fleet.members[0]!.output.trim().split('\n'), agent].map((states) => states.filter((state, at) => state !== states[at - 1]));
   const expected: string[] = [];
   return async (value) => {
     expected.push(`${FULL} ${value}`);
@@ -109,7 +106,7 @@ async function writeLargest(fixture: EncryptionFixture, { client, namespace }: F
 }
 
 for (const log of logsOf(RAFT))
-  test.runIf(HAS_RELEASE && log.isInstalled)(`no subscriber has a mixture of a full batch, encrypted and ${log.title}`, async () => {
+  test.runIf(log.isInstalled)(`no subscriber has a mixture of a full batch, encrypted and ${log.title}`, async () => {
     const fixture = await EncryptionFixture.start(log, { nodes: 2, keys: [OLD_KEY] });
     const { cluster } = fixture;
     const [fleet, follower] = [await Fleet.open(cluster, onTestFinished, 'K0'), await fixture.follower()];

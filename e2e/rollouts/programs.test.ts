@@ -5,17 +5,17 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, test } from 'vitest';
+import { BATCH_OPERATIONS_MAX as FULL } from '../../lib/contract/batch-limits.ts';
 import { must } from '../../lib/kernel/assert.ts';
 import { shellWord } from '../../lib/kernel/shell-word.ts';
-import { casesOf } from '../../scripts/suites.mjs';
 import { condaForge, debian, ensureTool, onPath } from '../../scripts/tools.mjs';
-import { PRE_RELEASE, RELEASES, releaseOf } from '../cluster/builds.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { freePorts } from '../../testing/harness/ports.ts';
 import { until, untilSettled } from '../../testing/harness/until.ts';
 import { patternOf, stepsOf } from '../packages/console-blocks.ts';
 import { Deployment } from './deployment.ts';
 import { CLI, Fleet } from './fleet.ts';
+import { RUN, puts } from './full-batch.ts';
 import { Pod } from './pod.ts';
 
 let cluster: RealCluster;
@@ -23,6 +23,26 @@ beforeAll(async () => {
   cluster = await RealCluster.start({ nodes: 1 });
 });
 afterAll(async () => cluster.stop());
+
+test.concurrent('a hold has all keys of a full batch', async ({ expect, onTestFinished }) => {
+  const fleet = await Fleet.open(cluster, onTestFinished, 'K0');
+  const { client, namespace } = fleet;
+  await client.config.batch(namespace, puts('good'));
+  await client.policies.put(namespace, { rollout: { paceWrites: true } });
+  for (const _ of [0, 1]) fleet.spawn('run', RUN);
+  await until('both have confirmed their values', async () => {
+    const { readers } = (await client.readers.list(namespace, { key: 'K0' })).data;
+    return readers.filter(({ revision }) => revision === 2).length === 2;
+  });
+  await client.config.batch(namespace, puts('bad'));
+  const hold = await until('one is held back', async () => {
+    const { counts, holds } = (await client.restarts.status({ namespace })).data;
+    return counts.held === 1 && holds[0];
+  });
+  expect(hold.keys?.length).toBe(FULL);
+  await client.config.put(namespace, `K${FULL - 1}`, { value: 'fixed' });
+  await until('it has the fix', () => fleet.starts.includes(`${FULL} good ${FULL - 1} bad 1 fixed`));
+});
 
 async function findNginx(): Promise<string> {
   const tool = { name: 'nginx', version: '1.28', title: 'nginx', program: 'nginx', probe: '-v', variable: 'CONFMAN_TOOL_NGINX' };
@@ -142,13 +162,8 @@ test.concurrent.for([
   await until('the program has recovered', () => fleet.starts[0] === 'good sick good');
 });
 
-test.concurrent('a release without rollouts and --no-rollout see one change, at the end, and an unaffected program none', async ({
-  expect,
-  onTestFinished,
-}) => {
-  const previous = await releaseOf(PRE_RELEASE);
+test.concurrent('--no-rollout sees one change, at the end, and an unaffected program none', async ({ expect, onTestFinished }) => {
   const fleet = await Fleet.open(cluster, onTestFinished);
-  fleet.run(1, [], previous.cli);
   fleet.run(1, ['--no-rollout']);
   fleet.run(1, ['--only', 'other']);
   fleet.run(1);
@@ -156,30 +171,11 @@ test.concurrent('a release without rollouts and --no-rollout see one change, at 
   await fleet.connected(2);
   await fleet.start('better', { stages: [100], bake: 'manual' });
   const rollout = await fleet.until(({ counts }) => counts.accepted === 1 && counts.unaffected === 1);
-  expect(fleet.starts).toEqual(['good', 'good', '', 'good better']);
+  expect(fleet.starts).toEqual(['good', '', 'good better']);
   await fleet.client.changeRequests.controlRollout(rollout, { id: rollout.id, action: 'advance' });
-  await until('all have the value', () => fleet.starts.join() === 'good better,good better,,good better');
-  expect(fleet.members[2]?.output).toBe('\n');
+  await until('all have the value', () => fleet.starts.join() === 'good better,,good better');
+  expect(fleet.members[1]?.output).toBe('\n');
 });
-
-const releases = Object.entries(RELEASES);
-const oldestAndNewest = [...releases.slice(0, 1), ...releases.slice(-1)];
-
-test.concurrent.for(casesOf(oldestAndNewest, releases.slice(1, -1)))(
-  'run of %s takes part in a rollout and its rollback',
-  async ([, commit], context) => {
-    const { expect, onTestFinished } = context;
-    const release = await releaseOf(commit);
-    const fleet = await Fleet.open(cluster, onTestFinished);
-    fleet.run(1, [], release.cli);
-    await fleet.connected();
-    await fleet.start('better', { stages: [100], bake: 'manual' });
-    const rollout = await fleet.until(({ counts }) => counts.accepted === 1);
-    await fleet.client.changeRequests.controlRollout(rollout, { id: rollout.id, action: 'rollback' });
-    await until('the program has the published value again', () => fleet.starts[0] !== 'good better');
-    expect(fleet.starts).toEqual(['good better good']);
-  },
-);
 
 test.concurrent('a process that reads a source directly and through a consumer counts once', async ({ expect, onTestFinished }) => {
   const consumer = await Fleet.open(cluster, onTestFinished);

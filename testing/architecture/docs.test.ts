@@ -217,13 +217,13 @@ describe('documents', () => {
     expect(new Set(named)).toEqual(new Set([version]));
   });
 
-  test('list the same releases as the upgrade tests', () => {
+  test('list the same releases, and the code knows the previous one', () => {
     const changelog = textOf('CHANGELOG.md');
     const released: readonly string[] = changelog.match(/(?<=^## )\d\S+/gm) ?? [];
     expect(textOf('docs/operating/upgrades.md').match(/(?<=^\| )\d+\.\d+\.\d+(?= \|)/gm)).toEqual(released);
-    // The commit of a release cannot contain its own hash, so it is due with the first change after it.
-    const due = changelog.includes('\n## Unreleased\n') ? released : released.slice(1);
-    expect(textOf('e2e/cluster/builds.ts').match(/(?<=')[\d.]+(?=': '[0-9a-f]{7,}')/g)).toEqual(expect.arrayContaining([...due]));
+    // A release becomes the previous one with the first change after it.
+    const allowed = released.slice(0, changelog.includes('\n## Unreleased\n') ? 1 : 2);
+    expect(allowed).toContain(/PREVIOUS_RELEASE = '(.+?)'/.exec(textOf('lib/contract/upgrades.ts'))?.[1]);
   });
 
   test('name a memory request that the manifests make, and that covers the loads named for it', () => {

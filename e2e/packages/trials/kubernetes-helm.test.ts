@@ -7,7 +7,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
+import { PREVIOUS_RELEASE } from '../../../lib/contract/upgrades.ts';
 import { until } from '../../../testing/harness/until.ts';
+import { PREVIOUS_COMMIT } from '../../cluster/builds.ts';
 import { CHART, DEPLOY, type PodSpec, restoreCommands } from '../manifests.ts';
 import { helmProgram } from '../programs.ts';
 import { runUpgradeCheck } from '../upgrade-check.ts';
@@ -97,11 +99,10 @@ function addLateBindingClass(name: string): void {
   }
 }
 
-/** Returns the chart of a release. */
-function chartAt(commit: string): string {
+function previousChart(): string {
   const folder = mkdtempSync(join(tmpdir(), 'confman-chart-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  const archive = execFileSync('git', ['archive', commit, 'helm', 'prometheus'], { cwd: DEPLOY });
+  const archive = execFileSync('git', ['archive', PREVIOUS_COMMIT, 'helm', 'prometheus'], { cwd: DEPLOY });
   execFileSync('tar', ['-x', '-C', folder], { input: archive });
   return join(folder, 'helm', 'confman');
 }
@@ -136,23 +137,13 @@ describe.runIf(hasKubernetes && program !== null)('Kubernetes', () => {
     expect(await installAndWait('confman', 'backup.enabled=true')).toBe('');
   });
 
-  test('upgrades a release of 0.4.0 whose backup claim is unbound, and again with another image', async () => {
-    createNamespace('old');
-    const settings = 'backup.enabled=true';
-    execFileSync(program!, helmArguments('old', settings, chartAt('1939e9a2')), { stdio: 'pipe' });
-    expect(await installAndWait('old', settings)).toBe('');
-    expect(await installAndWait('old', `${settings},image.tag=next,extraEnv[0].name=CONFMAN_PUBLIC_URL,extraEnv[0].value=https://c`)).toBe(
-      '',
-    );
-  });
-
-  test('upgrades a release of 0.5.0 with its values, but while a voter is down only the pods that are deleted', async () => {
+  test('upgrades the previous release with its values, but while a voter is down only the pods that are deleted', async () => {
     const namespace = 'guarded';
     createNamespace(namespace);
     const helm = async (settings: string, chart: string) =>
       withKubelet(namespace, program!, [...helmArguments(namespace, settings, chart), '--reuse-values', '--wait']);
     const set = () => plane.read('--namespace', namespace, 'statefulset', 'confman');
-    expect(await helm('backup.enabled=true', chartAt('54f3d9a'))).toBe('');
+    expect(await helm('backup.enabled=true', previousChart())).toBe('');
     expect(await helm('image.tag=next', CHART)).toBe('');
     expect(set()).toMatchObject({ spec: { template: { spec: { securityContext: { runAsUser: 10_001, fsGroup: 10_001 } } } } });
     plane.report(['pod', 'confman-0', '--namespace', namespace], { conditions: [{ type: 'Ready', status: 'False' }] });
@@ -173,7 +164,7 @@ describe.runIf(hasKubernetes && program !== null)('Kubernetes', () => {
     expect(await helm('replicas=4,updateStrategy=RollingUpdate', CHART)).toBe('');
   });
 
-  test('reverts a bad upgrade of 0.6.0 in one step that replaces only the broken pod', async () => {
+  test('reverts a bad upgrade of the previous release in one step that replaces only the broken pod', async () => {
     const namespace = 'reverted';
     createNamespace(namespace);
     const helm = async (settings: string, chart: string, ...flags: readonly string[]) =>
@@ -186,18 +177,18 @@ describe.runIf(hasKubernetes && program !== null)('Kubernetes', () => {
         const { spec, status } = plane.read('--namespace', namespace, 'pod', 'confman-2') as Pod;
         return spec.containers[0].image === image && status.phase === 'Running';
       });
-    const settings = 'image.tag=0.6.0,backup.enabled=true,podLabels.team=a,podAnnotations.inject=enabled';
-    expect(await helm(settings, chartAt('c2c77003'), '--wait')).toBe('');
+    const settings = `image.tag=${PREVIOUS_RELEASE},backup.enabled=true,podLabels.team=a,podAnnotations.inject=enabled`;
+    expect(await helm(settings, previousChart(), '--wait')).toBe('');
     const before = healthyIds();
     const rollback = ['rollback', 'confman', '--namespace', namespace, '--kubeconfig', plane.kubeconfig, '--wait'];
     for (const revert of [
       async () => withKubelet(namespace, program!, rollback),
-      async () => helm('image.tag=0.6.0,jobs.podAnnotations.inject=disabled', CHART, '--wait'),
+      async () => helm(`image.tag=${PREVIOUS_RELEASE},jobs.podAnnotations.inject=disabled`, CHART, '--wait'),
     ]) {
       expect(await helm('image.tag=broken', CHART)).toBe('');
       await untilLastPodRuns('confman:broken');
       expect(await revert()).toBe('');
-      await untilLastPodRuns('confman:0.6.0');
+      await untilLastPodRuns(`confman:${PREVIOUS_RELEASE}`);
       expect(healthyIds()).toBe(before);
     }
 

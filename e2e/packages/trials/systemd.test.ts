@@ -9,7 +9,7 @@ import { COMMAND_LEVEL_MAX } from '../../../lib/contract/command-levels.ts';
 import type { ClusterStatus } from '../../../lib/contract/schemas/cluster.ts';
 import { ensureNode } from '../../../scripts/nodes.mjs';
 import { makePackages } from '../../../scripts/package.mjs';
-import { RELEASES } from '../../cluster/builds.ts';
+import { PREVIOUS_COMMIT } from '../../cluster/builds.ts';
 import { InstallDirectory } from '../install-directory.ts';
 import { putNode, putNpm } from './base-image.ts';
 import { addressOf, eventually, hostOf, Lab, NODE_SETTINGS, type Shell } from './vm/lab.ts';
@@ -20,7 +20,6 @@ const [NODES, OTHERS] = [
   [1, 2, 3],
   [2, 3],
 ];
-const PREVIOUS = Object.values(RELEASES).at(-1)!;
 /** Folder of the installed package, below npm's prefix. */
 const PACKAGE = 'lib/node_modules/@confman/confman';
 /** The prefix at which this release waits for the upgrade. */
@@ -89,7 +88,7 @@ async function installCluster(): Promise<void> {
 async function packPrevious(node: string, target: string): Promise<void> {
   const directory = new InstallDirectory(node);
   try {
-    copyFileSync(await directory.pack(`${directory.clone('clone')}#${PREVIOUS}`), target);
+    copyFileSync(await directory.pack(`${directory.clone('clone')}#${PREVIOUS_COMMIT}`), target);
   } finally {
     directory.remove();
   }
@@ -102,7 +101,10 @@ beforeAll(async () => {
   putNode(system.root, node);
   putNpm(system.root);
   copyFileSync((await makePackages(lab.scratch('packages'))).product, join(system.root, 'tmp', 'current.tgz'));
-  copyFileSync(await cached(`release-${PREVIOUS}.tgz`, async (path) => packPrevious(node, path)), join(system.root, 'tmp', 'previous.tgz'));
+  copyFileSync(
+    await cached(`release-${PREVIOUS_COMMIT}.tgz`, async (path) => packPrevious(node, path)),
+    join(system.root, 'tmp', 'previous.tgz'),
+  );
   // The machine reaches no registry, so npm installs both releases before it boots.
   system.run(`npm install -g --prefix /usr/local /tmp/previous.tgz; npm install -g --prefix ${CURRENT} /tmp/current.tgz`);
   current = join(system.root, CURRENT, PACKAGE);

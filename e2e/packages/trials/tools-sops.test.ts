@@ -1,5 +1,5 @@
 /**
- * Runs the recipe for secrets in `sops.md` and the migrations in the changelog as printed, with the real SOPS and yq, and a running program:
+ * Runs the recipe for secrets in `sops.md` as printed, with the real SOPS and yq, and a running program:
  * `npm run test:release -- tools`. The cases run side by side, each with its own name in place of `shop`.
  */
 import { spawn } from 'node:child_process';
@@ -38,23 +38,13 @@ function commandsOf(page: string, heading: string, count: number): readonly stri
 }
 
 const [RESTRICT = '', ENCRYPT = '', PLAN = '', APPLY = '', START = ''] = commandsOf('guides/sops.md', 'Set up the pipeline', 5);
-const [DECRYPT = ''] = commandsOf('../CHANGELOG.md', 'From one encrypted file (0.6.0)', 1);
-const [RENAME = '', KEEP = '', REMOVE = ''] = commandsOf('../CHANGELOG.md', 'From a namespace for secrets (0.7.0)', 3);
 const EXEMPT = /^ {4}(confman policy set shop except=.*)/m.exec(readFileSync(join(ROOT, 'docs/guides/sops.md'), 'utf8'))?.[1] ?? 'false';
-const APPLY_0_6 = 'sops decrypt config/prod.yaml | confman apply - --from yaml --flatten -n shop/prod --prune --yes';
-const APPLY_0_7 = `set -- --secrets '**/secrets.yaml'
-  for file in $(grep -rlF 'ENC[AES256_GCM,' config); do
-    sops decrypt --in-place "$file" || exit
-    set -- "$@" --secrets "$file"
-  done
-  confman apply config --documents --prefix shop --prune --yes "$@"`;
 const GUARDED: PutPolicyRequest = {
   review: { approvals: 1, trustedProposers: ['editor', 'revealer'] },
   rollout: { required: true, stages: [100], bake: '1s' },
 };
 /** Logs the variables of each start. */
-const PROGRAM =
-  '#!/bin/sh\nprintf "%s|" "$JWT_KEY" "$NOTE_TOKEN" "$SMTP" > others\necho "$DB_POOL $DB_PASSWORD $API_TOKEN" >> starts\nexec sleep 3600\n';
+const PROGRAM = '#!/bin/sh\necho "$DB_POOL $DB_PASSWORD $API_TOKEN" >> starts\nexec sleep 3600\n';
 
 const cleanups: (() => unknown)[] = [];
 const keys = { viewer: '', service: '', editor: '', revealer: '' };
@@ -122,38 +112,31 @@ class Service {
     return this.run(`rm -rf job; mkdir job; cp -r config job; cd job; ${script}`, this.#pipelineKey);
   }
 
-  /** Runs the job of a merge, approves its requests, and advances those that no instance notices. */
-  async merge(options = ''): Promise<{ readonly approved: readonly string[]; readonly advanced: readonly string[] }> {
-    const [approved, advanced] = [new Set<string>(), new Set<string>()];
+  /** Runs the job of a merge, and approves its requests. @returns their namespaces */
+  async merge(): Promise<readonly string[]> {
+    const approved = new Set<string>();
     let hasEnded = false;
-    const job = this.job(`${APPLY} ${options}`).finally(() => (hasEnded = true));
+    const job = this.job(APPLY).finally(() => (hasEnded = true));
     const attend = async (): Promise<boolean> => {
       const open = (await api(`/change-requests?state=open&prefix=${this.name}`)).json['items'] as RequestSummary[];
-      for (const { namespace, number, rollout } of open) {
+      for (const { namespace, number } of open) {
         const [path, id] = [`/namespaces/${encodeURIComponent(namespace)}/change-requests/${number}`, namespace.replace(this.name, 'shop')];
         const review = { method: 'POST', key: null, headers: reviewer, body: { iteration: 1, verdict: 'approve' } };
         if (!approved.has(id)) expect((await api(`${path}/reviews`, review)).status).toBe(200);
         approved.add(id);
-        if (rollout?.state !== 'paused' || advanced.has(id)) continue;
-        await this.run(`confman rollout advance ${id}`, keys.editor);
-        advanced.add(id);
       }
       return hasEnded;
     };
     await Promise.all([job, until('the job ends', attend, { timeoutMs: 300_000, intervalMs: 500 })]);
-    return { approved: [...approved].toSorted(), advanced: [...advanced].toSorted() };
+    return [...approved];
   }
 
-  /** Starts the program, and returns what stops it. */
-  async start(command = START): Promise<() => Promise<void>> {
-    const { length } = this.starts;
+  async start(): Promise<void> {
     const env = { ...envOf(keys.service), HOME: this.#cwd } as unknown as NodeJS.ProcessEnv;
-    const args = command.replaceAll('shop', this.name).split(' ').slice(1);
+    const args = START.replaceAll('shop', this.name).split(' ').slice(1);
     const child = spawn(process.execPath, [CLI, ...args], { cwd: this.#cwd, env, stdio: 'ignore' });
-    const stop = async (): Promise<void> => stopProcess(child, 'SIGTERM');
-    cleanups.push(stop);
-    await until('the program starts', () => this.starts.length > length);
-    return stop;
+    cleanups.push(async () => stopProcess(child, 'SIGTERM'));
+    await until('the program starts', () => this.starts.length > 0);
   }
 
   async putPolicy(path: string, body: PutPolicyRequest): Promise<void> {
@@ -196,60 +179,11 @@ describe.runIf(sops !== null && age !== null && yq !== null).concurrent('SOPS', 
     service.write('prod.yaml', 'DB_POOL: 20\n');
     await service.encrypt('prod.env', `DB_PASSWORD='${SECRET}' # why\nAPI_TOKEN='2027-03-01'\n`);
     expect(await service.plan()).toMatch(/\+ API_TOKEN .*- OLD_KEY .*1 to add, 1 to change, 1 to compare when written, 1 to delete/s);
-    expect(await service.merge()).toEqual({ approved: ['shop/prod'], advanced: [] });
+    expect(await service.merge()).toEqual(['shop/prod']);
     expect(service.starts).toEqual([`10 ${SECRET}`, `20 ${SECRET} 2027-03-01`]);
     const read = async (key: string): Promise<number> =>
       (await api(`/namespaces/${service.name}%2Fprod/config/DB_PASSWORD`, { key })).status;
     expect([await read(keys.service), await read(keys.viewer)]).toEqual([200, 403]);
-  });
-
-  test.for([true, false])('the layout of 0.6.0 works, and moves without a restart: reveal %s', async (mayReveal) => {
-    const service = new Service('one', mayReveal);
-    await service.putPolicy('shop/prod', { restricted: ['db/password'] });
-    await service.encrypt('prod.yaml', `db:\n  pool: 10\n  password: '${SECRET}'\n`);
-    await service.job(APPLY_0_6);
-    await service.start();
-    await service.putPolicy('shop/prod', { ...GUARDED, restricted: ['db/password'], required: ['db/password'] });
-
-    service.extension = 'yml';
-    await service.run(`${RESTRICT} && ${DECRYPT} && sed /pool/d config/prod.yaml > config/prod.yml && sed -i /password/d config/prod.yaml`);
-    await service.run(ENCRYPT.replace('age1…', recipient).replace('prod.env', 'prod.yml'));
-    expect(await service.plan('--flatten')).toContain('0 to add, 0 to change, 1 to compare when written, 0 to delete');
-    const proposed = mayReveal ? [] : ['shop/prod'];
-    expect(await service.merge('--flatten')).toEqual({ approved: proposed, advanced: proposed });
-    expect(service.starts).toEqual([`10 ${SECRET}`]);
-  });
-
-  test.for([true, false])('the layout of 0.7.0 works, and moves without a gap: reveal %s', async (mayReveal) => {
-    const service = new Service('two', mayReveal);
-    await service.putPolicy('shop', { restricted: ['secrets/**'] });
-    service.write('prod.yaml', 'DB_POOL: 10\n');
-    const more = Array.from({ length: 7 }, (_, at) => `A${at}_KEY: x\n`).join('');
-    const others = `JWT_KEY: |\n  it's $a\n  YQ==\nNOTE_TOKEN: 'abc #def'\nsmtp: {password: x}\n${more}`;
-    await service.encrypt('prod/secrets.yaml', `DB_PASSWORD: '${SECRET}'\n${others}`);
-    await service.job(APPLY_0_7);
-    const startBoth = async (): Promise<() => Promise<void>> => service.start(START.replace(' -- ', ' -n shop/prod/secrets -- '));
-    const stop = await startBoth();
-    const variables = await service.run('cat others && rm others');
-    expect(variables).toMatch(/^it's \$a\nYQ==\n\|abc #def\|.*password.*x/s);
-    await service.putPolicy('shop/prod', { ...GUARDED, protected: true });
-
-    service.extension = 'yml';
-    await service.run(`${RESTRICT.replace('restricted=', 'restricted=secrets/**,smtp,')} && git init -q && git add config && ${RENAME}`);
-    expect(await service.plan(KEEP)).toContain('11 to add, 0 to change, 0 to delete');
-    expect(await service.merge(KEEP)).toEqual({ approved: ['shop/prod'], advanced: ['shop/prod'] });
-    expect(await service.plan()).toMatch(/- DB_PASSWORD .*11 deletions need --confirm shop\/prod\/secrets/s);
-    const proposed = [...(mayReveal ? [] : ['shop/prod']), 'shop/prod/secrets'];
-    expect(await service.merge('--confirm shop/prod/secrets')).toEqual({ approved: proposed, advanced: proposed });
-    await stop();
-    // An instance may restart with the old command while the old namespace is empty.
-    const stopAgain = await startBoth();
-    await stopAgain();
-    await service.start();
-    await service.putPolicy('shop/prod', { ...GUARDED, required: ['DB_PASSWORD'] });
-    await service.run(`${REMOVE} && confman check shop --subtree`);
-    expect(service.starts).toEqual([`10 ${SECRET}`, `10 ${SECRET}`, `10 ${SECRET}`]);
-    expect(await service.run('cat others')).toBe(variables);
   });
 
   test('a pull request fails for a file that is not encrypted, or cannot be decrypted', async () => {

@@ -1,116 +1,100 @@
 /** Running, waiting and rolled-back rollouts survive an upgrade, its rollback and the next upgrade: `npm run test:release -- upgrade`. */
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { COMMAND_LEVEL_MAX, QUEUE_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { until } from '../../../testing/harness/until.ts';
-import { RELEASES, releaseOf } from '../../cluster/builds.ts';
+import { previousRelease } from '../../cluster/builds.ts';
 import { expectAllWritten } from '../../cluster/convergence.ts';
 import { Load } from '../../cluster/load.ts';
 import { PROGRAM } from '../../cluster/node-process.ts';
+import { COMPARING, SHORT_LOG, expectPending, finalize, install, startRelease, statesAgree } from '../../cluster/upgrade-steps.ts';
 import { POSTGRES, RAFT } from '../../encryption/logs.ts';
 import { CLI } from '../../rollouts/fleet.ts';
-import { RUNNING, STOPPED, Service, WAITING, accepted, advance, asAna, expectStopped, rollBack } from './upgrade-service.ts';
-import { expectPending, install, startRelease, statesAgree } from './upgrade-steps.ts';
+import { RUNNING, STOPPED, Service, WAITING, accepted, advance, expectStopped, rollBack } from './upgrade-service.ts';
 
-const VERSION = '0.8.0';
+describe.each([RAFT, POSTGRES])('$title', (log) => {
+  test.runIf(log.isInstalled)(
+    "rollouts and users' rollbacks go from the previous release to this one, back, and forward again",
+    async () => {
+      const old = await previousRelease();
+      const cluster = await startRelease(old, log, { flags: [...COMPARING, ...SHORT_LOG] });
+      // Nothing runs in `idle`, so a change that is started again would reach an instance at once.
+      const [busy, idle] = [await Service.open(cluster, old.cli), await Service.open(cluster, old.cli)];
+      const load = Load.begin(cluster, 4);
+      onTestFinished(async () => load.end());
 
-describe.each([RAFT, POSTGRES])('$title', ({ isInstalled, startStore }) => {
-  test.runIf(isInstalled)(`rollouts and users' rollbacks go from ${VERSION} to this version, back, and forward again`, async () => {
-    const old = await releaseOf(RELEASES[VERSION]);
-    const cluster = await startRelease(old, QUEUE_LEVEL, startStore);
-    // Nothing runs in `idle`, so a change that is started again would reach an instance at once.
-    const [busy, idle] = [await Service.open(cluster, old.cli), await Service.open(cluster, old.cli)];
-    const load = Load.begin(cluster, 4);
-    onTestFinished(async () => load.end());
+      const stopped = new Map([[busy, await rollBack(busy, old.cli)]]);
+      expect(await busy.job(old.cli, RUNNING.file)).toMatchObject({ code: 9 });
+      const { id } = await accepted(busy, RUNNING, 1);
+      await busy.runs('good,,', 'good,running,');
+      expect(await busy.job(old.cli, WAITING.file)).toMatchObject({ code: 9 });
+      const starts = new Map([busy, idle].map((service) => [service, service.fleet.starts]));
 
-    const stopped = new Map([[busy, await rollBack(busy, old.cli)]]);
-    expect(await busy.job(old.cli, RUNNING.file)).toMatchObject({ code: 9 });
-    const { id } = await accepted(busy, RUNNING, 1);
-    await busy.runs('good,,', 'good,running,');
-    expect(await busy.job(old.cli, WAITING.file)).toMatchObject({ code: 9 });
-    const starts = new Map([busy, idle].map((service) => [service, service.fleet.starts]));
+      const expectWaiting = async (): Promise<void> => {
+        const { state, waiting, rollout } = await busy.request(WAITING);
+        expect([state, waiting?.cause, waiting?.behind?.number, rollout]).toEqual(['open', 'rollout', RUNNING.number, undefined]);
+      };
 
-    const expectWaiting = async (): Promise<void> => {
-      const { state, waiting, rollout } = await busy.request(WAITING);
-      expect([state, waiting?.cause, waiting?.behind?.number, rollout]).toEqual(['open', 'rollout', RUNNING.number, undefined]);
-    };
+      /** Runs every job again with each CLI, and expects that nothing has moved, and that no program was restarted. */
+      const expectUnchanged = async (...clis: readonly string[]): Promise<void> => {
+        for (const { fleet } of [busy, idle]) await fleet.connected();
+        // A rerun would schedule a request again that the queue has lost.
+        await expectWaiting();
+        for (const cli of clis) {
+          for (const [service, rollout] of stopped) await expectStopped(service, cli, rollout);
+          for (const { file } of [RUNNING, WAITING]) expect(await busy.job(cli, file)).toMatchObject({ code: 9 });
+        }
+        expect(await accepted(busy, RUNNING, 1)).toMatchObject({ id, stage: 1 });
+        await expectWaiting();
+        expect(await busy.numbers()).toEqual([STOPPED.number, RUNNING.number, WAITING.number]);
+        await statesAgree(cluster);
+        for (const [{ fleet }, before] of starts) expect(fleet.starts).toEqual(before);
+      };
+      await expectUnchanged(old.cli);
 
-    /** Runs every job again with each CLI, and expects that nothing has moved, and that no program was restarted. */
-    const expectUnchanged = async (...clis: readonly string[]): Promise<void> => {
-      for (const { fleet } of [busy, idle]) await fleet.connected();
-      // A rerun would schedule a request again that the queue has lost.
-      await expectWaiting();
-      for (const cli of clis) {
-        for (const [service, rollout] of stopped) await expectStopped(service, cli, rollout);
-        for (const { file } of [RUNNING, WAITING]) expect(await busy.job(cli, file)).toMatchObject({ code: 9 });
-      }
-      expect(await accepted(busy, RUNNING, 1)).toMatchObject({ id, stage: 1 });
-      await expectWaiting();
-      expect(await busy.numbers()).toEqual([STOPPED.number, RUNNING.number, WAITING.number]);
+      // The manual upgrades the clients last, but its rollback allows for some that were upgraded before finalizing.
+      await install(load, PROGRAM);
+      await expectPending(load);
+      await idle.fleet.connected();
+      stopped.set(idle, await rollBack(idle, CLI));
+      starts.set(idle, idle.fleet.starts);
+      await expectUnchanged(old.cli, CLI);
+
+      await install(load, old.program);
+      await expectUnchanged(old.cli);
+
+      await install(load, PROGRAM);
+      await expectPending(load);
+      await expectUnchanged(old.cli, CLI);
+
+      await finalize(cluster);
+      await expectUnchanged(old.cli, CLI);
+
+      await advance(busy, RUNNING, 1);
+      await busy.runs('good,running,', 'good,running,');
+      expect((await busy.request(WAITING)).rollout).toBeUndefined();
+      await advance(busy, RUNNING, 2);
+      await busy.runs('good,running,', 'good,running,waiting');
+      expect(await busy.request(RUNNING)).toMatchObject({ state: 'published', rollout: { id } });
+      await advance(busy, WAITING, 1);
+      await advance(busy, WAITING, 2);
+      await until('the waiting rollout is published', async () => (await busy.request(WAITING)).state === 'published');
+      await busy.runs('good,running,waiting', 'good,running,waiting');
+      for (const [service, rollout] of stopped) await expectStopped(service, CLI, rollout);
+
       await statesAgree(cluster);
-      for (const [{ fleet }, before] of starts) expect(fleet.starts).toEqual(before);
-    };
-    await expectUnchanged(old.cli);
-
-    // The manual upgrades the clients last, but its rollback allows for some that were upgraded before finalizing.
-    await install(load, PROGRAM);
-    await expectPending(load, VERSION, QUEUE_LEVEL);
-    await idle.fleet.connected();
-    stopped.set(idle, await rollBack(idle, CLI));
-    starts.set(idle, idle.fleet.starts);
-    await expectUnchanged(old.cli, CLI);
-
-    await install(load, old.program);
-    await expectUnchanged(old.cli);
-
-    await install(load, PROGRAM);
-    await expectPending(load, VERSION, QUEUE_LEVEL);
-    await expectUnchanged(old.cli, CLI);
-
-    expect((await busy.fleet.cli('finalize-upgrade', '--yes')).out).toContain('The upgrade is finalized');
-    // A node that has a later write has the new level too. The status shows the highest level of any node.
-    const token = await until('a later write', async () => {
-      const written = await cluster.put(cluster.node('n1'), 'marker', 'finalized', 'yes');
-      return written.status < 300 && written.token;
-    });
-    for (const node of cluster.nodes) await cluster.getAt(token, node, 'marker', 'finalized');
-    expect((await cluster.status(cluster.node('n1'))).cluster.level).toBe(COMMAND_LEVEL_MAX);
-    const expectStops = async (): Promise<void> => {
-      const reason = `the change of v is stopped, because ana has rolled back #${STOPPED.number}`;
-      for (const service of [busy, idle]) {
-        expect(await asAna(service, CLI, 'status')).toContain(reason);
-        const numbers = await service.numbers();
-        const { code, err } = await service.job(CLI, `${STOPPED.file}\nother: new`, ['--when-approved']);
-        expect([code, err]).toEqual([7, expect.stringContaining(`${service.fleet.namespace} was left alone: ${reason}`)]);
-        expect(await service.numbers()).toEqual(numbers);
+      await load.end();
+      await expectAllWritten(cluster, load);
+      for (const [{ fleet }, before] of starts)
+        expect(fleet.starts.map((all, at) => all.slice(before[at]?.length)).join()).not.toContain('stopped');
+      for (const node of cluster.nodes) {
+        const histories = async ({ fleet }: Service): Promise<unknown> =>
+          Promise.all(
+            ['v', 'r', 'w', 'other'].map(async (key) =>
+              (await cluster.history(node, fleet.namespace, key)).items.map(({ value }) => value),
+            ),
+          );
+        expect(await histories(busy)).toEqual([['good'], ['running'], ['waiting'], []]);
+        expect(await histories(idle)).toEqual([['good'], [], [], []]);
       }
-    };
-    await expectStops();
-    await expectUnchanged(old.cli, CLI);
-
-    await advance(busy, RUNNING, 1);
-    await busy.runs('good,running,', 'good,running,');
-    expect((await busy.request(WAITING)).rollout).toBeUndefined();
-    await advance(busy, RUNNING, 2);
-    await busy.runs('good,running,', 'good,running,waiting');
-    expect(await busy.request(RUNNING)).toMatchObject({ state: 'published', rollout: { id } });
-    await advance(busy, WAITING, 1);
-    await advance(busy, WAITING, 2);
-    await until('the waiting rollout is published', async () => (await busy.request(WAITING)).state === 'published');
-    await busy.runs('good,running,waiting', 'good,running,waiting');
-    await expectStops();
-
-    await statesAgree(cluster);
-    await load.end();
-    await expectAllWritten(cluster, load);
-    for (const [{ fleet }, before] of starts)
-      expect(fleet.starts.map((all, at) => all.slice(before[at]?.length)).join()).not.toContain('stopped');
-    for (const node of cluster.nodes) {
-      const histories = async ({ fleet }: Service): Promise<unknown> =>
-        Promise.all(
-          ['v', 'r', 'w', 'other'].map(async (key) => (await cluster.history(node, fleet.namespace, key)).items.map(({ value }) => value)),
-        );
-      expect(await histories(busy)).toEqual([['good'], ['running'], ['waiting'], []]);
-      expect(await histories(idle)).toEqual([['good'], [], [], []]);
-    }
-  });
+    },
+  );
 });

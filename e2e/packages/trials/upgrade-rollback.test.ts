@@ -1,41 +1,35 @@
 /** Until an upgrade is finalized, all nodes can return to the previous release with every write: `npm run test:release -- upgrade`. */
-import { readFile, rm, writeFile } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { COMMAND_LEVEL_MAX } from '../../../lib/contract/command-levels.ts';
-import { ROLLBACK_RELEASES } from '../../../lib/contract/upgrades.ts';
 import { until } from '../../../testing/harness/until.ts';
-import { RELEASES, releaseOf } from '../../cluster/builds.ts';
+import { previousRelease } from '../../cluster/builds.ts';
 import { confman } from '../../cluster/cli.ts';
 import { RealCluster } from '../../cluster/cluster.ts';
 import { expectAllWritten } from '../../cluster/convergence.ts';
-import { printedBlock, startInitialized } from '../../cluster/init-cluster.ts';
 import { Load } from '../../cluster/load.ts';
 import { type NodeProcess, PROGRAM } from '../../cluster/node-process.ts';
 import { changeRegistry, movesEnd } from '../../cluster/registry.ts';
+import {
+  COMPARING,
+  HAS_NEW_LEVEL,
+  SHORT_LOG,
+  expectPending,
+  finalize,
+  install,
+  restartWith,
+  startRelease,
+  statesAgree,
+} from '../../cluster/upgrade-steps.ts';
 import { POSTGRES, RAFT } from '../../encryption/logs.ts';
 import { Fleet } from '../../rollouts/fleet.ts';
-import { expectPending, install, startRelease, statesAgree } from './upgrade-steps.ts';
 
-const ROLLBACKS = Object.entries(ROLLBACK_RELEASES).map(([level, version]) => [version as keyof typeof RELEASES, Number(level)] as const);
 const MANUAL = { stages: [50, 100], bake: 'manual' };
 
-test("after the rollback's step for clients, the CLI of 0.7.0 takes a backup with the printed settings", async () => {
-  const { cli } = await releaseOf(RELEASES['0.7.0']);
-  const { home, folder, local } = await startInitialized();
-  const notes = await readFile(new URL('../../../CHANGELOG.md', import.meta.url), 'utf8');
-  const fields = /Remove the fields (.*) from the clients' settings files/.exec(notes)?.[1] ?? '';
-  const lines = local(printedBlock('operating/backup.md', 'endpoint-order:')).replace('/etc/confman', folder).split('\n');
-  const file = join(home, 'backup.yaml');
-  await writeFile(file, lines.filter((line) => !fields.includes(`\`${line.split(':')[0]}\``)).join('\n'));
-  const args = ['backup', join(home, 'backup'), '--config', file, '--key-file', join(folder, 'admin-key')];
-  expect(await confman(args, { HOME: home }, cli)).toMatchObject({ code: 0 });
-});
-
-describe.each([RAFT, POSTGRES])('$title', ({ isInstalled, startStore }) => {
-  test.runIf(isInstalled).each(ROLLBACKS)('all nodes return to %s under load, until the upgrade is finalized', async (version, level) => {
-    const release = await releaseOf(RELEASES[version]);
-    const cluster = await startRelease(release, level, startStore);
+describe.each([RAFT, POSTGRES])('$title', (log) => {
+  test.runIf(log.isInstalled)('all nodes return to the previous release under load, until the upgrade is finalized', async () => {
+    const release = await previousRelease();
+    const cluster = await startRelease(release, log, { flags: [...COMPARING, ...SHORT_LOG] });
     const [n1, n2, n3] = [cluster.node('n1'), cluster.node('n2'), cluster.node('n3')];
     const fleet = await Fleet.open(cluster, onTestFinished);
     const { client, namespace } = fleet;
@@ -47,7 +41,7 @@ describe.each([RAFT, POSTGRES])('$title', ({ isInstalled, startStore }) => {
     const replaceDisk = async (node: NodeProcess, program: string): Promise<void> => {
       await node.terminate();
       await rm(node.spec.data, { recursive: true });
-      if (startStore === undefined) await until('it is replaced', async () => (await cluster.addMember(n1, node, node.id)).status < 300);
+      if (log === RAFT) await until('it is replaced', async () => (await cluster.addMember(n1, node, node.id)).status < 300);
       node.program = program;
       node.start();
       await cluster.ready();
@@ -63,12 +57,14 @@ describe.each([RAFT, POSTGRES])('$title', ({ isInstalled, startStore }) => {
     };
 
     await install(load, PROGRAM, [n1, n2]);
-    const early = await confman(['finalize-upgrade', '--yes'], { ...fleet.env, CONFMAN_ENDPOINT: n1.url });
-    expect(early.err).toContain('n3 runs the older version');
-    expect((await confman(['finalize-upgrade', '--yes'], { ...fleet.env, CONFMAN_ENDPOINT: n3.url })).code).toBe(4);
+    if (HAS_NEW_LEVEL) {
+      const early = await confman(['finalize-upgrade', '--yes'], { ...fleet.env, CONFMAN_ENDPOINT: n1.url });
+      expect(early.err).toContain('n3 runs the older version');
+      expect((await confman(['finalize-upgrade', '--yes'], { ...fleet.env, CONFMAN_ENDPOINT: n3.url })).code).toBe(4);
+    }
     await install(load, PROGRAM, [n3]);
-    await expectPending(load, version, level);
-    if (startStore === undefined) {
+    await expectPending(load);
+    if (log === RAFT) {
       await changeRegistry(cluster, '/groups', 'POST', { id: 'second' });
       await changeRegistry(cluster, '/routes', 'PUT', { prefix: 'load', group: 'second' });
       await movesEnd(cluster, n1);
@@ -95,7 +91,7 @@ describe.each([RAFT, POSTGRES])('$title', ({ isInstalled, startStore }) => {
     expect(await fleet.cli('put', 'shared', 's', 'waited', '--bake', '1s', '--detach')).toMatchObject({ code: 0 });
     const backup = join(cluster.folder, 'unfinalized.confman-backup');
     expect((await fleet.cli('backup', backup)).code).toBe(0);
-    await expectPending(load, version, level);
+    await expectPending(load);
 
     await install(load, release.program, [n2]);
     await replaceDisk(n3, release.program);
@@ -109,19 +105,18 @@ describe.each([RAFT, POSTGRES])('$title', ({ isInstalled, startStore }) => {
       await until(`${args.join(' ')} works`, async () => (await confman(args, fleet.env, release.cli)).code === 0);
 
     await install(load, PROGRAM);
-    await expectPending(load, version, level);
-    expect((await fleet.cli('finalize-upgrade', '--yes')).out).toContain('The upgrade is finalized');
+    await expectPending(load);
+    await finalize(cluster);
     await load.burst(25);
     await load.end();
     await expectAllWritten(cluster, load);
     const { items } = await cluster.history(n3, namespace, 'v');
     expect(items.map(({ value }) => value)).toEqual(['running', 'published', 'good']);
-    expect((await cluster.status(n3)).cluster.level).toBe(COMMAND_LEVEL_MAX);
-    await n3.terminate();
-    n3.program = release.program;
-    n3.start();
-    expect((await n3.ended()).code).toBe(1);
-    expect(n3.output).toContain('start a newer version of Confman');
+    if (HAS_NEW_LEVEL) {
+      await restartWith(n3, release.program);
+      expect((await n3.ended()).code).toBe(1);
+      expect(n3.output).toContain('start a newer version of Confman');
+    }
 
     const restored = await RealCluster.prepare({ nodes: 1, adminKey: cluster.adminKey, program: release.program });
     onTestFinished(async () => restored.stop());

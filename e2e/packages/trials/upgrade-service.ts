@@ -1,4 +1,4 @@
-/** A service whose pipeline and user start and stop rollouts, with the CLI of any release. */
+/** A service whose pipeline and user start and stop rollouts, with the CLI of either version. */
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
@@ -70,7 +70,7 @@ export class Service {
   }
 }
 
-export async function asAna(service: Service, cli: string, action: string): Promise<string> {
+async function asAna(service: Service, cli: string, action: string): Promise<string> {
   const result = await confman(['rollout', action, service.fleet.namespace], { ...service.fleet.env, CONFMAN_KEY: service.keys.ana }, cli);
   expect(result, result.err).toMatchObject({ code: 0 });
   return result.out;
@@ -97,11 +97,15 @@ export async function rollBack(service: Service, cli: string): Promise<string> {
   return id;
 }
 
-/** Runs the job of `STOPPED` again, and expects that it neither starts nor queues that change. @param id of its only rollout */
+/** Runs jobs with the file of `STOPPED`, and expects that none starts or queues that change. @param id of its only rollout */
 export async function expectStopped(service: Service, cli: string, id: string): Promise<void> {
   const numbers = await service.numbers();
   expect(await service.job(cli, STOPPED.file)).toMatchObject({ code: 7 });
   expect(await service.job(cli, STOPPED.file, ['--when-approved'])).toMatchObject({ code: 0 });
+  const reason = `the change of v is stopped, because ana has rolled back #${STOPPED.number}`;
+  expect(await asAna(service, cli, 'status')).toContain(reason);
+  const { code, err } = await service.job(cli, `${STOPPED.file}\nother: new`, ['--when-approved']);
+  expect([code, err]).toEqual([7, expect.stringContaining(`${service.fleet.namespace} was left alone: ${reason}`)]);
   expect(await service.request(STOPPED)).toMatchObject({ state: 'open', whenApproved: null, rollout: { id, state: 'rolled-back' } });
   expect(await service.numbers()).toEqual(numbers);
 }
