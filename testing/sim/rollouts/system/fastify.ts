@@ -25,7 +25,7 @@ interface Branch {
 export class App {
   readonly #options: Options;
   readonly #root: Branch = { children: new Map(), routes: [] };
-  readonly #hooks = new Map<string, Hook>();
+  readonly #hooks = new Map<string, readonly Hook[]>();
   #notFound: Route = { method: [], url: '', handler: () => undefined };
 
   readonly decorateRequest = ignore;
@@ -47,7 +47,14 @@ export class App {
   }
 
   addHook(name: string, hook: Hook): void {
-    this.#hooks.set(name, hook);
+    this.#hooks.set(name, [...(this.#hooks.get(name) ?? []), hook]);
+  }
+
+  /** Each hook passes on to the next, unless it responds itself. */
+  #runHooks(name: string, args: readonly unknown[], done: () => void, at = 0): void {
+    const hook = this.#hooks.get(name)?.[at];
+    if (hook === undefined) done();
+    else hook(...args, () => this.#runHooks(name, args, done, at + 1));
   }
 
   setNotFoundHandler(handler: RouteHandler): void {
@@ -66,11 +73,11 @@ export class App {
   }
 
   ready(): void {
-    this.#hooks.get('onReady')?.(ignore);
+    this.#runHooks('onReady', [], ignore);
   }
 
   close(): void {
-    this.#hooks.get('preClose')?.(ignore);
+    this.#runHooks('preClose', [], ignore);
   }
 
   readonly handle: Handler = (incoming, response) => {
@@ -93,7 +100,7 @@ export class App {
     const routeOptions = { url: route.url, config: route.config ?? {} };
     const request = { raw, method, headers, body, id: genReqId(raw), ip: '10.0.0.1', caller: null, routeOptions, ...routing };
     const reply = { raw: response, hijack: ignore };
-    this.#hooks.get('onRequest')?.(request, reply, () => route.handler(request, reply));
+    this.#runHooks('onRequest', [request, reply], () => route.handler(request, reply));
   };
 
   async inject({ payload, ...request }: Request & { readonly payload?: Buffer }): Promise<{
