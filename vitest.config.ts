@@ -122,6 +122,8 @@ export default defineConfig({
       project('rollouts', ['e2e/rollouts/*.test.ts'], { ...shared, ...SERVER_BUILT, testTimeout: 2 * HANGS_MS }),
       // Encryption, rotation and purge through upgrades and crashes, on every kind of log.
       project('encryption', ['e2e/encryption/*.test.ts'], { ...shared, ...SERVER_BUILT, testTimeout: 2 * HANGS_MS }),
+      // The frozen data of every release.
+      project('stored', ['e2e/stored/*.test.ts'], { ...shared, ...SERVER_BUILT }),
       // Packages come from the registry when nothing was installed on this machine before.
       project('packages', ['e2e/packages/*.test.ts'], { ...BUILT, hookTimeout: 600_000 }),
       // Trials with heavy outside programs, each by a command of its own.

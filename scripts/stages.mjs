@@ -53,7 +53,7 @@ const PACKAGES = vitest('packages', 'packages and manual', 'build');
 /** Many of these files mostly wait, so they run beside those that compute. @type {Stage} */
 const PROCESSES = {
   ...vitest('processes', 'real processes', 'build'),
-  projects: ['api', 'faults', 'rollouts', 'encryption'],
+  projects: ['api', 'faults', 'rollouts', 'encryption', 'stored'],
   workers: 5,
 };
 /** @type {Stage} */

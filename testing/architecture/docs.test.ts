@@ -226,6 +226,13 @@ describe('documents', () => {
     expect(allowed).toContain(/PREVIOUS_RELEASE = '(.+?)'/.exec(textOf('lib/contract/upgrades.ts'))?.[1]);
   });
 
+  test('list only releases whose data is frozen', () => {
+    const released: readonly string[] = textOf('CHANGELOG.md').match(/(?<=^## )\d\S+/gm) ?? [];
+    const missing = released.filter((release) => !pathExists(`e2e/stored/releases/${release}/plain.tar.br`));
+    expect(missing, 'run `npm run freeze`').toEqual([]);
+    expect(released.length).toBeGreaterThan(8);
+  });
+
   test('name a memory request that the manifests make, and that covers the loads named for it', () => {
     const [, request, ...loads] =
       /request (\d+) MiB, which covers ([\d,]+ \w+) or ([\d,]+ \w+)/.exec(textOf('docs/operating/checklist.md')) ?? [];

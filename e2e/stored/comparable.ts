@@ -1,0 +1,23 @@
+/** Leaves out of a comparison what may differ although the stored data is the same. */
+
+type Json = Readonly<Record<string, unknown>>;
+
+/** The test itself uses the API keys. A status with a space is a sentence, which each release words in its own way. */
+function isVolatile(field: string, value: unknown): boolean {
+  return field === 'lastUsedAt' || (field === 'status' && typeof value === 'string' && value.includes(' '));
+}
+
+/** @returns the current response, and the fields that it has to have */
+export function comparable(path: string, now: Json, frozen: unknown, isRestored: boolean): readonly [object, object] {
+  const then = JSON.parse(JSON.stringify(frozen, (field, value: unknown) => (isVolatile(field, value) ? undefined : value))) as Json;
+  // The rest is about connected instances.
+  if (path.startsWith('/restarts')) return [now, { holds: then['holds'] }];
+  // Newer events come first.
+  if (path.startsWith('/audit')) {
+    const events = then['items'] as readonly unknown[];
+    return [(now['items'] as readonly unknown[]).slice(-events.length), events];
+  }
+  // A restore rolls back every rollout.
+  if (isRestored && path.includes('rolled/change-requests')) return [now, { namespace: then['namespace'], number: then['number'] }];
+  return [now, then];
+}
