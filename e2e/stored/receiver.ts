@@ -13,13 +13,10 @@ export interface Receiver {
 export async function startReceiver(): Promise<Receiver> {
   const deliveries: Receiver['deliveries'][number][] = [];
   const server = createServer((request, response) => {
-    text(request).then(
-      (body) => {
-        deliveries.push({ headers: request.headers, body });
-        response.end();
-      },
-      () => response.destroy(),
-    );
+    text(request)
+      .then((body) => deliveries.push({ headers: request.headers, body }))
+      .then(() => response.end())
+      .catch(() => response.destroy());
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/`, deliveries, close: () => void server.close() };
