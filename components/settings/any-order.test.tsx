@@ -52,12 +52,12 @@ function expectedColumn({ rollout, paceWrites, label, ...rules }: PolicyAnswer['
     ...(requireHealthCheck ? ['Health checks'] : []),
   ];
   return {
-    Approval: rules.review!.map(({ from, value }) => [from, `${value.approvals} approval`]),
+    Approval: rules.review.map(({ from, value }) => [from, `${value.approvals} approval`]),
     Rollout: rollout ? plan.map((line) => [rollout.from, line]) : [],
     'Restarts after direct writes': paceWrites ? [[paceWrites.from, `At most ${paceWrites.value.maxUnavailable} at once`]] : [],
-    'Emergency publishing': rules.emergencyForbiddenBy!.map((from) => [from, 'Forbidden']),
+    'Emergency publishing': rules.emergencyForbiddenBy.map((from) => [from, 'Forbidden']),
     'Deletion protection': rules.protectedBy.map((from) => [from, 'On']),
-    Schemas: rules.schemas!.map(({ from, value }) => [from, `${value.keys}: ${JSON.stringify(value.schema)}`]),
+    Schemas: rules.schemas.map(({ from, value }) => [from, `${value.keys}: ${JSON.stringify(value.schema)}`]),
     'Required keys': list(rules.required),
     'Restricted keys': list(rules.restricted),
     'Secret keys': list(rules.secret).filter(([, text]) => !text!.startsWith('!') && isMasked(text!)),

@@ -61,7 +61,7 @@ function reviewLines({ from, value: { approvals, approvers, trustedProposers = [
 }
 
 /** An approval that is lifted here is named too, so that the cell leads to the policy with the exemption. */
-function approvalLines({ review = [] }: RulesInForce, { path, policyOf }: Place): Lines {
+function approvalLines({ review }: RulesInForce, { path, policyOf }: Place): Lines {
   const lifted = policyPaths(path).filter((one) => policyOf(one)?.review !== undefined && !review.some(({ from }) => from === one));
   return [...review.flatMap(reviewLines), ...lifted.map((from) => ({ value: 'Exempt', from }))];
 }
@@ -147,7 +147,7 @@ const TABLE = {
     unset: 'Allowed',
     fields: ['emergency'],
     isExemptable: true,
-    lines: ({ emergencyForbiddenBy = [] }) => emergencyForbiddenBy.map((from) => ({ value: 'Forbidden', from })),
+    lines: ({ emergencyForbiddenBy }) => emergencyForbiddenBy.map((from) => ({ value: 'Forbidden', from })),
   },
   deletions: {
     title: 'Deletion protection',
@@ -162,7 +162,7 @@ const TABLE = {
     fields: ['schemas'],
     isList: true,
     isExemptable: true,
-    lines: ({ schemas = [] }) => schemas.map(({ value, from }) => ({ value: schemaText(value), from })),
+    lines: ({ schemas }) => schemas.map(({ value, from }) => ({ value: schemaText(value), from })),
   },
   required: {
     title: 'Required keys',
@@ -194,7 +194,7 @@ const TABLE = {
     fields: ['inherits'],
     isList: true,
     isLink: true,
-    lines: ({ inherits = [] }) => inherits,
+    lines: ({ inherits }) => inherits,
   },
   sharedWith: {
     title: 'Shared with',
@@ -202,7 +202,7 @@ const TABLE = {
     fields: ['sharedWith'],
     isList: true,
     isLink: true,
-    lines: ({ sharedWith = [] }) => sharedWith,
+    lines: ({ sharedWith }) => sharedWith,
   },
   label: {
     title: 'Label',

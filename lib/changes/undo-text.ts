@@ -39,7 +39,7 @@ export function returningSecrets({ edits }: UndoPlan): readonly string[] {
 }
 
 /** Everything that stays as it is, apart from the obstacles. */
-export function leftLines({ kept = [], obstacles, restore, notes }: UndoPlan): readonly string[] {
+export function leftLines({ kept, obstacles, restore, notes }: UndoPlan): readonly string[] {
   const blocked = new Set(obstacles.map(({ detail }) => detail));
   const { below = [] } = restore ?? {};
   return [

@@ -1,5 +1,5 @@
 /** Conclusions from the status of a cluster that nodes, CLI and console share. */
-import type { NodeRow, Reason } from './cluster.ts';
+import type { Reason } from './cluster.ts';
 
 /** Election timeouts for which a read replica counts as current. It polls the leader once per timeout. */
 export const READ_REPLICA_FRESH_TIMEOUTS = 3;
@@ -44,9 +44,4 @@ export function keylessNodes(reasons: readonly Reason[]): ReadonlySet<string> {
 /** Names of the nodes whose release needs a higher command level than the cluster has. They vote, but serve no requests. */
 export function belowFloorNodes(reasons: readonly Reason[]): ReadonlySet<string> {
   return nodesWith('level-too-low', reasons);
-}
-
-/** Whether the nodes run different programs, as during an upgrade. Between releases only the build tells them apart. */
-export function hasMixedBuilds(nodes: readonly Pick<NodeRow, 'version' | 'build'>[]): boolean {
-  return new Set(nodes.flatMap(({ version, build }) => (version === null ? [] : `${version} ${build}`))).size > 1;
 }

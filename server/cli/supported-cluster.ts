@@ -10,7 +10,7 @@ import { hint } from './hints.ts';
 
 /** Reads the limits from the session. Any role may. @throws CommandError if the cluster is older than a finalized 0.9.0 */
 export async function readCapabilities({ signIn }: ConfmanClient, options: ReadOptions): Promise<BatchLimits> {
-  const { capabilities }: Partial<Session> = (await signIn.whoAmI(options)).data;
+  const { capabilities } = (await signIn.whoAmI(options)).data as Partial<Session>;
   if (capabilities?.hasStops === true) return capabilities;
   throw new CommandError(
     `this command needs a cluster that is finalized at 0.9.0 or later: upgrade its nodes to 0.9.0 and run "${hint('finalize-upgrade')}", ` +

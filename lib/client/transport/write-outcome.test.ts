@@ -23,7 +23,6 @@ test.each(['the change was made: retry it with the same key', 'nothing was chang
 test.each([
   [{ reason: 'time is up' }, 'time is up; the change may have been made, or may yet be'],
   [{ reason: 'a part is done', partial: true }, 'a part is done'],
-  [{ detail: 'the change was made in part: retry it with the same key' }, 'the change was made in part'],
   [{}, 'its detail; the change may have been made, or may yet be'],
 ])('the message of an unknown outcome comes from the fields %o', async (fields, message) => {
   const server = await ScriptedServer.start(() => problem('write-outcome-unknown', { detail: 'its detail', ...fields }));

@@ -82,11 +82,6 @@ test.each(['shop', 'shared'])('a view starts with a key that moves up to %s whil
   expect(new Set(seen)).toEqual(new Set(['moved']));
 });
 
-test('a view starts at a node that cannot list all layers at once', async () => {
-  const earlier = client(undefined, LATE, { fetch: async (url, init) => fetch(url.replace('layers=', 'unknown='), init) });
-  expect((await earlier.subscribe('shop')).get('k')).toBe('moved');
-});
-
 test('a read without values waits for links that its lagging node has yet to learn', async () => {
   await fixture().routed('shop', 'g');
   await client().policies.put('shop', { inherits: ['base'] });

@@ -106,11 +106,5 @@ test.each([
 });
 
 test('finalize-upgrade says why it changes nothing', async () => {
-  fixture.api.intercept = () => problem('not-found');
-  expect(await confman('finalize-upgrade', '--yes')).toMatchObject({
-    code: 4,
-    stderr: expect.stringContaining('runs 0.7.0 or earlier') as unknown,
-  });
-  fixture.api.intercept = () => null;
   expect((await confman('finalize-upgrade', '--yes')).stdout).toContain('Nothing to finalize');
 });

@@ -15,7 +15,7 @@ function ruleLines(name: string, rules: readonly InForce<unknown>[]): readonly s
 }
 
 /** A line for each field and policy that sets it. */
-export function inForceLines({ protectedBy, emergency: _, emergencyForbiddenBy, ...others }: PolicyAnswer['inForce']): readonly string[] {
+export function inForceLines({ protectedBy, emergencyForbiddenBy, ...others }: PolicyAnswer['inForce']): readonly string[] {
   const rules: Readonly<Record<string, InForce<unknown> | readonly InForce<unknown>[] | null | undefined>> = {
     protected: protectedBy.map((from) => ({ value: true, from })),
     ...others,
