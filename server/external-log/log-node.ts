@@ -253,10 +253,8 @@ export class LogNode implements NodeServices {
     if (replica === null) return;
     replica.tick();
     this.#neighbours.tick();
-    this.#neighbours.offerWriting(
-      replica.writes && (this.#options.disk().full || isBelowFloor(replica.machine)),
-      replica.writes && this.#reports.isStalled(),
-    );
+    const isUnfit = replica.writes && (this.#options.disk().full || isBelowFloor(replica.machine));
+    this.#neighbours.offerWriting(isUnfit, replica.writes && this.#reports.isStalled());
     this.#reports.tick();
     this.#maintenance.tick();
     this.snapshots.tick();

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { BATCH_OPERATIONS_MAX } from '../../lib/contract/batch-limits.ts';
-import { CHANGES_LEVEL } from '../../lib/contract/command-levels.ts';
+import { CHANGES_LEVEL } from '../state/levels.ts';
 import { KEY_CHARS_MAX } from '../../lib/contract/names.ts';
 import { MESSAGE_CHARS_MAX } from '../../lib/contract/schemas/common.ts';
 import { SqliteStateMachine } from '../state/sqlite-state-machine.ts';

@@ -1,7 +1,7 @@
 /** A history with both forms of ids, read in its own group and in an archive. */
 import { expect, onTestFinished, test } from 'vitest';
 import { BATCH_OPERATIONS_MAX } from '../../lib/contract/batch-limits.ts';
-import { CHANGES_LEVEL } from '../../lib/contract/command-levels.ts';
+import { CHANGES_LEVEL } from './levels.ts';
 import { AUDIT_INDEX_SQL } from './audit-ids.ts';
 import { connectMemory } from './database.ts';
 import { SqliteStateMachine } from './sqlite-state-machine.ts';

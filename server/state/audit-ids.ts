@@ -9,7 +9,7 @@
 import { and, asc, eq, gte, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { COMMAND_EVENTS_MAX } from '../../lib/contract/batch-limits.ts';
-import { CHANGES_LEVEL } from '../../lib/contract/command-levels.ts';
+import { CHANGES_LEVEL } from './levels.ts';
 import { assert } from '../../lib/kernel/assert.ts';
 import { audit } from './schema.ts';
 import { archivedEvents } from './shards/schema.ts';

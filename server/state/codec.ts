@@ -9,14 +9,15 @@
  *     ...  the values of the puts in UTF-8, or their envelopes, one after the other; their lengths are in the header
  *
  * Values are outside the JSON, so that a large value costs one copy and no scan. The stamp comes before everything that a proposer encodes,
- * so that the leader can set it without decoding the rest. `lib/contract/command-levels.ts` says what each level means.
+ * so that the leader can set it without decoding the rest. `levels.ts` says what each level means.
  */
 import { isUtf8 } from 'node:buffer';
 import { InvariantError, assert } from '../../lib/kernel/assert.ts';
 import { count, fields, nullable, text } from './codec-fields.ts';
 import { packBody, unpackBody } from './commands/body.ts';
 import { MalformedCommandError, UnknownCommandError } from './errors.ts';
-import { COMMAND_LEVEL_MAX, PEOPLE_LEVEL, CHANGES_LEVEL } from '../../lib/contract/command-levels.ts';
+import { COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
+import { PEOPLE_LEVEL, CHANGES_LEVEL } from './levels.ts';
 import type { Command, Stamp } from './types.ts';
 import type { Decoding, ValueEncoding } from './commands/fields.ts';
 

@@ -12,7 +12,7 @@ import { BASE_FORMAT, type TableDeclaration } from './tables/declaration.ts';
 import { TABLES } from './tables/table.ts';
 import { verifiedValue } from './value-hash.ts';
 import type { EntryType } from '../../lib/contract/model.ts';
-import { ENCRYPTION_LEVEL } from '../../lib/contract/command-levels.ts';
+import { ENCRYPTION_LEVEL } from './levels.ts';
 
 /** Version of the hash. It changes whenever the same content would get another hash, and hashes of different schemes are never compared. */
 export const CONTENT_HASH_SCHEME = '4';

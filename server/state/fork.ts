@@ -14,7 +14,7 @@ import { withForks } from '../shards/forks.ts';
 import { type Connection, connectWriter } from './database.ts';
 import { migrate } from './ddl.ts';
 import { withStateErrors } from './errors.ts';
-import { PEOPLE_LEVEL } from '../../lib/contract/command-levels.ts';
+import { PEOPLE_LEVEL } from './levels.ts';
 import { readApplied, readCluster } from './genesis.ts';
 import { audit, cluster, lineages, meta } from './schema.ts';
 import { documents } from './identity/schema.ts';

@@ -1,6 +1,6 @@
 /** Creates the first state of a group: identity and configuration, without content. */
 import { asc } from 'drizzle-orm';
-import { PEOPLE_LEVEL } from '../../lib/contract/command-levels.ts';
+import { PEOPLE_LEVEL } from './levels.ts';
 import type { LogPosition } from '../../lib/contract/model.ts';
 import { must } from '../../lib/kernel/assert.ts';
 import type { ConfState } from '../raft/types.ts';

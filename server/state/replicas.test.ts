@@ -4,7 +4,7 @@
  */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { PEOPLE_LEVEL } from '../../lib/contract/command-levels.ts';
+import { PEOPLE_LEVEL } from './levels.ts';
 import { newState } from './testing/new-state.ts';
 import type { SqliteStateMachine } from './sqlite-state-machine.ts';
 import { ALL_CHANGES, ALL_ENTRIES, EXPIRE_NOTHING, GENESIS, Harness, START_MS, TestLog, del, put, write } from './testing/harness.ts';

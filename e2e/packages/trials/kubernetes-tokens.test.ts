@@ -24,8 +24,7 @@ test.runIf(hasKubernetes)('a service account token is verified with keys that an
   const source = { keys: `${configured('server')}/openid/v1/jwks`, keysToken, ca: configured('certificate-authority') };
   writeFileSync(trustedIssuersFile, JSON.stringify([{ issuer, audience, ...source }]));
 
-  const { app, apis } = start({ settings: { trustedIssuersFile } });
-  apis.cluster.raiseLevel();
+  const { app } = start({ settings: { trustedIssuersFile } });
   const when = [
     { claim: 'sub', is: 'system:serviceaccount:default:web' },
     { claim: '/kubernetes.io/namespace', is: 'default' },

@@ -1,5 +1,5 @@
 /** Applies one command: looks up the record of an idempotent request, runs the command, and stores the result. */
-import { REVIEW_LEVEL, SUBJECTS_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { REVIEW_LEVEL, SUBJECTS_LEVEL } from '../levels.ts';
 import { COMMANDS } from '../commands/table.ts';
 import type { Command, CommandBody, CommandResult, Applied } from '../types.ts';
 import type { ApplyContext } from './context.ts';

@@ -6,7 +6,7 @@ import { assert, must } from '../../../lib/kernel/assert.ts';
 import { compareClock, formatClock } from '../../clock/hlc.ts';
 import type { Cell } from '../../shards/import.ts';
 import type { Ownership } from '../../shards/ownership.ts';
-import { PEOPLE_LEVEL, CHANGES_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { PEOPLE_LEVEL, CHANGES_LEVEL } from '../levels.ts';
 import { Deletions, NO_DELETIONS } from '../entries/deletions.ts';
 import { ownershipOf } from '../shards/move-rows.ts';
 import type { Actor, EncryptionState, Stamp } from '../types.ts';

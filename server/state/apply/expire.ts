@@ -15,7 +15,7 @@ import type { ApplyContext, Budget } from './context.ts';
 import { expireMovedHistory } from '../shards/apply/ranges.ts';
 import { expirePeople } from '../identity/apply/people.ts';
 import { expireRequests } from '../change-requests/retention.ts';
-import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { REVIEW_LEVEL } from '../levels.ts';
 import { auditPosition } from '../audit-ids.ts';
 
 type ExpireBody = Extract<CommandBody, { type: 'expire' }>;

@@ -1,5 +1,6 @@
 /** Raises the command level at which leaders may propose. It never falls. */
-import { COMMAND_LEVEL_MAX, IDENTITY_LEVEL, PEOPLE_LEVEL, STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { COMMAND_LEVEL_MAX } from '../../../lib/contract/command-levels.ts';
+import { IDENTITY_LEVEL, PEOPLE_LEVEL, STOPS_LEVEL } from '../levels.ts';
 import { UnknownCommandError } from '../errors.ts';
 import { FIRST_CHANGE } from '../genesis.ts';
 import type { CommandBody, CommandResult } from '../types.ts';

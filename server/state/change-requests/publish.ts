@@ -14,9 +14,8 @@ import type { PublishBody, RequestHead, RequestRefusal } from './types.ts';
 import { updateRollout, findRollout, refuseInProgress, isRolling } from '../rollouts/record.ts';
 import { endOwnStops, hasNewStop, hasStops, stopRevisions } from '../stops/record.ts';
 import { valueFields } from '../stored-value.ts';
-import { CHANGES_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { CHANGES_LEVEL, batchOperationsMaxAt } from '../levels.ts';
 import { isTypeFromFile } from '../../../lib/contract/text-v06.ts';
-import { batchOperationsMaxAt } from '../../../lib/contract/batch-limits.ts';
 
 function approvalsStand({ reviews, writers }: RequestHead, approvals: readonly string[]): boolean {
   if (reviews.some(({ verdict }) => verdict === 'request-changes')) return false;

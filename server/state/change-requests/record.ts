@@ -2,7 +2,7 @@
 import type { StepKind } from '../../../lib/contract/change-requests.ts';
 import type { AuditAction } from '../../../lib/contract/model.ts';
 import type { ApplyContext } from '../apply/context.ts';
-import { CHANGES_LEVEL, IDENTITY_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { CHANGES_LEVEL, IDENTITY_LEVEL } from '../levels.ts';
 import { changeRequests, requestSteps } from './schema.ts';
 import type { prepareRequestStore } from './store.ts';
 import type { Participant, RequestHead, RequestRefusal, RequestResult, Target } from './types.ts';

@@ -11,10 +11,10 @@ import { refuseInProgress, isRolling } from '../rollouts/record.ts';
 import { storeWait } from '../rollouts/wait.ts';
 import { endOwnStops, stopRequest, stopperOf } from '../stops/record.ts';
 import { claimKeys, isSetToRollOut, withEnded } from './rivals.ts';
-import { QUEUE_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { QUEUE_LEVEL, batchOperationsMaxAt } from '../levels.ts';
 import { plaintextBytes } from '../../libraries/encryption/envelope.ts';
 import { storedOf, valueCells } from '../stored-value.ts';
-import { BATCH_BYTES_MAX, batchOperationsMaxAt } from '../../../lib/contract/batch-limits.ts';
+import { BATCH_BYTES_MAX } from '../../../lib/contract/batch-limits.ts';
 
 // These limits are part of command level 4, because replicas must agree on them.
 const ITERATIONS_MAX = 50;

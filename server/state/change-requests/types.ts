@@ -30,7 +30,7 @@ import {
 import { ENDS_STOPS, TERMS, type Terms, UNDOES } from '../stops/types.ts';
 import { BASIS, COMPATIBLE, PLAN, ROLLOUT_STEPS, type RolloutHead, SETTLED, UNTESTED, WAIT, WAIT_STEP } from '../rollouts/types.ts';
 import type { Plan, RolloutCause, Wait } from '../../../lib/contract/rollouts.ts';
-import { CHANGES_LEVEL, QUEUE_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { CHANGES_LEVEL, QUEUE_LEVEL } from '../levels.ts';
 
 export const PUT_CONDITIONS = {
   /** The key must be restricted. The proposer checks that, under the epoch of the command. */

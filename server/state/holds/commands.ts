@@ -1,5 +1,5 @@
 /** The commands that begin and end holds. Both may be repeated. */
-import { SERVICES_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { SERVICES_LEVEL } from '../levels.ts';
 import { holdText } from '../../../lib/contract/restarts.ts';
 import type { ApplyContext } from '../apply/context.ts';
 import type { Commands } from '../commands/declaration.ts';

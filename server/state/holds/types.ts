@@ -1,5 +1,5 @@
 /** Holds of restarts, from command level 7 on. They are part of the contract in `../types.ts`. */
-import { HELD_KEYS_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { HELD_KEYS_LEVEL } from '../levels.ts';
 import { HOLD_CAUSES, HOLD_KINDS } from '../../../lib/contract/restarts.ts';
 import { type InferShape, addedAtLevel, count, list, nullable, object, oneOf, text } from '../commands/fields.ts';
 import { FAILURE } from '../rollouts/types.ts';

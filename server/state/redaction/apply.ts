@@ -2,7 +2,7 @@ import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import type { ApplyContext } from '../apply/context.ts';
 import type { CommandResult } from '../types.ts';
 import type { RedactBody } from './types.ts';
-import { CHANGES_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { CHANGES_LEVEL } from '../levels.ts';
 
 export function applyRedact(context: ApplyContext, { by, message, length, rows }: RedactBody): CommandResult {
   for (const row of rows) context.statements.redact(row, length, context.progress.level >= CHANGES_LEVEL);

@@ -1,5 +1,5 @@
 /** The commands by which an editor stops values that no write or rollback undoes, and lifts stops. */
-import { STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { STOPS_LEVEL } from '../levels.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import { endCarriers } from '../change-requests/rivals.ts';

@@ -1,5 +1,5 @@
 /** Records and ends stops. Below command level 12, none of this does anything. */
-import { STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { STOPS_LEVEL } from '../levels.ts';
 import { type StopCause, binds, isBlaming } from '../../../lib/contract/stops.ts';
 import type { ApplyContext } from '../apply/context.ts';
 import { entryIdsAtLevel } from '../audit-ids.ts';

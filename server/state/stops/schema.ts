@@ -1,7 +1,7 @@
 /** The table of stops. A row refers to a value: that of a key in one iteration of a request, or that of a revision. */
 import { sql } from 'drizzle-orm';
 import { index, integer, sqliteTable, text, uniqueIndex } from 'drizzle-orm/sqlite-core';
-import { STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { STOPS_LEVEL } from '../levels.ts';
 import type { StopCause } from '../../../lib/contract/stops.ts';
 import type { TableDeclaration } from '../tables/declaration.ts';
 

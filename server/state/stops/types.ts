@@ -1,5 +1,5 @@
 /** Commands and queries of stops, from command level 12 on. They are part of the contract in `../types.ts`. */
-import { STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { STOPS_LEVEL } from '../levels.ts';
 import type { EntryType } from '../../../lib/contract/model.ts';
 import type { StopCause } from '../../../lib/contract/stops.ts';
 import { type Infer, type InferShape, addedAtLevel, count, flag, list, nullable, object, setFlag, text } from '../commands/fields.ts';

@@ -1,4 +1,4 @@
-import { WEBHOOKS_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { WEBHOOKS_LEVEL } from '../levels.ts';
 import type { Commands } from '../commands/declaration.ts';
 import { ENCRYPT_FIELDS, RECORD_FIELDS, type WebhookCommandBody } from './types.ts';
 

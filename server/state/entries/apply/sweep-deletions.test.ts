@@ -4,7 +4,7 @@ import { afterEach, describe, expect, test, vi } from 'vitest';
 import { must } from '../../../../lib/kernel/assert.ts';
 import type { ShardRange } from '../../../shards/types.ts';
 import { Database } from '../../../libraries/sqlite/driver.ts';
-import { PEOPLE_LEVEL } from '../../../../lib/contract/command-levels.ts';
+import { PEOPLE_LEVEL } from '../../levels.ts';
 import { SqliteStateMachine } from '../../sqlite-state-machine.ts';
 import { ALL_AUDIT, ALL_CHANGES, ALL_ENTRIES, EXPIRE_NOTHING, GENESIS, Harness, put, write } from '../../testing/harness.ts';
 import type { CommandBody } from '../../types.ts';

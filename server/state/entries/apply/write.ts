@@ -1,5 +1,6 @@
 /** Writes a batch of puts and deletes in one namespace: all or none of them, at one position. */
-import { CHANGES_LEVEL, REPLACED_MAX, UNDO_LEVEL } from '../../../../lib/contract/command-levels.ts';
+import { REPLACED_MAX } from '../../../../lib/contract/command-levels.ts';
+import { CHANGES_LEVEL, UNDO_LEVEL } from '../../levels.ts';
 import type { EntryType } from '../../../../lib/contract/model.ts';
 import { must } from '../../../../lib/kernel/assert.ts';
 import { descriptionHistory } from '../../descriptions/history.ts';

@@ -1,6 +1,6 @@
 /** Creates an API key. The secret itself never reaches the log: the command contains its hash. */
 import { must } from '../../../../lib/kernel/assert.ts';
-import { IDENTITY_LEVEL } from '../../../../lib/contract/command-levels.ts';
+import { IDENTITY_LEVEL } from '../../levels.ts';
 import type { CommandBody, CommandResult } from '../../types.ts';
 import type { ApplyContext } from '../../apply/context.ts';
 import { apiKeyOf, auditKeyLabel } from './keys.ts';

@@ -2,7 +2,7 @@
  * Documents, and the epoch of the rules: the log index in `default` of the last change of a document or revocation of a key. Applying a
  * command only compares epochs. The proposer evaluates the documents.
  */
-import { WEBHOOKS_LEVEL } from '../../../../lib/contract/command-levels.ts';
+import { WEBHOOKS_LEVEL } from '../../levels.ts';
 import type { AuditAction } from '../../../../lib/contract/model.ts';
 import type { CommandResult, DocumentKind, PeopleCommandBody } from '../../types.ts';
 import type { ApplyContext } from '../../apply/context.ts';

@@ -2,7 +2,7 @@
 import type { ApiKey } from '../../../../lib/contract/model.ts';
 import type { apiKeys } from '../schema.ts';
 import { timeText } from '../../time-text.ts';
-import { REVIEW_LEVEL } from '../../../../lib/contract/command-levels.ts';
+import { REVIEW_LEVEL } from '../../levels.ts';
 import type { ApplyContext } from '../../apply/context.ts';
 
 export type ApiKeyRecord = typeof apiKeys.$inferSelect;

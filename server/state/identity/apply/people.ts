@@ -6,7 +6,7 @@ import { must } from '../../../../lib/kernel/assert.ts';
 import type { CommandResult, PeopleCommandBody } from '../../types.ts';
 import type { ApplyContext, Budget } from '../../apply/context.ts';
 import { NO_CLAIMS } from '../../../../lib/contract/users.ts';
-import { REVIEW_LEVEL } from '../../../../lib/contract/command-levels.ts';
+import { REVIEW_LEVEL } from '../../levels.ts';
 import { changeRules } from './documents.ts';
 
 /** Maximum number of people that a cluster keeps. */

@@ -5,7 +5,7 @@ import type { CommandBody, CommandResult } from '../../types.ts';
 import type { ApplyContext } from '../../apply/context.ts';
 import { keyLabel } from './keys.ts';
 import { setActiveKey } from '../../encryption/commands.ts';
-import { ENCRYPTION_LEVEL } from '../../../../lib/contract/command-levels.ts';
+import { ENCRYPTION_LEVEL } from '../../levels.ts';
 import { applyRaiseLevel } from '../../apply/raise-level.ts';
 
 export function applySeed(context: ApplyContext, body: Extract<CommandBody, { type: 'seed' }>): CommandResult {

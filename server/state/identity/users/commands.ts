@@ -4,7 +4,7 @@ import type { ApplyContext } from '../../apply/context.ts';
 import { changeRules } from '../apply/documents.ts';
 import { personLabel, signIn } from '../apply/people.ts';
 import type { Commands } from '../../commands/declaration.ts';
-import { IDENTITY_LEVEL } from '../../../../lib/contract/command-levels.ts';
+import { IDENTITY_LEVEL } from '../../levels.ts';
 import type { CommandResult } from '../../types.ts';
 import {
   INVITE_FIELDS,
