@@ -96,7 +96,7 @@ async function requireReview({ cluster }: EncryptionFixture, { client, namespace
 /** Writes the largest batch and result through a follower: the longest keys and message, and as many bytes as the log takes. */
 async function writeLargest(fixture: EncryptionFixture, { client, namespace }: Fleet): Promise<RawResponse> {
   const [{ cluster }, follower] = [fixture, await fixture.follower()];
-  const { logBytesMax = BATCH_BYTES_MAX } = (await client.signIn.whoAmI()).data.capabilities;
+  const { logBytesMax = BATCH_BYTES_MAX } = (await client.signIn.whoAmI()).data.capabilities!;
   const longKeys = KEYS.map((key) => key + '😀'.repeat(KEY_CHARS_MAX - key.length));
   const largest = { ...puts('v'.repeat(logBytesMax / FULL - 4 * KEY_CHARS_MAX), longKeys), message: '😀'.repeat(MESSAGE_CHARS_MAX / 2) };
   const headers = { 'x-confman-max-wait': '30s' };

@@ -2,7 +2,6 @@
 import type { BatchLimits } from '../../lib/changes/batches.ts';
 import type { ConfmanClient } from '../../lib/client/create-client.ts';
 import type { ReadOptions } from '../../lib/client/types.ts';
-import type { Session } from '../../lib/contract/schemas/access.ts';
 import type { Connection } from './connect.ts';
 import type { Run } from './declaration.ts';
 import { CommandError, EXIT } from './exit.ts';
@@ -10,7 +9,7 @@ import { hint } from './hints.ts';
 
 /** Reads the limits from the session. Any role may. @throws CommandError if the cluster is older than a finalized 0.9.0 */
 export async function readCapabilities({ signIn }: ConfmanClient, options: ReadOptions): Promise<BatchLimits> {
-  const { capabilities } = (await signIn.whoAmI(options)).data as Partial<Session>;
+  const { capabilities } = (await signIn.whoAmI(options)).data;
   if (capabilities?.hasStops === true) return capabilities;
   throw new CommandError(
     `this command needs a cluster that is finalized at 0.9.0 or later: upgrade its nodes to 0.9.0 and run "${hint('finalize-upgrade')}", ` +

@@ -57,6 +57,13 @@ test.each([5, OLD.level])('a node at level %i is neither ready nor readable unti
   expect((await sendRequest(app, 'PUT', ENTRY, { value: '1' })).statusCode).toBe(201);
 });
 
+test('the session promises no capability until the upgrade is finalized', async () => {
+  const { app } = startHeld();
+  expect((await sendRequest(app, 'GET', '/api/v1/session')).json()).not.toHaveProperty('capabilities');
+  await sendRequest(app, 'POST', '/api/v1/cluster/finalize-upgrade');
+  expect((await sendRequest(app, 'GET', '/api/v1/session')).json()).toMatchObject({ capabilities: { hasStops: true } });
+});
+
 test('a caller without a key learns nothing about the level from the API', async () => {
   expect(codeOf(await startHeld().app.inject(ENTRY))).toBe('unauthenticated');
 });

@@ -22,7 +22,7 @@ interface ListNamespacesOptions extends ReadOptions, PageOptions {
   readonly prefix?: string | undefined;
   /**
    * `natural` sorts `svc20` before `svc100`. The following options require it. `relevance` puts the
-   * best matches of `search` first, and needs the capability `hasRankedNames`.
+   * best matches of `search` first.
    */
   readonly order?: 'bytes' | 'natural' | 'relevance' | undefined;
   /** Only namespaces at or below this path, in which `*` stands for one segment. */

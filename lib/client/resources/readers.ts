@@ -17,7 +17,7 @@ export class Readers extends Resource {
     return this.read(`/api/v1/readers${query({ namespace, key, search })}`, { options: rest, expects: 'readers' });
   }
 
-  /** Counts the readers of several sets of namespaces, each reader once per set. It needs the capability `hasReaderTotals`. */
+  /** Counts the readers of several sets of namespaces, each reader once per set. */
   async totals(sets: readonly (readonly string[])[], options: ReadOptions = {}): Promise<Answer<Pick<ReaderList, 'totals' | 'missing'>>> {
     return this.read(`/api/v1/readers${query({ totalsOf: sets.map((set) => set.join(' ')).join() })}`, { options, expects: 'missing' });
   }

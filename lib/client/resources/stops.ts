@@ -14,7 +14,7 @@ import { query } from '../transport/request.ts';
 import type { Answer, ReadOptions, WriteOptions } from '../types.ts';
 import { Resource } from './resource.ts';
 
-/** Methods of `/stops`, for a cluster with the capability `hasStops`. All of them throw `ConfmanError`. */
+/** Methods of `/stops`. All of them throw `ConfmanError`. */
 export class Stops extends Resource {
   /** Lists the stopped values by namespace and key. `prefix` is the start of the namespaces' names. */
   list(options: ReadOptions & PageOptions & { readonly prefix?: string | undefined } = {}): Listing<Stop, StopList> {

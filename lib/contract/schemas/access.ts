@@ -121,7 +121,8 @@ export const Session = z
         hasMetricWindows: Supported,
         hasStops: Supported,
       })
-      .meta({ description: 'What the whole cluster supports' }),
+      .optional()
+      .meta({ description: 'What the whole cluster supports. Absent at a node that serves no requests before an upgrade is finalized' }),
   })
   .meta({ id: 'Session' });
 export type Session = z.infer<typeof Session>;

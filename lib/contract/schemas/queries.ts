@@ -249,7 +249,7 @@ const TimelineInclude = z
     description: [
       `Some of ${TIMELINE_EXTRAS.join(', ')}, separated by commas.`,
       '`rollouts` adds running, paused and rolled-back rollouts; those in progress come first, in addition to `limit`.',
-      '`waiting` adds approved rollouts that have not started, and needs the capability `hasRolloutQueue`.',
+      '`waiting` adds approved rollouts that have not started.',
       '`restores` adds a row for each restore of the cluster, with the last version in the backup.',
       '`previews` adds the values before and after for the first 3 keys of a row, if both have at most 64 bytes, and never a secret',
     ].join(' '),

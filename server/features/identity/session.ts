@@ -37,6 +37,24 @@ export function groupsOf({ engine }: Services, { by, keyId }: Principal): string
   return Array.isArray(groups) ? groups.filter((group) => typeof group === 'string') : [];
 }
 
+/** A node that does not serve promises nothing: its caller goes on with other nodes, which have a lower level. */
+function capabilitiesOf({ levelGate, settings }: Services): Session['capabilities'] {
+  if (levelGate.obstacle() !== null) return undefined;
+  return {
+    batchOperationsMax: BATCH_OPERATIONS_MAX,
+    logBytesMax: settings.logBytesMax,
+    // Clients of 0.9.0 take a missing field for a missing feature.
+    hasChangeRecords: true,
+    hasRolloutQueue: true,
+    hasRejections: true,
+    hasAllRulesInForce: true,
+    hasReaderTotals: true,
+    hasRankedNames: true,
+    hasMetricWindows: true,
+    hasStops: true,
+  };
+}
+
 export function whoAmI(services: Services, principal: Principal): Session {
   const { keyId: id, name, grants } = principal;
   return {
@@ -51,19 +69,7 @@ export function whoAmI(services: Services, principal: Principal): Session {
     node: services.engine.nodeId,
     cluster: clusterIdOf(services),
     lab: services.engine.lab !== null,
-    capabilities: {
-      batchOperationsMax: BATCH_OPERATIONS_MAX,
-      logBytesMax: services.settings.logBytesMax,
-      // Clients of 0.9.0 take a missing field for a missing feature.
-      hasChangeRecords: true,
-      hasRolloutQueue: true,
-      hasRejections: true,
-      hasAllRulesInForce: true,
-      hasReaderTotals: true,
-      hasRankedNames: true,
-      hasMetricWindows: true,
-      hasStops: true,
-    },
+    capabilities: capabilitiesOf(services),
   };
 }
 
