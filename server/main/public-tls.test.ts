@@ -4,7 +4,9 @@ import { TestAuthority } from '../peers/testing/certificates.ts';
 import type { PeerTls } from '../peers/types.ts';
 import { CertificateWatch } from './certificate-watch.ts';
 import { replacementError } from './public-tls.ts';
-import { AuthorityKeyIdentifierExtension, X509CertificateGenerator } from './x509.ts';
+import { loadX509 } from './x509.ts';
+
+const { AuthorityKeyIdentifierExtension, X509CertificateGenerator } = await loadX509();
 
 const authority = new TestAuthority();
 const issue = (flaws?: Parameters<TestAuthority['issue']>[1]): PeerTls => authority.issue('n1', flaws);

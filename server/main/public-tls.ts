@@ -8,6 +8,7 @@ import type { NodeSettings } from '../libraries/config/node-settings.ts';
 import { SettingsError } from '../libraries/config/sources.ts';
 import { handshakeError } from '../peers/own-certificate.ts';
 import { certificatesIn } from './certificate-watch.ts';
+import { loadX509 } from './x509.ts';
 
 export interface PublicTls {
   readonly cert: Buffer;
@@ -44,9 +45,12 @@ const isIssuedBy = (child: X509Certificate, ca: X509Certificate): boolean => chi
 
 /** Returns the certificates whose issuer is that of one of `others`, by its name, and by the authority key identifier if both have one. */
 async function withSameIssuer(certificates: readonly X509Certificate[], others: readonly X509Certificate[]): Promise<X509Certificate[]> {
-  const { authorityKeyId } = await import('./authority-key-id.ts');
+  // `node:crypto` does not read this extension.
+  const x509 = await loadX509();
+  const keyIdOf = ({ raw }: X509Certificate): string | undefined =>
+    new x509.X509Certificate(new Uint8Array(raw)).getExtension(x509.AuthorityKeyIdentifierExtension)?.keyId;
   const haveSameIssuer = (a: X509Certificate, b: X509Certificate): boolean =>
-    a.issuer === b.issuer && new Set([a, b].flatMap(({ raw }) => authorityKeyId(raw) ?? [])).size < 2;
+    a.issuer === b.issuer && new Set([a, b].flatMap((one) => keyIdOf(one) ?? [])).size < 2;
   return certificates.filter((one) => others.some((other) => haveSameIssuer(one, other)));
 }
 

@@ -1,7 +1,10 @@
-/**
- * The library for X.509, after the polyfill that it needs when it loads. Import it only through this file: with a second importer, the
- * bundler moves the library into a chunk that runs before the polyfill. It takes about 15 MB of memory, so a node imports it lazily.
- */
-import 'reflect-metadata';
+import type * as X509 from '@peculiar/x509';
 
-export * from '@peculiar/x509';
+/**
+ * Loads the library for X.509, which takes about 15 MB of memory. It needs a polyfill first, and the bundler does not keep the order of
+ * static imports across chunks.
+ */
+export async function loadX509(): Promise<typeof X509> {
+  await import('./reflect-polyfill.ts');
+  return import('@peculiar/x509');
+}

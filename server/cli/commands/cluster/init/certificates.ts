@@ -1,7 +1,8 @@
 /** Creates the certificate authority (CA) of a cluster, and issues the certificates of its nodes. All keys are ECDSA P-256. */
 import { KeyObject, X509Certificate, createPrivateKey, randomBytes } from 'node:crypto';
 import { isIP } from 'node:net';
-import * as x509 from '../../../../main/x509.ts';
+import type * as X509 from '@peculiar/x509';
+import { loadX509 } from '../../../../main/x509.ts';
 import { CommandError } from '../../../exit.ts';
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const;
@@ -39,21 +40,23 @@ function newSerial(): string {
 }
 
 /** The library would parse escapes in plain strings. */
-function nameOf(clusterName: string, commonName: string): x509.Name {
-  return new x509.Name([{ O: [{ utf8String: clusterName }] }, { CN: [{ utf8String: commonName }] }]);
+async function nameOf(clusterName: string, commonName: string): Promise<X509.Name> {
+  const { Name } = await loadX509();
+  return new Name([{ O: [{ utf8String: clusterName }] }, { CN: [{ utf8String: commonName }] }]);
 }
 
-function toPem(certificate: x509.X509Certificate, { privateKey }: CryptoKeyPair): KeyPair {
+function toPem(certificate: X509.X509Certificate, { privateKey }: CryptoKeyPair): KeyPair {
   const key = KeyObject.from(privateKey).export({ type: 'pkcs8', format: 'pem' });
   return { cert: `${certificate.toString('pem').trimEnd()}\n`, key: key.toString() };
 }
 
 export async function createAuthority(clusterName: string, wallMs: number): Promise<KeyPair> {
+  const x509 = await loadX509();
   const keys = await newKeys();
   const certificate = await x509.X509CertificateGenerator.createSelfSigned({
     serialNumber: newSerial(),
     // During a rotation, two CAs of one cluster are in the same file.
-    name: nameOf(clusterName, `Confman CA ${randomBytes(4).toString('hex')}`),
+    name: await nameOf(clusterName, `Confman CA ${randomBytes(4).toString('hex')}`),
     notBefore: new Date(wallMs - BACKDATE_MS),
     notAfter: new Date(wallMs + AUTHORITY_LIFE_MS),
     signingAlgorithm: ALGORITHM,
@@ -68,8 +71,9 @@ export async function createAuthority(clusterName: string, wallMs: number): Prom
 }
 
 /** @throws CommandError if the CA cannot issue a certificate that is valid now */
-async function openAuthority(authority: KeyPair, wallMs: number): Promise<{ issuer: x509.X509Certificate; signingKey: CryptoKey }> {
-  let issuer: x509.X509Certificate;
+async function openAuthority(authority: KeyPair, wallMs: number): Promise<{ issuer: X509.X509Certificate; signingKey: CryptoKey }> {
+  const x509 = await loadX509();
+  let issuer: X509.X509Certificate;
   let signingKey: CryptoKey;
   try {
     const [certificate, key] = [certificateOf(authority), createPrivateKey(authority.key)];
@@ -98,11 +102,12 @@ export async function issueCertificate(
   { id, names }: { readonly id: string; readonly names: readonly string[] },
   wallMs: number,
 ): Promise<KeyPair> {
+  const x509 = await loadX509();
   const { issuer, signingKey } = await openAuthority(authority, wallMs);
   const keys = await newKeys();
   const certificate = await x509.X509CertificateGenerator.create({
     serialNumber: newSerial(),
-    subject: nameOf(clusterName, id),
+    subject: await nameOf(clusterName, id),
     issuer: issuer.subjectName,
     notBefore: new Date(wallMs - BACKDATE_MS),
     notAfter: new Date(Math.min(wallMs + NODE_LIFE_MS, issuer.notAfter.getTime())),
@@ -111,7 +116,7 @@ export async function issueCertificate(
     signingKey,
     extensions: [
       new x509.SubjectAlternativeNameExtension(
-        names.map((value): x509.JsonGeneralName => ({ type: isIP(value) === 0 ? 'dns' : 'ip', value })),
+        names.map((value): X509.JsonGeneralName => ({ type: isIP(value) === 0 ? 'dns' : 'ip', value })),
       ),
       new x509.BasicConstraintsExtension(false, undefined, true),
       new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),

@@ -8,10 +8,12 @@ import { type CliResult, TestWorkspace } from '../../../testing/test-io.ts';
 import { handshakeError } from '../../../../peers/own-certificate.ts';
 import { clientOptions } from '../../../../peers/dial.ts';
 import { replacementError } from '../../../../main/public-tls.ts';
-import * as x509 from '../../../../main/x509.ts';
+import { loadX509 } from '../../../../main/x509.ts';
 import { issueCertificate } from './certificates.ts';
 import { writeNewFolder } from './new-folder.ts';
 import type { NodeSettings } from '../../../../libraries/config/node-settings.ts';
+
+const x509 = await loadX509();
 
 const DAY_MS = 86_400_000;
 const PROD = 'prod n1=Node1.example.com n2=fd00:0::2 n3=10.0.0.3:443:7000';
