@@ -35,17 +35,19 @@ describe('a pair of nodes', () => {
     const a = await nodes.start('n1');
     const b = await nodes.start('n2');
     await introduce(a, b);
-    a.transport.sendRaft('n2', 'default', [heartbeat('n1', 'n2', 1), heartbeat('n1', 'n2', 2)]);
-    a.transport.sendRaft('n2', 'payments', [heartbeat('n1', 'n2', 3)]);
-    b.transport.sendRaft('n1', 'default', [heartbeat('n2', 'n1', 4)]);
+    // A heartbeat that confirms a read is sent as an ordinary message, in order.
+    const confirm = (from: string, to: string, read: number) => ({ ...heartbeat(from, to), read });
+    a.transport.sendRaft('n2', 'default', [confirm('n1', 'n2', 1), confirm('n1', 'n2', 2)]);
+    a.transport.sendRaft('n2', 'payments', [confirm('n1', 'n2', 3)]);
+    b.transport.sendRaft('n1', 'default', [confirm('n2', 'n1', 4)]);
     a.transport.flush();
     b.transport.flush();
     await until('everything arrived', () => b.raft.length === 2 && a.raft.length === 1, IN_PROCESS);
     expect(b.raft).toEqual([
-      { from: 'n1', group: 'default', messages: [heartbeat('n1', 'n2', 1), heartbeat('n1', 'n2', 2)] },
-      { from: 'n1', group: 'payments', messages: [heartbeat('n1', 'n2', 3)] },
+      { from: 'n1', group: 'default', messages: [confirm('n1', 'n2', 1), confirm('n1', 'n2', 2)] },
+      { from: 'n1', group: 'payments', messages: [confirm('n1', 'n2', 3)] },
     ]);
-    expect(a.raft).toEqual([{ from: 'n2', group: 'default', messages: [heartbeat('n2', 'n1', 4)] }]);
+    expect(a.raft).toEqual([{ from: 'n2', group: 'default', messages: [confirm('n2', 'n1', 4)] }]);
     expect(a.transport.stats()).toMatchObject({ raftMessagesOut: 3, raftMessagesIn: 1, raftMessagesDropped: 0, framesInvalid: 0 });
   });
 

@@ -3,6 +3,7 @@
  * the same. Both can be turned into bytes and back, which is what disks keep and snapshots carry.
  */
 import { createHash } from 'node:crypto';
+import { COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
 import type { LogPosition } from '../../lib/contract/model.ts';
 import { assert } from '../../lib/kernel/assert.ts';
 import type { ConfState } from '../../server/raft/types.ts';
@@ -232,7 +233,8 @@ class ReferenceMachine implements SimMachine {
   /** This machine has only keys and values, and no registry. */
   registry = (): null => null;
   lastStamp = (): Stamp | null => this.#stamp;
-  level = (): number => 1;
+  /** Its commands mean the same at every level. */
+  level = (): number => COMMAND_LEVEL_MAX;
   isSweeping = (): boolean => false;
   expiringKeys = (): null => null;
   hasPausedRollout = (): boolean => false;

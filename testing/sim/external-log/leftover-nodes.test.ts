@@ -1,5 +1,6 @@
 /** During a migration to embedded Raft, a node that still runs with the external log dials one that has started empty without it. */
 import { expect, onTestFinished, test } from 'vitest';
+import { COMMAND_LEVEL_MAX } from '../../../lib/contract/command-levels.ts';
 import { must } from '../../../lib/kernel/assert.ts';
 import { hello, TestNodes } from '../../../server/peers/testing/fixtures.ts';
 import type { PeerHandlers } from '../../../server/peers/types.ts';
@@ -16,7 +17,7 @@ test('an empty node forms no cluster beside a node of an external log, until tha
   let identity = empty;
   let formation: Formation | null = null;
   const emptyHandlers: Partial<PeerHandlers> = {
-    hello: () => ({ ...hello('n1'), formed: false, clusterId: null, lineageId: null, incarnation: null }),
+    hello: () => hello('n1', { formed: false, clusterId: null, lineageId: null, incarnation: null, levelMax: COMMAND_LEVEL_MAX }),
     onRefusedDialler: (dialler) => formation?.onRefusedDialler(dialler),
   };
   const n1 = await nodes.start('n1', { handlers: emptyHandlers });

@@ -120,7 +120,8 @@ test('a writer at a replaced primary stops, and its peer takes over', async () =
   world.stores.failOver(1);
   await world.pass(2_000);
   expect([await world.serves(one), await world.serves(two)]).toEqual([NOTHING, EVERYTHING]);
-  expect((await world.status(two)).reasons).toEqual(['store-went-back']);
+  // These nodes compare their states every second, so a change of the writer may cost two comparisons.
+  expect((await world.status(two)).reasons.filter((code) => code !== 'replica-not-compared')).toEqual(['store-went-back']);
   world.stores.heal();
   await world.pass(6_000);
   expect([await world.serves(one), (await world.status(two)).reasons]).toEqual([EVERYTHING, []]);
