@@ -5,8 +5,8 @@ import { MUTANTS } from './mutants.ts';
 import type * as Runs from './runs.ts';
 import { testSeeds } from './test-seeds.ts';
 
-/** Two of them change the members. */
-const SEEDS = { from: 21, count: 20 };
+/** Some of them change the members, and install snapshots. */
+const SEEDS = { from: 61, count: 20 };
 
 testSeeds(SEEDS);
 
