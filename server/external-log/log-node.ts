@@ -142,6 +142,7 @@ export class LogNode implements NodeServices {
       waitReason: () => this.#finder.detail,
     });
     this.#maintenance = new Maintenance({
+      name: options.name,
       groups: this.#group,
       runtime,
       group: DEFAULT_GROUP,

@@ -14,14 +14,15 @@ function leader(portions: number, options: Partial<MaintenanceOptions> = {}) {
   const proposed: string[] = [];
   const pending: Proposal[] = [];
   const timers: { readonly atMs: number; readonly run: () => void }[] = [];
-  const world = { nowMs: 0, leads: true, left: portions, level: COMMAND_LEVEL_MAX as number, term: 1 };
+  const world = { nowMs: 0, leads: true, left: portions, level: COMMAND_LEVEL_MAX as number, term: 1, isNew: true };
   const machine: Partial<StateMachine> = {
     isSweeping: () => world.left > 0,
     level: () => world.level,
-    lastStamp: () => null,
+    lastStamp: () => (world.isNew ? null : { ms: 1, counter: 0, node: 'n1' }),
     applied: () => ({ term: 1, index: 1 }),
   };
   const maintenance = new Maintenance({
+    name: 'n1',
     groups: {
       leads: () => world.leads,
       machine: () => machine as StateMachine,
@@ -136,4 +137,15 @@ test('a new leader raises no level before it has applied the log, which may add 
   world.term = 1;
   pass(1);
   expect(proposed).toEqual(['raise-level']);
+});
+
+test('a node that stays below the floor says once in its log what to do', () => {
+  const lines: unknown[] = [];
+  const { world, pass } = leader(0, { logger: (level, event, fields) => void lines.push([level, event, fields]) });
+  Object.assign(world, { leads: false, isNew: false, level: 11 });
+  pass(0);
+  pass(9_000);
+  expect(lines).toEqual([]);
+  for (const ms of [1_000, 60_000]) pass(ms);
+  expect(lines).toEqual([['warn', 'level-too-low', { detail: expect.stringContaining('finalize-upgrade --node n1') as string }]]);
 });

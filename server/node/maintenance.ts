@@ -12,8 +12,11 @@ import type { EncryptionReporter } from './node-encryption.ts';
 import { COMMAND_LEVEL_FLOOR, COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import type { CommonLevel } from './levels.ts';
+import { belowFloorReason, isBelowFloor } from './upgrade-status.ts';
 
 export interface MaintenanceOptions {
+  /** Of this node. */
+  readonly name: string;
   readonly groups: Pick<NodeGroups, 'leads' | 'machine' | 'propose' | 'view'>;
   readonly runtime: Runtime;
   readonly group: string;
@@ -28,6 +31,8 @@ export interface MaintenanceOptions {
 
 /** Shortest time between two attempts to raise the level. */
 const RAISE_EVERY_MS = 1_000;
+/** Time below the floor after which a node warns. A level that rises by itself has done so by then. */
+const FLOOR_WARNING_MS = 10_000;
 const EXPIRE_EVERY_MS = 60_000;
 /** Interval between two expiries in a group whose log has not grown since. Its rows only become older. */
 const EXPIRE_IDLE_MS = 3_600_000;
@@ -46,6 +51,7 @@ export class Maintenance {
   #isSeeding = false;
   #isRaising = false;
   #nextRaiseMs = 0;
+  #floorWarningMs: number | null = null;
   #isExpiring = false;
   #isSweeping = false;
   #nextExpireMs: number;
@@ -59,6 +65,7 @@ export class Maintenance {
 
   /** Called at every tick of the node, for every group. */
   tick(): void {
+    this.#warnBelowFloor();
     if (!this.#isLeader()) return;
     // Any other command would stamp the group, which then would never be seeded.
     if (this.#awaitsSeed()) return this.#seed();
@@ -79,6 +86,17 @@ export class Maintenance {
     const { groups, group, runtime } = this.#options;
     const at = this.#lastExpiry;
     return at !== null && groups.machine(group)?.applied().index === at.index && runtime.monotonicMs() - at.ms < EXPIRE_IDLE_MS;
+  }
+
+  #warnBelowFloor(): void {
+    const { name, groups, group, runtime, logger } = this.#options;
+    const machine = group === DEFAULT_GROUP ? groups.machine(group) : null;
+    if (machine === null || !isBelowFloor(machine)) return;
+    this.#floorWarningMs ??= runtime.monotonicMs() + FLOOR_WARNING_MS;
+    if (runtime.monotonicMs() < this.#floorWarningMs) return;
+    this.#floorWarningMs = Infinity;
+    const { text, help } = belowFloorReason(name, machine.level());
+    logger('warn', 'level-too-low', { detail: `${text} ${help}` });
   }
 
   #isLeader(): boolean {
