@@ -20,7 +20,7 @@ test('files become entries of the type that their content has', async () => {
     { key: 'a/c.json', value: '// comment\n{}', type: 'text' },
     { key: 'd.yml', value: 'a: 1\n', type: 'yaml' },
     { key: 'e.toml', value: 'a = 1', type: 'text' },
-    { key: 'f.png', value: '', type: 'text', fault: 'it is not UTF-8: save it as UTF-8, or encode binary data as base64' },
+    { key: 'f.png', value: '', type: 'text', fault: 'its encoding is not UTF-8: save it as UTF-8. A binary value needs base64' },
     { key: 'g.env', value: 'A', type: 'text' },
     { key: 'h.json', value: '{}', type: 'json' },
   ]);

@@ -40,5 +40,5 @@ test.each([
   ['Windows-1252', Buffer.from('# ok\ncity=Köln\r\n', 'latin1')],
   ['a picture', Uint8Array.of(0x89, 0x50, 0x4e, 0x47, 0x0d)],
 ])('%s is refused with the cause and the remedy', (_what, bytes) => {
-  expect(decodeText(bytes)).toEqual({ text: null, fault: 'it is not UTF-8: save it as UTF-8, or encode binary data as base64' });
+  expect(decodeText(bytes)).toEqual({ text: null, fault: 'its encoding is not UTF-8: save it as UTF-8. A binary value needs base64' });
 });

@@ -5,7 +5,7 @@ export type DecodedText = { readonly text: string; readonly fault: null } | { re
 
 type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be';
 
-const NOT_TEXT: DecodedText = { text: null, fault: 'it is not UTF-8: save it as UTF-8, or encode binary data as base64' };
+const NOT_TEXT: DecodedText = { text: null, fault: 'its encoding is not UTF-8: save it as UTF-8. A binary value needs base64' };
 
 /**
  * UTF-16 without a byte order mark, and UTF-32, often decode without an error. They then have a zero beside their first character or their

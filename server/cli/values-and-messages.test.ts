@@ -102,7 +102,7 @@ describe('values from files and pipes', () => {
     await confman(['put', 'app', 'k', '--file', 'a.env']);
     expect(fixture.api.entry('app', 'k')?.value).toBe('A=1\r\n');
     writeFileSync(file, Buffer.from('A=1\r\n', 'utf16le'));
-    const refused = { code: 2, stderr: expect.stringContaining('it is not UTF-8') as string };
+    const refused = { code: 2, stderr: expect.stringContaining('its encoding is not UTF-8') as string };
     expect(await confman(['put', 'app', 'k', '--file', 'a.env'])).toMatchObject(refused);
     expect(await fixture.workspace.run(['config', 'check', '--config', file])).toMatchObject(refused);
     expect(await confman(['login', 'ann'], { stdin: Buffer.from('gr\xfc\xdfe\n', 'latin1') })).toMatchObject(refused);

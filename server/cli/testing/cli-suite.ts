@@ -132,6 +132,11 @@ function entriesSuite(fixture: SuiteFixture, target: CliTarget): void {
     }
   });
 
+  test('stores a JSON file with a byte order mark like a clean one', async () => {
+    await succeed(fixture, ['put', namespace, 'marked', '-', '--type', 'json'], { stdin: '\ufeff{}\n' });
+    expect(await succeed(fixture, ['get', namespace, 'marked'])).toBe('{}\n');
+  });
+
   test('reads in every mode', async () => {
     await succeed(fixture, ['put', namespace, 'mode', 'x']);
     for (const mode of ['eventual', 'read-your-writes', 'linearizable'])

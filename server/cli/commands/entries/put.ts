@@ -68,18 +68,22 @@ interface Target extends Destination {
 }
 
 /**
- * Stores a value from a file or a pipe unchanged, if it is valid for the entry's type. Otherwise stores it without the byte order mark and
- * the line end that editors and `echo` add, because a number, for example, must not have them.
+ * Stores a value from a file or a pipe unchanged, if it is valid for the entry's type. Otherwise stores it without the byte order mark, and
+ * then also without the line end, which editors and `echo` add. A number, for example, must have neither.
  */
 async function storeFileValue(target: Target, body: PutEntryRequest): Promise<void> {
-  try {
-    await store(target, body);
-  } catch (error) {
-    const value = body.value.replace(/^\ufeff/, '').replace(/\r?\n$/, '');
-    if (!isConfmanError(error, 'invalid-value') || value === body.value) throw error;
-    await store(target, { ...body, value });
-    if (body.value.startsWith('\ufeff'))
+  const unmarked = body.value.replace(/^\ufeff/, '');
+  const values = [...new Set([body.value, unmarked, unmarked.replace(/\r?\n$/, '')])];
+  for (const value of values) {
+    try {
+      await store(target, { ...body, value });
+    } catch (error) {
+      if (isConfmanError(error, 'invalid-value') && value !== values.at(-1)) continue;
+      throw error;
+    }
+    if (value !== body.value && unmarked !== body.value)
       await target.run.io.stderr.write('confman: stored without the byte order mark in front, which this type does not allow\n');
+    return;
   }
 }
 

@@ -84,7 +84,7 @@ describe('import', () => {
     const { refused } = JSON.parse(ended.stdout) as { readonly refused: readonly { readonly path: string; readonly reason: string }[] };
     const reasons = Object.fromEntries(refused.map(({ path, reason }) => [path, reason]));
     expect(reasons['README.md']).toContain('--namespace');
-    expect(reasons['app/binary']).toContain('encode binary data as base64');
+    expect(reasons['app/binary']).toContain('binary value needs base64');
     expect(reasons['-bad/k']).toContain('starts with a letter or digit');
     expect(reasons['app/.hidden/k']).toContain('starts with a letter or digit');
     expect(reasons['a b/k']).toContain('cannot contain spaces');
