@@ -36,6 +36,8 @@ const IN_FILE: Readonly<Record<string, Samples>> = {
   'features/change-requests/submit.ts': { body: REQUESTS },
   'inheritance/recheck.ts': { edit: [{ path: NAMESPACE }] },
   'permits/warnings.ts': { hold: REQUESTS },
+  'contract/upgrades.ts': { node: ['n1'] },
+  'stops/enforce.ts': { failed: REQUESTS },
   'node/absence-reasons.ts': { id: ['n3'] },
   'change-requests/edit.ts': { currentRevision: [1] },
   'change-requests/requests.ts': { command: ['rollout start', 'requests publish'] },
@@ -70,7 +72,6 @@ const IN_FILE: Readonly<Record<string, Samples>> = {
   'cli/guesses.ts': { revert: REVERTS, line: GUESSES.flatMap(([, ...lines]) => lines) },
   'plan/plan.ts': { source: [{ prefix: 'shop' }], format: ['json'] },
   'plan/secrets.ts': { list: ['k,db/*', JSON.stringify(KEYS)] },
-  'plan/stops.ts': { only: [[], KEYS] },
   'target/refused-credential.ts': { user: [[], ['ann']], context: ['staging'], options: [['--context', 'staging']] },
   'target/saved-contexts.ts': { name: ['staging'], NO_CONTEXT: ['none'] },
 };
