@@ -17,7 +17,7 @@ import { inWaves } from './write-order.ts';
 export type DoneStep = Step &
   ({ readonly response: WriteResponse; readonly request?: undefined } | { readonly response?: undefined; readonly request: OpenedRequest });
 
-export interface RunOptions {
+export interface RunOptions extends Pick<BatchOptions, 'unlessStopped'> {
   readonly write?: WriteOptions;
   /**
    * What follows a refused write; by default the run throws. Otherwise it continues without the rest of that namespace, or only without the
@@ -50,6 +50,9 @@ interface Run extends RunOptions, PlannedChange {
   isStopped: boolean;
 }
 
+/** The start of the request ids of `confman apply`. */
+export const APPLY_SOURCE = 'cli-apply';
+
 /** Belongs to one change. It remembers what it has sent, so another `run` continues where the last one has ended. */
 export class ChangeExecutor {
   readonly #client: CoreClient;
@@ -58,7 +61,7 @@ export class ChangeExecutor {
   readonly #receipts = new Map<string, readonly RequestReceipt[]>();
   readonly #readLimits: ReadLimits;
 
-  constructor(client: CoreClient, source: 'cli' | 'console', readLimits: ReadLimits) {
+  constructor(client: CoreClient, source: 'cli' | 'console' | typeof APPLY_SOURCE, readLimits: ReadLimits) {
     this.#readLimits = readLimits;
     this.#client = client.withChange();
     // The history takes the source of a write from its request id.
@@ -85,7 +88,7 @@ export class ChangeExecutor {
     const { namespace, confirm, single } = change;
     const { sentKeys, idempotent } = this.#progress.get(namespace) ?? { sentKeys: new Set<string>(), idempotent: createIdempotent() };
     this.#progress.set(namespace, { sentKeys, idempotent });
-    const options = { ...run.write, requestId: this.#requestId, message: run.message, confirm, single };
+    const options = { ...run.write, requestId: this.#requestId, message: run.message, confirm, single, unlessStopped: run.unlessStopped };
     let batches = pendingBatches(change, sentKeys, await batchLimitsFor(change.operations.length, this.#readLimits));
     while (batches.length > 0) {
       const step = nextStep(change, batches, run.after, this.#receipts);
@@ -118,8 +121,9 @@ export class ChangeExecutor {
   async #send(step: Step, options: BatchOptions): Promise<DoneStep> {
     const { namespace, operations, proposal } = step;
     if (proposal === undefined) return { ...step, response: await writeBatch(this.#client, namespace, operations, options) };
-    const { message, single: _, ...write } = options;
-    const request = await openChangeRequest(this.#client, { ...proposal, namespace, operations, message }, write);
+    const { message, single: _single, unlessStopped: _unlessStopped, ...write } = options;
+    const forEmergency = (proposal.publication?.emergency !== undefined && (await this.#readLimits()).hasKeyStops === true) || undefined;
+    const request = await openChangeRequest(this.#client, { ...proposal, namespace, operations, message, forEmergency }, write);
     return { ...step, request };
   }
 
@@ -131,8 +135,10 @@ export class ChangeExecutor {
     error: ConfmanError,
     options: BatchOptions,
   ): Promise<Batches> {
+    // A stop excludes its whole namespace.
+    const skipsKeys = run.skip === 'keys' && error.code !== 'value-stopped';
     // A write names one refused key, and a dry run all of them.
-    const found = run.skip === 'keys' && operations.length > 1 ? await validateBatch(this.#client, namespace, operations, options) : [];
+    const found = skipsKeys && operations.length > 1 ? await validateBatch(this.#client, namespace, operations, options) : [];
     const refusals = found.length > 0 ? found : refusalsIn(error, operations);
     if (run.beforeSplit !== undefined && refusals.every(({ error: { status }, keys }) => status === 413 && keys.length > 1)) {
       await run.beforeSplit(namespace);
@@ -140,7 +146,7 @@ export class ChangeExecutor {
       return [operations.slice(0, middle), operations.slice(middle), ...later];
     }
     run.refusals.set(namespace, [...(run.refusals.get(namespace) ?? []), ...refusals]);
-    if (run.skip !== 'keys') return [];
+    if (!skipsKeys) return [];
     const refused = new Set(refusals.flatMap(({ keys }) => keys));
     return [operations.filter(({ key }) => !refused.has(key)), ...later].filter(({ length }) => length > 0);
   }

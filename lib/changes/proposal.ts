@@ -6,7 +6,7 @@ import { type Dependency, TITLE_CHARS_MAX } from '../contract/change-requests.ts
 import type { NewChangeRequest, RequestPublication, RequestReceipt } from '../contract/schemas/change-requests.ts';
 import type { BatchOperation } from '../contract/schemas/entries.ts';
 
-export interface RequestProposal extends Pick<NewChangeRequest, 'draft' | 'origin' | 'part' | 'publishMode'> {
+export interface RequestProposal extends Pick<NewChangeRequest, 'draft' | 'origin' | 'part' | 'publishMode' | 'forEmergency'> {
   readonly namespace: string;
   readonly operations: readonly BatchOperation[];
   /** Its first line is the title. Without a message, the title describes the operations. */
@@ -71,9 +71,18 @@ async function create(client: CoreClient, proposal: RequestProposal, options: Wr
 }
 
 /** An empty `dependsOn` is sent too: only without the field does the server look for dependencies in the description. */
-function bodyOf({ message, operations, draft, origin, part, publishMode, dependsOn = [] }: RequestProposal): NewChangeRequest {
+function bodyOf({
+  message,
+  operations,
+  draft,
+  origin,
+  part,
+  publishMode,
+  forEmergency,
+  dependsOn = [],
+}: RequestProposal): NewChangeRequest {
   const texts = titleAndDescription(message || defaultTitle(operations));
-  return { ...texts, operations: [...operations], draft, origin, part, publishMode, dependsOn: [...dependsOn] };
+  return { ...texts, operations: [...operations], draft, origin, part, publishMode, forEmergency, dependsOn: [...dependsOn] };
 }
 
 /** A message that does not fit in the title becomes the description. */

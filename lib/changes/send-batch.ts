@@ -8,6 +8,8 @@ export type WriteResponse = Answer<WriteAnswer | BatchAnswer>;
 
 export interface BatchOptions extends ConfirmedWriteOptions {
   readonly message?: string | undefined;
+  /** Needs the capability `hasKeyStops`. */
+  readonly unlessStopped?: true | undefined;
   /** Sends a single put to its entry's own route, or restores this revision there. The response then has the whole entry. */
   readonly single?: { readonly restores?: number | undefined } | undefined;
 }
@@ -26,15 +28,15 @@ export async function writeBatch(
   { config }: CoreClient,
   namespace: string,
   operations: readonly BatchOperation[],
-  { message, single, ...options }: BatchOptions,
+  { message, single, unlessStopped, ...options }: BatchOptions,
 ): Promise<WriteResponse> {
   // A PUT cannot say that it is an undo, but the restore of a revision is one.
   const isUndo = operations.some((one) => one.op === 'put' && one.revertsTo !== undefined);
   const put = asPut(operations, single !== undefined && (single.restores !== undefined || !isUndo));
-  if (put === null) return config.batch(namespace, { operations: [...operations], message }, options);
+  if (put === null) return config.batch(namespace, { operations: [...operations], message, unlessStopped }, options);
   const conditional = { ...options, ...put.condition };
   const revision = single?.restores ?? put.revertsTo;
-  if (revision === undefined) return config.put(namespace, put.key, { ...put.content, message }, conditional);
+  if (revision === undefined) return config.put(namespace, put.key, { ...put.content, message, unlessStopped }, conditional);
   const restored = await config.restore(namespace, put.key, { revision, message }, conditional);
   const { description } = put.content;
   if (single?.restores === undefined && description !== undefined) {

@@ -1,16 +1,18 @@
 /** What the CLI and the console ask and say about stops. */
 import type { ConfmanClient } from '../client/create-client.ts';
-import type { ReadOptions, WriteOptions } from '../client/types.ts';
+import type { Answer, ReadOptions, WriteOptions } from '../client/types.ts';
 import { isWithin } from '../contract/hierarchy.ts';
-import type { BatchOperation } from '../contract/schemas/entries.ts';
-import type { LiftedStops, RepeatedStops, Stop, StopComparison, StopLift } from '../contract/schemas/stops.ts';
-import { stopReason } from '../contract/stops.ts';
+import type { LiftedStops, Stop, StopLift } from '../contract/schemas/stops.ts';
+import { stopText } from '../contract/stops.ts';
 import { commonPrefix } from '../kernel/common-prefix.ts';
+import { mapConcurrently } from '../kernel/concurrently.ts';
 import { groupBy } from '../kernel/group-by.ts';
 import { joinTruncated } from '../kernel/truncate.ts';
-import { API_LIMITS, inBatches } from './batches.ts';
 
 const KEYS_NAMED_MAX = 5;
+/** With more stops below their common prefix, namespaces are read one by one. */
+const SHARED_PAGE_ROWS = 200;
+const READS_AT_ONCE = 16;
 
 /** The stops of one namespace that one action has recorded. */
 export type StopGroup = readonly [Stop, ...Stop[]];
@@ -22,41 +24,25 @@ export async function stopsWithin({ stops }: Client, path: string, options: Read
   return (await stops.list({ ...options, prefix: path, limit: 1000 }).all()).filter(({ namespace }) => isWithin(namespace, path));
 }
 
-export interface FoundStops extends RepeatedStops {
-  /** At least all stops of the namespaces that the changes are in. */
-  readonly all: readonly Stop[];
-}
-
-/** Finds the stops that changes repeat. It sends only the values whose keys have a stop. */
-export async function repeatedStops(
-  { stops }: Client,
-  changes: readonly { readonly namespace: string; readonly operation: BatchOperation }[],
-  options: ReadOptions,
-): Promise<FoundStops> {
-  const found: RepeatedStops = { repeated: [], uncompared: [] };
-  if (changes.length === 0) return { ...found, all: [] };
-  const prefix = commonPrefix(changes.map(({ namespace }) => namespace)) || undefined;
-  const all = await stops.list({ ...options, prefix, limit: 1000 }).all();
-  const stopped = new Set(all.map(({ namespace, key }) => `${namespace} ${key}`));
-  const candidates = changes.filter(({ namespace, operation }) => stopped.has(`${namespace} ${operation.key}`));
-  for (const [namespace, some] of groupBy(candidates, (change) => change.namespace)) {
-    const operations = some.map(({ operation }) => operation);
-    for (const batch of inBatches(operations, API_LIMITS)) {
-      const { data } = await stops.compare(namespace, { operations: batch.flatMap(comparedPart) }, options);
-      found.repeated.push(...data.repeated);
-      found.uncompared.push(...data.uncompared);
+/** The stops of one or more namespaces. Those of others add at most one page to the cost. */
+export async function stopsIn({ stops }: Client, namespaces: readonly string[], options: ReadOptions): Promise<Answer<readonly Stop[]>> {
+  const wanted = new Set(namespaces);
+  const { data, meta } = await stops.list({ ...options, prefix: commonPrefix(namespaces) || undefined, limit: SHARED_PAGE_ROWS }).page();
+  if (data.nextCursor === null) return { data: data.items.filter(({ namespace }) => wanted.has(namespace)), meta };
+  const lists = await mapConcurrently([...wanted], READS_AT_ONCE, async (namespace) => {
+    const own: Stop[] = [];
+    // A namespace comes before all others whose names start with its own.
+    for await (const stop of stops.list({ ...options, prefix: namespace, limit: SHARED_PAGE_ROWS })) {
+      if (stop.namespace !== namespace) break;
+      own.push(stop);
     }
-  }
-  return { ...found, all };
-}
-
-function comparedPart(operation: BatchOperation): StopComparison['operations'] {
-  const { op, key } = operation;
-  return op === 'describe' ? [] : [op === 'put' ? { op, key, value: operation.value, type: operation.type } : { op, key }];
+    return own;
+  });
+  return { data: lists.flat(), meta };
 }
 
 /** Equal for the stops that one action has recorded in one namespace. */
-export function groupKeyOf({ namespace, change, request, cause, time }: Stop): string {
+function groupKeyOf({ namespace, change, request, cause, time }: Stop): string {
   return JSON.stringify([namespace, change, request, cause, time]);
 }
 
@@ -68,27 +54,39 @@ export function stopGroups(stops: readonly Stop[]): readonly StopGroup[] {
     .toSorted(([a], [b]) => Number(a.time < b.time) - Number(a.time > b.time));
 }
 
-/** Such as "pool, legacy (deletion)". */
+const keysOf = (stops: readonly Stop[]): readonly string[] => [...new Set(stops.map(({ key }) => key))];
+
 export function stoppedKeys(stops: readonly Stop[]): string {
-  return joinTruncated([...new Set(stops.map(({ key, op }) => (op === 'delete' ? `${key} (deletion)` : key)))], KEYS_NAMED_MAX);
+  return joinTruncated(keysOf(stops), KEYS_NAMED_MAX);
 }
 
-/** Such as "the change of pool is stopped, because ann has rolled back #3". */
-export function stopText(group: StopGroup): string {
-  return `the change of ${stoppedKeys(group)} is stopped, because ${stopReason(group[0])}`;
+/** Such as "pool is stopped, because ann has rolled back #3". */
+export function groupText(group: StopGroup): string {
+  return stopText(keysOf(group), group[0]);
 }
 
-/** Lifts the stops that a selection matches, with one call for each namespace that has some. */
+/** The calls that lift some stops of a namespace. A change is named as a whole only if all its stops are meant. */
+function liftsOf(chosen: readonly Stop[], all: readonly Stop[]): readonly StopLift[] {
+  const meant = new Set(chosen);
+  const partial = new Set(all.flatMap((stop) => (meant.has(stop) ? [] : (stop.change ?? []))));
+  const lifts = chosen.map(({ change, key }) => (change === undefined || partial.has(change) ? { change, key } : { change }));
+  return [...new Map(lifts.map((lift) => [JSON.stringify(lift), lift])).values()];
+}
+
+/** @param chosen some of `all`, the stops that the caller has read */
 export async function liftStops(
   { stops }: Client,
-  among: readonly Stop[],
-  selection: StopLift,
+  chosen: readonly Stop[],
+  all: readonly Stop[],
   options: WriteOptions,
 ): Promise<readonly LiftedStops[]> {
-  const { change, key } = selection;
-  const matching = among.filter((stop) => (change ?? stop.change) === stop.change && (key ?? stop.key) === stop.key);
+  const allIn = groupBy(all, ({ namespace }) => namespace);
   const lifted: LiftedStops[] = [];
-  for (const namespace of new Set(matching.map((stop) => stop.namespace)))
-    lifted.push((await stops.lift(namespace, selection, options)).data);
+  for (const [namespace, some] of groupBy(chosen, (stop) => stop.namespace)) {
+    const keys = new Set<string>();
+    for (const lift of liftsOf(some, allIn.get(namespace) ?? []))
+      for (const key of (await stops.lift(namespace, lift, options)).data.keys) keys.add(key);
+    lifted.push({ namespace, keys: [...keys] });
+  }
   return lifted;
 }

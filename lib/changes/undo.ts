@@ -116,7 +116,7 @@ export async function recordStops(
       const body = { values: values.slice(at, at + STOPPED_AT_ONCE_MAX), immediate };
       ended.push(...(await client.stops.record(namespace, body, options)).data.ended.filter((number) => !own.has(number)));
     }
-    await report(`${namespace}: the change is stopped for pipelines.${ended.map((number) => ` #${number} is ended.`).join('')}`);
+    await report(`${namespace}: the change is stopped.${ended.map((number) => ` #${number} is ended.`).join('')}`);
   }
 }
 

@@ -102,7 +102,7 @@ export const PROBLEMS = {
   'rollout-in-progress': kind(409, 'The namespace already has a rollout in progress'),
   'rollout-ended': kind(409, 'The rollout has ended'),
   'key-queued': kind(409, 'Another value of the key is rolling out, or waits to'),
-  'value-stopped': kind(409, 'The request repeats a stopped value'),
+  'value-stopped': kind(409, 'The change of a pipeline meets a stop'),
   'health-check-required': kind(409, 'An instance lacks the health check that the rollout plan requires'),
   'no-instances': kind(409, 'No connected instance takes part in rollouts'),
   'link-conflict': kind(409, 'A rule of inherited values forbids the change'),

@@ -69,6 +69,8 @@ export const ROLLOUT_ACTIONS = ['pause', 'resume', 'advance', 'rollback'] as con
 export type RolloutAction = (typeof ROLLOUT_ACTIONS)[number];
 
 export const INSTANCE_HEADER = 'x-confman-instance';
+/** Comes with the report `left` of an instance that has accepted the candidate, and works with it. */
+export const ACCEPTED_HEADER = 'x-confman-accepted';
 /** Interval of an instance's reports and health checks. */
 export const REPORT_MS = 5_000;
 export const SILENT_MS = 30_000;

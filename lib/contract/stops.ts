@@ -1,27 +1,47 @@
-/** Stops: stored facts that a value of a key, or its deletion, must not be repeated by a pipeline. */
+/** Stops: stored facts that a key stays as a user has left it, until the files of a pipeline agree. */
+import { joinTruncated } from '../kernel/truncate.ts';
 import type { RolloutCause } from './rollouts.ts';
 
-/** What a user has done. Such a stop binds every pipeline. */
+/** What a user has done. `overwritten` is an emergency write. */
 const USER_CAUSES = ['rolled-back', 'paused', 'cancelled', 'overwritten', 'undone'] as const;
-/** Causes of a rollback that blame the candidate. Such a stop binds only an emergency, which no canary would catch. */
-const BLAMING_CAUSES = ['rejected', 'silent', 'timeout', 'unhealthy', 'metric'] as const satisfies readonly RolloutCause[];
+/** Why a rollout has failed. */
+const FAILURE_CAUSES = ['rejected', 'silent', 'timeout', 'unhealthy', 'metric'] as const satisfies readonly RolloutCause[];
 
-export const STOP_CAUSES = [...USER_CAUSES, ...BLAMING_CAUSES] as const;
+export const STOP_CAUSES = [...USER_CAUSES, ...FAILURE_CAUSES] as const;
 export type StopCause = (typeof STOP_CAUSES)[number];
 
-/** Maximum number of earlier values of one key that an undo stops, newest first. */
-export const UNDONE_MAX = 20;
-
-/** Maximum number of values that one call stops by name. */
+/** Maximum number of keys that one call stops, or agrees with. */
 export const STOPPED_AT_ONCE_MAX = 200;
 
-export function isBlaming(cause: StopCause | RolloutCause): cause is (typeof BLAMING_CAUSES)[number] {
-  return BLAMING_CAUSES.some((one) => one === cause);
+export function isFailure(cause: StopCause | RolloutCause): cause is (typeof FAILURE_CAUSES)[number] {
+  return FAILURE_CAUSES.some((one) => one === cause);
 }
 
-/** Whether a stop keeps a pipeline from publishing its value. */
-export function binds({ cause }: { readonly cause: StopCause }, isEmergency: boolean): boolean {
-  return isEmergency || !isBlaming(cause);
+/** The rollbacks that a user causes, and the stop that each records. */
+const USER_ROLLBACKS: Partial<Record<RolloutCause, StopCause | null>> = {
+  manual: 'rolled-back',
+  closed: 'rolled-back',
+  'changes-requested': 'rolled-back',
+  edited: null,
+  overwritten: null,
+};
+
+export function isRollbackByUser(cause: RolloutCause): boolean {
+  return cause in USER_ROLLBACKS;
+}
+
+/** The stop that a rollback records; null for none. Stored results depend on it. */
+export function stopOfRollback(cause: RolloutCause): StopCause | null {
+  return isFailure(cause) ? cause : (USER_ROLLBACKS[cause] ?? null);
+}
+
+/**
+ * Whether a stop keeps a pipeline from changing its key. After a failure, a rollout may try another value.
+ *
+ * @param stop `own` marks that of the pipeline's own `apply --emergency`
+ */
+export function binds({ cause, own }: { readonly cause: StopCause; readonly own?: true | undefined }, hasRollout: boolean): boolean {
+  return own === undefined && !(hasRollout && isFailure(cause));
 }
 
 interface StopFacts {
@@ -30,22 +50,29 @@ interface StopFacts {
   readonly request?: number | undefined;
 }
 
-const FAILURES: Readonly<Record<(typeof BLAMING_CAUSES)[number], string>> = {
-  rejected: 'an instance has rejected it',
-  silent: 'an instance has stopped reporting',
-  timeout: 'an instance has not accepted it in time',
-  unhealthy: 'an instance has become unhealthy',
-  metric: 'a metric has failed',
+const FAILURES: Readonly<Record<(typeof FAILURE_CAUSES)[number], string>> = {
+  rejected: 'an instance has rejected',
+  silent: 'an instance has stopped reporting in',
+  timeout: 'an instance has timed out in',
+  unhealthy: 'a health check has failed in',
+  metric: 'a metric has failed in',
 };
 
-/** Says who has stopped a value and how, such as "ann has rolled back #3". */
-export function stopReason({ cause, by: { name }, request }: StopFacts): string {
-  if (isBlaming(cause)) return `${FAILURES[cause]} in the rollout of #${request}`;
+/** Says who has stopped a key and how, such as "ann has rolled back #3". */
+function stopReason({ cause, by: { name }, request }: StopFacts): string {
+  if (isFailure(cause)) return `${FAILURES[cause]} the rollout of #${request}`;
   return {
     'rolled-back': `${name} has rolled back #${request}`,
     paused: `${name} has paused #${request}`,
     cancelled: `${name} has cancelled #${request}`,
-    overwritten: `${name} has ended #${request} with an emergency write`,
-    undone: `${name} has undone ${request === undefined ? 'it' : `#${request}`}`,
+    overwritten: `${name} has made an emergency write`,
+    undone: `${name} has undone ${request === undefined ? 'a change' : `#${request}`}`,
   }[cause];
+}
+
+const KEYS_NAMED_MAX = 5;
+
+/** Such as "pool is stopped, because ann has rolled back #3". */
+export function stopText(keys: readonly string[], stop: StopFacts): string {
+  return `${joinTruncated(keys, KEYS_NAMED_MAX)} ${keys.length === 1 ? 'is' : 'are'} stopped, because ${stopReason(stop)}`;
 }

@@ -22,7 +22,7 @@ import type { AuditReadsBody } from './restricted/types.ts';
 import type { EncryptionCommandBody, EncryptionQueries, EncryptionState } from './encryption/types.ts';
 import type { DescriptionQueries } from './descriptions/history.ts';
 import type { HoldCommandBody, HoldQueries, HoldResult } from './holds/types.ts';
-import type { LiftBody, LiftResult, StopBody, StopQueries, StopResult } from './stops/types.ts';
+import type { AgreeBody, LiftBody, LiftResult, StopBody, StopQueries, StopResult } from './stops/types.ts';
 import type { PurgeCommandBody, PurgeQueries } from './purge/types.ts';
 import type { EntryCommandBody, EntryQueries, EntryResult } from './entries/types.ts';
 import type { KeyCommandBody, KeyQueries, Scope } from './identity/key-types.ts';
@@ -70,6 +70,7 @@ export type CommandBody =
   | HoldCommandBody
   | StopBody
   | LiftBody
+  | AgreeBody
   | StepBody
   | AuditReadsBody
   | PublishBody

@@ -4,6 +4,7 @@ import type {
   RecordedStops,
   RepeatedStops,
   Stop,
+  StopAgreement,
   StopComparison,
   StopLift,
   StopList,
@@ -16,23 +17,28 @@ import { Resource } from './resource.ts';
 
 /** Methods of `/stops`. All of them throw `ConfmanError`. */
 export class Stops extends Resource {
-  /** Lists the stopped values by namespace and key. `prefix` is the start of the namespaces' names. */
-  list(options: ReadOptions & PageOptions & { readonly prefix?: string | undefined } = {}): Listing<Stop, StopList> {
-    const { prefix, limit } = options;
-    return this.listing((cursor) => `/api/v1/stops${query({ prefix, limit, cursor })}`, { options });
+  /** Lists the stops by namespace and key. `prefix` is the start of the namespaces' names, and `from` the earliest time. */
+  list(options: ReadOptions & PageOptions & Partial<Record<'prefix' | 'from', string | undefined>> = {}): Listing<Stop, StopList> {
+    const { prefix, from, limit } = options;
+    return this.listing((cursor) => `/api/v1/stops${query({ prefix, from, limit, cursor })}`, { options });
   }
 
-  /** Finds the stops whose values some operations would repeat. */
+  /** Finds the stops of the keys of some operations. */
   async compare(namespace: string, body: StopComparison, options: ReadOptions = {}): Promise<Answer<RepeatedStops>> {
     return this.read(`${namespacePath(namespace)}/stops/compare`, { method: 'POST', body, options, expects: 'repeated' });
   }
 
-  /** Stops the values that the plan of an undo names, and ends the other requests that have them. */
+  /** Stops the keys that the plan of an undo names, and ends the requests of pipelines for them. */
   async record(namespace: string, body: StopRecord, options: WriteOptions = {}): Promise<Answer<RecordedStops>> {
     return this.write('POST', `${namespacePath(namespace)}/stops`, { body, options, expects: 'ended', repeatable: 'hedged' });
   }
 
-  /** Lets pipelines propose the values of a change, or of a key, again. */
+  /** Ends the stops with which the files of a pipeline agree, unless they or their entries have changed. */
+  async agree(namespace: string, body: StopAgreement, options: WriteOptions = {}): Promise<Answer<LiftedStops>> {
+    return this.write('POST', `${namespacePath(namespace)}/stops/agree`, { body, options, expects: 'keys', repeatable: 'hedged' });
+  }
+
+  /** Lets pipelines change a key, or the keys of a change, again. */
   async lift(namespace: string, body: StopLift, options: WriteOptions = {}): Promise<Answer<LiftedStops>> {
     return this.write('POST', `${namespacePath(namespace)}/stops/lift`, { body, options, expects: 'keys', repeatable: 'hedged' });
   }

@@ -1,6 +1,13 @@
 /** Reports on one candidate, from its arrival until it is dropped. */
 import type { Failure } from '../../contract/instances.ts';
-import { type FinalStatus, INSTANCE_HEADER, type LiveStatus, REPORT_MS, type RejectionReason } from '../../contract/rollouts.ts';
+import {
+  ACCEPTED_HEADER,
+  type FinalStatus,
+  INSTANCE_HEADER,
+  type LiveStatus,
+  REPORT_MS,
+  type RejectionReason,
+} from '../../contract/rollouts.ts';
 import type { ReportReaderAnswer } from '../../contract/schemas/readers.ts';
 import { pauseBefore } from '../transport/backoff.ts';
 import { pause } from '../environment.ts';
@@ -76,7 +83,7 @@ export class Trial {
   /** Retries a final report until the cluster has committed or refused it. */
   async finish(report: TrialReport<FinalStatus>, signal: AbortSignal): Promise<void> {
     const { environment, retry } = this.#dependencies.exchange;
-    // The cluster evaluates an instance that leaves by its last live report.
+    // Without the header of `#send`, the cluster evaluates an instance that leaves by its last live report.
     if (report.status === 'left' && this.#hasReportedFailure && this.#failure === null) await this.#report(signal);
     for (let failures = 0; !(await this.#send(report, signal)) && !signal.aborted; failures++) {
       const delayMs = pauseBefore(failures, retry, null, () => environment.random());
@@ -94,7 +101,9 @@ export class Trial {
   async #send(report: TrialReport<LiveStatus | FinalStatus>, signal: AbortSignal): Promise<boolean> {
     const { exchange, state, instance, onUnavailable } = this.#dependencies;
     const body = { namespace: state.head.namespace, version: state.head.token ?? '0:0', rollout: this.id, ...report };
-    const headers = { [INSTANCE_HEADER]: instance };
+    // The node that has the last live report may be gone.
+    const isWell = report.status === 'left' && this.#isAccepted && this.#failure === null;
+    const headers = { [INSTANCE_HEADER]: instance, ...(isWell && { [ACCEPTED_HEADER]: 'true' }) };
     try {
       await exchange.call<ReportReaderAnswer>({
         kind: 'write',

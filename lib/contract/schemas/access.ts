@@ -120,6 +120,10 @@ export const Session = z
         hasRankedNames: Supported,
         hasMetricWindows: Supported,
         hasStops: Supported,
+        hasKeyStops: z
+          .boolean()
+          .optional()
+          .meta({ description: 'Emergencies stop keys, writes take `unlessStopped`, and files can agree with stops' }),
       })
       .optional()
       .meta({ description: 'What the whole cluster supports. Absent at a node that serves no requests before an upgrade is finalized' }),

@@ -91,6 +91,7 @@ export const NewChangeRequest = z
     origin: Origin.optional(),
     dependsOn: DependsOn.optional().meta({ description: `${DEPENDS_ON}. If absent, the \`Depends-On:\` lines of the description count` }),
     publishMode: PublishMode.optional(),
+    forEmergency: z.literal(true).optional().meta({ description: 'For administrators: opens it beyond the limit of open requests' }),
     part: z
       .strictObject({ ...partFields, follows: Follows.optional() })
       .refine(({ index, count }) => index <= count, 'index may not be greater than count')
@@ -127,6 +128,10 @@ export const RequestSupersession = z
     keepsStopped: z.literal(true).optional().meta({
       description: '`unless` also keeps a request whose rollout a user has stopped. The caller then must not start it again',
     }),
+    continued: z.array(KeyName).max(BATCH_OPERATIONS_MAX).optional().meta({
+      description:
+        "Those of its keys that the later run still changes; by default all. A reviewer's block passes to the next request for one of them",
+    }),
   })
   .meta({ id: 'RequestSupersession' });
 export type RequestSupersession = z.infer<typeof RequestSupersession>;
@@ -157,7 +162,7 @@ export const RequestPublication = z
     rollout: RolloutPlan.optional().meta({ description: 'Publish through a staged rollout; `{}` uses the default plan' }),
     emergency: Reason.optional().meta({ description: 'Reason for publishing without approvals; for administrators of the namespace' }),
     unlessStopped: z.literal(true).optional().meta({
-      description: 'For pipelines: refused with `value-stopped`, now or later, if it repeats a stopped value',
+      description: 'For pipelines: refused with `value-stopped`, now or later, if it changes a stopped key or repeats a failed request',
     }),
   })
   .refine(
@@ -210,7 +215,7 @@ const PublicationStop = z
   .object({
     kind: z.enum(['cancelled', 'rolled-back']),
     by: Actor,
-    byUser: z.boolean().meta({ description: 'A user has stopped its rollout, so `apply` does not start it again' }),
+    byUser: z.boolean().meta({ description: 'A user has stopped it, and that stop is in force' }),
     text: z.string().meta({ description: 'The reason; empty if a user has cancelled' }),
   })
   .meta({ id: 'PublicationStop', description: 'How the last attempt to publish this open request has ended' });
@@ -231,6 +236,7 @@ export const RequestSummary = z
           reviewer: Actor,
           verdict: z.enum(['approve', 'request-changes']),
           uncounted: z.literal(true).optional().meta({ description: 'An approval that counts for none of the `requirements`' }),
+          from: z.int().optional().meta({ description: 'Number of the superseded request in which the changes were requested' }),
         }),
       )
       .meta({ description: 'Of the current iteration' }),
@@ -362,6 +368,10 @@ export const ChangeRequest = RequestSummary.extend({
   changes: z.array(RequestChange),
   changedIn: z.int().min(1).optional().meta({ description: 'Of an edited request: the last iteration that edited its changes' }),
   steps: z.array(RequestStep),
+  reverted: z
+    .object({ by: Actor, time: Time, isPartial: z.boolean().meta({ description: 'Some of its writes were not undone' }) })
+    .optional()
+    .meta({ description: 'The last undo of a published request, as long as its revisions are kept' }),
   schemaErrors: z
     .array(ProblemDetailError)
     .meta({ description: 'Why the current schemas would refuse the publication; pointers are into `changes`' }),

@@ -121,8 +121,19 @@ const SearchProgress = z
 export const SearchPage = EntryList.extend({ progress: SearchProgress.optional() }).meta({ id: 'SearchPage' });
 export type SearchPage = EntryList & { readonly progress?: z.infer<typeof SearchProgress> | undefined };
 
+const unlessStopped = z
+  .literal(true)
+  .optional()
+  .meta({ description: 'For pipelines: refused with `value-stopped` if it changes a stopped key' });
+
 export const PutEntryRequest = z
-  .strictObject({ value: Value, type: EntryType.optional(), description: EntryDescription.optional(), message: Message.optional() })
+  .strictObject({
+    value: Value,
+    type: EntryType.optional(),
+    description: EntryDescription.optional(),
+    message: Message.optional(),
+    unlessStopped,
+  })
   .meta({ id: 'PutEntryRequest' });
 export type PutEntryRequest = z.infer<typeof PutEntryRequest>;
 
@@ -233,6 +244,7 @@ export const BatchRequest = z
       .min(1, 'a batch has at least one operation')
       .max(BATCH_OPERATIONS_MAX, `a batch has at most ${BATCH_OPERATIONS_MAX} operations`),
     message: Message.optional(),
+    unlessStopped,
   })
   .meta({ id: 'BatchRequest' });
 export type BatchRequest = z.infer<typeof BatchRequest>;

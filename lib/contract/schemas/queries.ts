@@ -228,6 +228,9 @@ export type BatchQuery = z.infer<typeof BatchQuery>;
 
 const Instant = InstantText.transform((text) => Date.parse(text));
 
+export const StopsQuery = PrefixQuery.extend({ from: orNull(Instant) });
+export type StopsQuery = z.infer<typeof StopsQuery>;
+
 export const NamespaceAuditQuery = PageQuery.extend({
   subtree: Subtree,
   key: orNull(z.string().max(600)),

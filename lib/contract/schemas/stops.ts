@@ -1,4 +1,4 @@
-/** Schemas of stops: values that a pipeline does not repeat. */
+/** Schemas of stops: keys that a pipeline does not change. */
 import * as z from 'zod';
 import { BATCH_OPERATIONS_MAX } from '../batch-limits.ts';
 import { CHANGE_ID } from '../change-key.ts';
@@ -10,15 +10,17 @@ export const Stop = z
   .object({
     namespace: NamespaceName,
     key: KeyName,
-    op: z.enum(['put', 'delete']).meta({ description: 'Whether a value of the key is stopped, or its deletion' }),
+    id: z.int().optional().meta({ description: 'For an agreement. It changes when the stop is recorded again, or its namespace moves' }),
     cause: z.enum(STOP_CAUSES).meta({
-      description: '`overwritten`: by an emergency write. From `rejected` on, a rollout has failed, which stops only an emergency',
+      description:
+        '`overwritten`: by an emergency write. From `rejected` on, a rollout has failed, which binds only runs without a rollout',
     }),
     by: Actor,
     time: Time,
-    request: z.int().optional().meta({ description: 'Number of the change request that has the value' }),
-    revision: z.int().optional().meta({ description: 'The undone revision that has the value' }),
+    request: z.int().optional().meta({ description: 'Number of the stopped change request, or of the emergency' }),
+    revision: z.int().optional().meta({ description: 'The first revision that an undo has taken back' }),
     change: z.string().optional().meta({ description: 'Id of the change whose stops are lifted together' }),
+    own: z.literal(true).optional().meta({ description: "It is that of the caller's own `apply --emergency`, and does not bind them" }),
   })
   .meta({ id: 'Stop' });
 export type Stop = z.infer<typeof Stop>;
@@ -42,8 +44,8 @@ export type StopComparison = z.infer<typeof StopComparison>;
 
 export const RepeatedStops = z
   .object({
-    repeated: z.array(Stop).meta({ description: 'The stops whose values or deletions the operations repeat' }),
-    uncompared: z.array(Stop).meta({ description: 'Stops of their keys whose values are restricted, and were not compared' }),
+    repeated: z.array(Stop).meta({ description: 'The stops of the keys of the operations, apart from those with `own`' }),
+    uncompared: z.array(Stop).meta({ description: 'Always empty' }),
   })
   .meta({ id: 'RepeatedStops' });
 export type RepeatedStops = z.infer<typeof RepeatedStops>;
@@ -64,7 +66,7 @@ export const StopRecord = z
 export type StopRecord = z.infer<typeof StopRecord>;
 
 export const RecordedStops = z
-  .object({ namespace: NamespaceName, ended: z.array(z.int()).meta({ description: 'Requests under way that had one of the values' }) })
+  .object({ namespace: NamespaceName, ended: z.array(z.int()).meta({ description: 'Requests under way that it has ended' }) })
   .meta({ id: 'RecordedStops' });
 export type RecordedStops = z.infer<typeof RecordedStops>;
 
@@ -76,6 +78,22 @@ export const StopLift = z
   .refine(({ change, key }) => (change ?? key) !== undefined, 'send `change`, `key` or both')
   .meta({ id: 'StopLift' });
 export type StopLift = z.infer<typeof StopLift>;
+
+export const StopAgreement = z
+  .strictObject({
+    stops: z
+      .array(
+        z.strictObject({
+          key: KeyName,
+          id: z.int().min(0),
+          revision: z.int().min(0).meta({ description: 'Revision of the entry with which the files agree; 0 for no entry' }),
+        }),
+      )
+      .min(1)
+      .max(STOPPED_AT_ONCE_MAX),
+  })
+  .meta({ id: 'StopAgreement' });
+export type StopAgreement = z.infer<typeof StopAgreement>;
 
 export const LiftedStops = z
   .object({ namespace: NamespaceName, keys: z.array(KeyName).meta({ description: 'Keys that had such a stop' }) })

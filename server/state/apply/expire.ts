@@ -55,7 +55,7 @@ function dropBelow(
   const supersededIndex = supersededIndexOf(context, entry, revision, superseding);
   const { changes } = context.statements.dropRevisionsBelow.run({ ...entry, revision });
   if (changes === 0) return 0;
-  context.statements.stops.dropBelow.run({ ...entry, revision });
+  context.statements.stops.dropBelow.run({ ...entry, revision, level: context.progress.level });
   context.statements.raiseOldest.run({ ...entry, revision });
   context.progress.historyFloorIndex = Math.max(context.progress.historyFloorIndex, supersededIndex);
   return changes;

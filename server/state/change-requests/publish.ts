@@ -12,7 +12,8 @@ import { endOverruled, withEnded } from './rivals.ts';
 import type { StoredChange } from './store.ts';
 import type { PublishBody, RequestHead, RequestRefusal } from './types.ts';
 import { updateRollout, findRollout, refuseInProgress, isRolling } from '../rollouts/record.ts';
-import { endOwnStops, hasNewStop, hasStops, stopRevisions } from '../stops/record.ts';
+import { bindingStop, hasUnseenStop } from '../stops/enforce.ts';
+import { endFailures, endOwnStops, isAtKeyStopsLevel, isAtStopsLevel, stopEmergency, stopRevisions } from '../stops/record.ts';
 import { valueFields } from '../stored-value.ts';
 import { CHANGES_LEVEL, batchOperationsMaxAt } from '../levels.ts';
 import { isTypeFromFile } from '../../../lib/contract/text-v06.ts';
@@ -80,23 +81,54 @@ function decidedKeys({ origin }: RequestHead, changes: readonly StoredChange[], 
   return new Set([...changed, ...named.map(({ key }) => key)]);
 }
 
-/** A publication ends the stops of its own values, and stops those that it undoes. */
-function updateStops(context: ApplyContext, head: RequestHead, changes: readonly StoredChange[]): void {
+/** Says why a pipeline's publication is refused; null if no stop binds it. */
+function stoppedText(context: ApplyContext, head: RequestHead, body: PublishBody, operations: readonly Operation[]): string | null {
+  const { namespace, number, emergency, endsStops, ownEmergencies } = body;
+  if (body.terms?.heedsStops !== true) return null;
+  if (!isAtKeyStopsLevel(context))
+    return hasUnseenStop(context, head, emergency !== null, endsStops) ? `change request ${number} has a stopped value` : null;
+  const stop = bindingStop(context, namespace, operations, { hasRollout: body.rollout !== undefined, ownEmergencies });
+  return stop === undefined ? null : `change request ${number} changes ${stop.key}, which is stopped`;
+}
+
+/** A publication ends its own stops, and a rollout those of earlier failures. An undo and an emergency stop their keys. */
+function updateStops(
+  context: ApplyContext,
+  head: RequestHead,
+  body: PublishBody,
+  changes: readonly StoredChange[],
+  decided: ReadonlySet<string>,
+): void {
   endOwnStops(context, head);
   for (const { key, undoes } of changes) if (undoes !== null) stopRevisions(context, head.namespace, key, JSON.parse(undoes) as number[]);
+  if (!isAtKeyStopsLevel(context)) return;
+  const keys = changes.filter(({ op }) => op !== 'describe');
+  if (body.rollout !== undefined)
+    endFailures(
+      context,
+      head.namespace,
+      keys.map(({ key }) => key),
+    );
+  const isStoppedAsUndo = ({ undoes }: StoredChange): boolean => undoes !== null && undoes !== '[]';
+  if (body.emergency !== null)
+    stopEmergency(
+      context,
+      head,
+      keys.filter((one) => decided.has(one.key) && !isStoppedAsUndo(one)).map(({ key }) => key),
+    );
 }
 
 /** Marks the rollout of a request as published, if it has one in progress. */
 function endRollout(
   context: ApplyContext,
   head: RequestHead,
-  { namespace, number, silent, metricWarning, untested }: PublishBody,
+  { namespace, number, silent, metricWarning, untested, unaffected }: PublishBody,
 ): RequestHead {
   if (!isRolling(head)) return head;
-  const gaps = [metricWarning ?? [], untested === undefined ? [] : `consumers without instances: ${untested.count}`].flat().join('; ');
-  const hasGaps = (metricWarning ?? untested) !== undefined;
-  context.audit({ action: 'rollout.published', namespace, message: hasGaps ? `#${number}: ${gaps}` : `#${number}` });
-  return updateRollout(context, head, { state: 'published', cause: null, silent, metricWarning, untested });
+  const consumers = untested && `consumers without instances: ${untested.count}`;
+  const gaps = [metricWarning, consumers, unaffected && 'not tested, because no instance uses its keys'].filter((gap) => gap !== undefined);
+  context.audit({ action: 'rollout.published', namespace, message: gaps.length > 0 ? `#${number}: ${gaps.join('; ')}` : `#${number}` });
+  return updateRollout(context, head, { state: 'published', cause: null, silent, metricWarning, untested, unaffected });
 }
 
 export function applyPublish(context: ApplyContext, body: PublishBody): CommandResult {
@@ -109,14 +141,14 @@ export function applyPublish(context: ApplyContext, body: PublishBody): CommandR
   if (isRolling(head) && body.rollout === undefined && emergency === null) return refuseInProgress(head);
   const refusal = checkPublishable(context, head, emergency === null ? body.approvals : null, body.settled);
   if (refusal !== null) return refusal;
-  if (body.terms?.heedsStops === true && hasNewStop(context, head, emergency !== null, body.endsStops))
-    return refuse('value-stopped', `change request ${number} has a stopped value`);
-
   const changes = context.statements.requests.changes(head);
+  const operations = operationsOf(context, head, changes, body.settled);
+  const stopped = stoppedText(context, head, body, operations);
+  if (stopped !== null) return refuse('value-stopped', stopped);
+
   // A move may have brought the request from a group whose level has risen earlier.
   if (changes.length > batchOperationsMaxAt(context.progress.level))
     return refuse('request-limit', `${changes.length} changes can be published once every node is upgraded and connected`);
-  const operations = operationsOf(context, head, changes, body.settled);
   // The write belongs to the change of the request, whoever publishes it.
   context.change = head.change ?? null;
   context.request = number;
@@ -131,9 +163,10 @@ export function applyPublish(context: ApplyContext, body: PublishBody): CommandR
     endsStops: body.endsStops,
   });
   if (written.kind !== 'written') return written;
-  updateStops(context, head, changes);
-  const isFinal = emergency !== null && hasStops(context);
-  const overruled = isFinal ? endOverruled(context, head, decidedKeys(head, changes, written.changes), body.compatible ?? []) : [];
+  const decided = decidedKeys(head, changes, written.changes);
+  updateStops(context, head, body, changes, decided);
+  const overruled = emergency !== null && isAtStopsLevel(context) ? endOverruled(context, head, decided, body.compatible ?? []) : [];
+  const terms = emergency !== null && isAtKeyStopsLevel(context) ? { terms: body.terms } : {};
   const published = {
     at: { group: context.group, ...context.position },
     by: actorOf(context),
@@ -146,7 +179,7 @@ export function applyPublish(context: ApplyContext, body: PublishBody): CommandR
   const ended = endRollout(context, head, body);
   const result = recordStep(
     context,
-    { ...ended, state: 'published', whenApproved: null, published },
+    { ...ended, ...terms, state: 'published', whenApproved: null, published },
     { kind: 'publish', action, text: emergency ?? '', note: emergency ?? '' },
   );
   return withEnded(result, overruled);

@@ -1,6 +1,7 @@
 /** Queries on change requests. */
 import { type SQL, and, desc, eq, isNull, lt, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
+import { isFailure } from '../../../lib/contract/stops.ts';
 import { inScope } from '../access.ts';
 import { onKey, p } from '../apply/placeholders.ts';
 import type { HistoryReader } from '../entries/read/history.ts';
@@ -13,6 +14,7 @@ import { changeRequests } from './schema.ts';
 import type { Proposals } from './proposals.ts';
 import { type StoredChange, prepareRequestStore } from './store.ts';
 import type { RequestChangeRow, RequestHead, RequestQueries, RequestRow } from './types.ts';
+import { revertedOf } from '../stops/reverted.ts';
 import { prepareStopStore } from '../stops/store.ts';
 import { isPurged } from '../stored-value.ts';
 
@@ -77,9 +79,8 @@ function fieldsOf(change: StoredChange): Omit<RequestChangeRow, 'value' | 'curre
   };
 }
 
-function isLifted(stops: ReturnType<typeof prepareStopStore>, { namespace, number }: RequestHead): boolean {
-  const own = stops.ofRequest.all({ namespace, number });
-  return own.length > 0 && own.every(({ isEnded }) => isEnded === 1);
+function isStoppedByUser(stops: ReturnType<typeof prepareStopStore>, { namespace, number }: RequestHead): boolean {
+  return stops.ofRequest.all({ namespace, number }).some(({ isEnded, cause }) => isEnded === 0 && !isFailure(cause));
 }
 
 export function prepareRequestReads(
@@ -124,7 +125,7 @@ export function prepareRequestReads(
       ...equalOf(head, changed, point),
       ...(waitsFor === undefined ? {} : { waitsFor }),
       ...lastAttempt,
-      ...(lastAttempt.stop !== undefined && isLifted(stops, head) && { isLifted: true }),
+      ...(lastAttempt.stop !== undefined && isStoppedByUser(stops, head) && { isStoppedByUser: true }),
     };
   }
 
@@ -156,6 +157,7 @@ export function prepareRequestReads(
         steps: detail === 'all' ? store.steps.all({ namespace, number }) : [],
         ...(head.iteration > 1 ? { changedIn: store.changedIn(head) } : {}),
         ...(asOf === undefined ? {} : { asOf }),
+        ...(detail === 'all' && { reverted: revertedOf(head, store.changes(head), history, stops) }),
       };
     },
 

@@ -2,6 +2,15 @@
 import type { ApplyContext, Budget } from '../apply/context.ts';
 import { changeRequests } from './schema.ts';
 
+/** @returns the number of removed rows */
+export function removeRequest(
+  { statements, progress }: ApplyContext,
+  name: { readonly namespace: string; readonly number: number },
+): number {
+  const removed = statements.requests.removals.reduce((sum, removal) => sum + removal.run(name).changes, 0);
+  return removed + statements.stops.dropOfRequest.run({ ...name, level: progress.level }).changes;
+}
+
 /** Removes finished requests that are as old as expired audit events, each as a whole. */
 export function expireRequests(context: ApplyContext, { auditBeforeMs }: { readonly auditBeforeMs: number }, budget: Budget): void {
   const { requests } = context.statements;
@@ -10,7 +19,7 @@ export function expireRequests(context: ApplyContext, { auditBeforeMs }: { reado
     // A request that a move is still bringing may be reopened in the group that owns it.
     if (!context.owns(name.namespace)) continue;
     const isNewest = requests.newest.get(name)?.number === name.number;
-    for (const removal of requests.removals) budget.rows -= removal.run(name).changes;
+    budget.rows -= removeRequest(context, name);
     if (isNewest)
       context.store(changeRequests, {
         ...name,

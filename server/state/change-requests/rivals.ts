@@ -1,9 +1,10 @@
 /** Decides between requests that are under way for the same key. Only one value of a key can be published: it outdates the others. */
 import { COMMAND_EVENTS_MAX } from '../../../lib/contract/batch-limits.ts';
 import { commandFor } from '../../../lib/contract/change-requests.ts';
+import { isUnderWay } from '../../../lib/contract/life-cycle.ts';
 import type { ApplyContext } from '../apply/context.ts';
 import { isRolling, rollBack } from '../rollouts/record.ts';
-import { stopRequest, stopperOf } from '../stops/record.ts';
+import { isAtKeyStopsLevel, stopRequest, stopperOf } from '../stops/record.ts';
 import { recordStep, refuse } from './record.ts';
 import type { Compatible, RequestHead, RequestRefusal, RequestResult } from './types.ts';
 
@@ -24,7 +25,7 @@ interface Ending {
   readonly isImmediate: boolean;
 }
 
-/** Whether a request is set to roll out, and has not started. One without a plan of its own gets a policy's once it waits. */
+/** Whether a request is known to be set to roll out, and has not started. One without a plan of its own gets a policy's once it waits. */
 export function isSetToRollOut({ state, whenApproved, plan, waiting }: RequestHead): boolean {
   return state === 'open' && whenApproved !== null && (plan ?? waiting) !== undefined;
 }
@@ -38,7 +39,7 @@ function rivalsOf({ statements }: ApplyContext, own: RequestHead, keys: Readonly
   const exempt = new Set(compatible.map(({ number, key }) => `${number} ${key}`));
   return [...numbers].flatMap((number) => {
     const head = number === own.number ? null : requests.head({ namespace, number });
-    if (head === null || (!isRolling(head) && head.whenApproved === null)) return [];
+    if (head === null || !isUnderWay(head)) return [];
     const shared = requests.changes(head).flatMap(({ op, key }) => (op !== 'describe' && keys.has(key) ? key : []));
     return shared.length === 0 ? [] : { head, shared, differing: shared.filter((key) => !exempt.has(`${number} ${key}`)) };
   });
@@ -69,7 +70,7 @@ export function withEnded(result: RequestResult, ended: readonly number[]): Requ
   return result.kind === 'request' && ended.length > 0 ? { ...result, ended } : result;
 }
 
-/** Ends the requests for the keys of an emergency write, and stops the values of their rollouts that it has overruled. */
+/** Ends the requests for the keys of an emergency write. At level 12, they get the stops that the emergency itself has later. */
 export function endOverruled(
   context: ApplyContext,
   emergency: RequestHead,
@@ -77,17 +78,17 @@ export function endOverruled(
   compatible: Compatible,
 ): readonly number[] {
   const rivals = rivalsOf(context, emergency, keys, compatible);
-  for (const { head, differing } of rivals)
+  for (const { head, differing } of isAtKeyStopsLevel(context) ? [] : rivals)
     if (isRolling(head) || isSetToRollOut(head)) stopRequest(context, head, stopperOf(context, 'overwritten'), new Set(differing));
   const textOf = ({ shared }: Rival): string => `${context.actor.name} wrote ${shared[0]} in an emergency`;
   return endAll(context, rivals, textOf, { entryEvents: emergency.changeCount, isImmediate: true });
 }
 
-/** Ends the requests that an undo has found to carry its values. Their other values get no stop. */
+/** Ends the requests that would publish a key which an undo stops. Their other keys get no stop. */
 export function endCarriers(context: ApplyContext, namespace: string, carriers: Compatible, ending: Ending): readonly number[] {
   const rivals = [...new Map(carriers.map(({ number, key }) => [number, key]))].flatMap(([number, key]) => {
     const head = context.statements.requests.head({ namespace, number });
-    return head !== null && (isRolling(head) || head.whenApproved !== null) ? { head, shared: [key], differing: [] } : [];
+    return head !== null && isUnderWay(head) ? { head, shared: [key], differing: [] } : [];
   });
   const textOf = ({ shared }: Rival): string => `${context.actor.name} has undone this change of ${shared[0]}`;
   return endAll(context, rivals, textOf, ending);

@@ -74,3 +74,16 @@ export const requestSteps = sqliteTable(
   },
   (t) => [uniqueIndex('request_steps_by_step').on(t.namespace, t.number, t.step)],
 );
+
+/** The keys of a superseded request with a reviewer's block. The next request of `apply` for one of them takes the block over. */
+export const passingBlocks = sqliteTable(
+  'passing_blocks',
+  {
+    id: integer('id').primaryKey(),
+    namespace: text('namespace').notNull(),
+    number: integer('number').notNull(),
+    key: text('key').notNull(),
+    isPassed: integer('is_passed').$type<0 | 1>().notNull(),
+  },
+  (t) => [uniqueIndex('passing_blocks_by_key').on(t.namespace, t.number, t.key)],
+);

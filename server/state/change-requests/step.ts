@@ -1,5 +1,6 @@
 /** Applies `step-change`: everything that happens to a change request except its publication. The node has checked the actor's rights. */
 import type { RequestState } from '../../../lib/contract/change-requests.ts';
+import { isCancelledByUser } from '../../../lib/contract/life-cycle.ts';
 import type { ApplyContext } from '../apply/context.ts';
 import { actorOf, findRequest, recordStep, refuse, refusePurged, resultOf, refuseWrongState } from './record.ts';
 import { requestChanges } from './schema.ts';
@@ -9,7 +10,9 @@ import { guardSecret } from '../identity/apply/documents.ts';
 import { applyRolloutStep } from '../rollouts/apply.ts';
 import { refuseInProgress, isRolling } from '../rollouts/record.ts';
 import { storeWait } from '../rollouts/wait.ts';
-import { endOwnStops, stopRequest, stopperOf } from '../stops/record.ts';
+import { endOwnStops, isAtKeyStopsLevel, stopRequest, stopperOf } from '../stops/record.ts';
+import { leaveBlocks, takeBlocks } from './blocks.ts';
+import { removeRequest } from './retention.ts';
 import { claimKeys, isSetToRollOut, withEnded } from './rivals.ts';
 import { QUEUE_LEVEL, batchOperationsMaxAt } from '../levels.ts';
 import { plaintextBytes } from '../../libraries/encryption/envelope.ts';
@@ -123,7 +126,7 @@ function startIteration(context: ApplyContext, head: RequestHead, step: StepOf<'
     iteration,
     changeCount: sizes.size,
     writers: [...head.writers, { id: context.actor.keyId, aliases: step.aliases }],
-    reviews: [],
+    reviews: step.kind === 'create' ? takeBlocks(context, head) : [],
     whenApproved: null,
     dependsOn: step.dependsOn ?? head.dependsOn,
     change: leavesChange ? undefined : head.change,
@@ -167,11 +170,9 @@ function create(context: ApplyContext, namespace: string, step: StepOf<'create'>
     change: context.change ?? undefined,
     publishMode: step.publishMode,
   };
-  const result =
-    checkPart(context, emptyHead) ?? checkOpenLimit(context, namespace) ?? startIteration(context, emptyHead, step, !step.draft);
-  if (result.kind === 'request' && newest?.state === 'expired') {
-    for (const removal of statements.requests.removals) removal.run({ namespace, number: newest.number });
-  }
+  const refusal = checkPart(context, emptyHead) ?? (step.forEmergency === true ? null : checkOpenLimit(context, namespace));
+  const result = refusal ?? startIteration(context, emptyHead, step, !step.draft);
+  if (result.kind === 'request' && newest?.state === 'expired') removeRequest(context, { namespace, number: newest.number });
   return result;
 }
 
@@ -225,30 +226,31 @@ function schedule(
 ): RequestResult {
   const ended = claimKeys(context, head, compatible);
   if ('kind' in ended) return ended;
-  if (plan !== undefined && terms?.heedsStops !== true) endOwnStops(context, head);
+  if ((plan !== undefined || isAtKeyStopsLevel(context)) && terms?.heedsStops !== true) endOwnStops(context, head);
   const next = { ...head, whenApproved: actorOf(context), plan, waiting: wait && head.waiting, terms };
   const result = recordStep(context, next, { kind: 'auto-publish', text, action: 'request.auto-publish-on' });
   return withEnded(wait === undefined ? result : storeWait(context, context.statements.requests.head(head) ?? next, wait), ended);
 }
 
-/** A user takes a request out of the queue. */
+/** A user ends the wait of a request. At level 12, only that for a rollout counts. */
 function stopQueued(context: ApplyContext, head: RequestHead): void {
-  if (isSetToRollOut(head)) stopRequest(context, head, stopperOf(context, 'cancelled'));
+  if (isAtKeyStopsLevel(context) ? head.whenApproved !== null : isSetToRollOut(head))
+    stopRequest(context, head, stopperOf(context, 'cancelled'));
 }
 
 function unschedule(context: ApplyContext, head: RequestHead, step: StepOf<'cancel-auto-publish'>): RequestResult {
   if (head.whenApproved === null) return refuse('request-state', `change request ${head.number} is not set to publish when approved`);
-  // Only the leader gives a reason.
-  if (step.text === '') stopQueued(context, head);
+  if (isCancelledByUser(step)) stopQueued(context, head);
   return recordStep(context, { ...head, whenApproved: null }, { ...step, action: 'request.auto-publish-off' });
 }
 
 /** The result tells the caller whether a publication came first. A request that is kept also belongs to the change of the later run. */
-function supersede(context: ApplyContext, head: RequestHead, { text, keeps }: StepOf<'supersede'>): RequestResult {
+function supersede(context: ApplyContext, head: RequestHead, { text, keeps, continued }: StepOf<'supersede'>): RequestResult {
   const { namespace, number, state } = head;
   if (keeps && state === 'open' && context.progress.level >= QUEUE_LEVEL)
     context.audit({ action: 'request.kept', namespace, message: `#${number}`, request: number });
   if (keeps || state !== 'open') return resultOf(head);
+  leaveBlocks(context, head, continued);
   const closed: RequestHead = { ...head, state: 'closed', whenApproved: null, superseded: head.origin === 'apply' || undefined };
   return recordStep(context, closed, { kind: 'close', text, action: 'request.closed', note: 'superseded' });
 }

@@ -3,10 +3,9 @@ import { crc32c } from '@node-rs/crc32';
 import { type Column, type SQL, and, count, desc, eq, inArray, isNull, lt, max, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { StateCorruptionError } from '../errors.ts';
-import { changeRequests, requestChanges, requestSteps } from './schema.ts';
+import { changeRequests, passingBlocks, requestChanges, requestSteps } from './schema.ts';
 import type { RequestChangeRow, RequestHead } from './types.ts';
 import { rolloutInstances, rollouts } from '../rollouts/schema.ts';
-import { stops } from '../stops/schema.ts';
 import type { Stored } from '../../libraries/encryption/envelope.ts';
 import { isPurged, plaintextBytesIn, storedIn } from '../stored-value.ts';
 import { prepareBy } from '../lookups.ts';
@@ -151,9 +150,15 @@ export function prepareRequestStore(db: BetterSQLite3Database) {
       .from(changeRequests)
       .where(and(inNamespace, inArray(changeRequests.state, ['draft', 'open'])))
       .prepare(),
+    passingBlocks: db
+      .select()
+      .from(passingBlocks)
+      .where(and(eq(passingBlocks.namespace, p('namespace')), eq(passingBlocks.isPassed, 0)))
+      .orderBy(passingBlocks.number, passingBlocks.key)
+      .prepare(),
     ...prepareSearches(db),
-    /** Statements that remove a request from each table. */
-    removals: [changeRequests, requestChanges, requestSteps, rollouts, rolloutInstances, stops].map((table) =>
+    /** Statements that remove a request from each table but that of stops. */
+    removals: [changeRequests, requestChanges, requestSteps, rollouts, rolloutInstances, passingBlocks].map((table) =>
       db.delete(table).where(matchesRequest(table)).prepare(),
     ),
   };

@@ -1,6 +1,7 @@
 /** Declarations of the tables of change requests. */
+import { KEY_STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { TableDeclaration } from '../tables/declaration.ts';
-import { changeRequests, requestChanges, requestSteps } from './schema.ts';
+import { changeRequests, passingBlocks, requestChanges, requestSteps } from './schema.ts';
 
 const MOVING_TABLE = { since: 4, move: 'with-namespace' } as const;
 
@@ -28,3 +29,11 @@ export const REQUEST_TABLES: readonly TableDeclaration[] = [
     retention: 'with their request',
   },
 ];
+
+export const PASSING_BLOCKS_TABLE: TableDeclaration = {
+  ...MOVING_TABLE,
+  table: passingBlocks,
+  since: KEY_STOPS_LEVEL,
+  key: [passingBlocks.namespace, passingBlocks.number, passingBlocks.key],
+  retention: 'with their request',
+};

@@ -8,6 +8,7 @@ import {
   type RequestState,
   type StepKind,
 } from '../../../lib/contract/change-requests.ts';
+import { KEY_STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { ENTRY_TYPES, type EntryType } from '../../../lib/contract/model.ts';
 import type { Origin } from '../../shards/import.ts';
 import {
@@ -27,7 +28,7 @@ import {
   union,
   value,
 } from '../commands/fields.ts';
-import { ENDS_STOPS, TERMS, type Terms, UNDOES } from '../stops/types.ts';
+import { ENDS_STOPS, OWN_EMERGENCIES, TERMS, type Terms, UNDOES } from '../stops/types.ts';
 import { BASIS, COMPATIBLE, PLAN, ROLLOUT_STEPS, type RolloutHead, SETTLED, UNTESTED, WAIT, WAIT_STEP } from '../rollouts/types.ts';
 import type { Plan, RolloutCause, Wait } from '../../../lib/contract/rollouts.ts';
 import { CHANGES_LEVEL, QUEUE_LEVEL } from '../levels.ts';
@@ -93,6 +94,16 @@ const CREATE_FIELDS = {
   part: addedAtLevel(6, PART),
   dependsOn,
   publishMode: addedAtLevel(CHANGES_LEVEL, oneOf(PUBLISH_MODES)),
+  /** It is about to be published, so it does not count as one more open request. */
+  forEmergency: addedAtLevel(KEY_STOPS_LEVEL, setFlag),
+};
+
+const SUPERSEDE_FIELDS = {
+  kind: oneOf(['supersede']),
+  text,
+  keeps: flag,
+  /** Those of its keys that the later run still changes; by default all. */
+  continued: addedAtLevel(KEY_STOPS_LEVEL, list(text)),
 };
 
 const EDIT_FIELDS = {
@@ -131,7 +142,7 @@ const STEPS = {
   close: note('close'),
   reopen: note('reopen'),
   /** Closes a request if it is still open, unless the node has found that the later run `keeps` it. */
-  supersede: requiringLevel(6, object({ kind: oneOf(['supersede']), text, keeps: flag })),
+  supersede: requiringLevel(6, object<InferShape<typeof SUPERSEDE_FIELDS>>(SUPERSEDE_FIELDS)),
   ...ROLLOUT_STEPS,
 };
 export type Step = Infer<(typeof STEPS)[keyof typeof STEPS]>;
@@ -169,8 +180,11 @@ export const PUBLISH_FIELDS = {
   terms: TERMS,
   settled: SETTLED,
   endsStops: ENDS_STOPS,
-  /** With `emergency`. */
+  /** With `emergency`, at level 12. */
   compatible: COMPATIBLE,
+  ownEmergencies: OWN_EMERGENCIES,
+  /** With `rollout`: no instance uses the changed keys. */
+  unaffected: addedAtLevel(KEY_STOPS_LEVEL, setFlag),
 };
 export type PublishBody = { readonly type: 'publish-change' } & InferShape<typeof PUBLISH_FIELDS>;
 
@@ -230,14 +244,14 @@ export interface RequestHead {
   readonly commentCount: number;
   /** Everybody who wrote an iteration. */
   readonly writers: readonly { readonly id: string; readonly aliases: readonly string[] }[];
-  /** Reviews of the current iteration, one per user. */
-  readonly reviews: readonly (Participant & { readonly verdict: 'approve' | 'request-changes' })[];
+  /** Reviews of the current iteration, one per user. `from` is the number of the superseded request in which a block was given. */
+  readonly reviews: readonly (Participant & { readonly verdict: 'approve' | 'request-changes'; readonly from?: number | undefined })[];
   readonly whenApproved: Participant | null;
   /** With `whenApproved`: the plan of the rollout that starts then. */
   readonly plan?: Plan | undefined;
   /** With `whenApproved`: what keeps the approved rollout from starting, and since when it has been waiting. */
   readonly waiting?: (Wait & { readonly sinceMs: number }) | undefined;
-  /** Of the last command that has scheduled it or started its rollout. */
+  /** Of the last command that has scheduled it, started its rollout or, from level 13 on, published it in an emergency. */
   readonly terms?: Terms | undefined;
   readonly rollout?: RolloutHead | undefined;
   readonly reverts: number | null;
@@ -277,8 +291,8 @@ export interface RequestRow extends RequestHead {
   readonly isRolloutOutdated?: true | undefined;
   /** Of an open request: the cancellation or rollback that has ended the last attempt to publish this iteration. */
   readonly stop?: Pick<StepRow, 'kind' | 'actorId' | 'actor' | 'text'> | undefined;
-  /** With `stop`: set if its values had stops, and all of them have ended. */
-  readonly isLifted?: true | undefined;
+  /** With `stop`: set while it has a user's stop in force. */
+  readonly isStoppedByUser?: true | undefined;
 }
 
 export interface RequestChangeRow extends ProposedChange {
@@ -325,6 +339,8 @@ export interface RequestQueries {
           /** Of an edited request: the last iteration that edited its changes. */
           readonly changedIn?: number | undefined;
           readonly asOf?: number | undefined;
+          /** With `all`, of a published request: the last undo of its writes. */
+          readonly reverted?: (Pick<StepRow, 'actorId' | 'actor' | 'timeMs'> & { readonly isPartial: boolean }) | undefined;
         })
       | null;
   };

@@ -27,7 +27,7 @@ import {
   value,
 } from '../commands/fields.ts';
 import { PUT_CONDITIONS, UNCHANGED } from '../change-requests/types.ts';
-import { ENDS_STOPS, UNDOES } from '../stops/types.ts';
+import { ENDS_STOPS, OWN_EMERGENCIES, UNDOES } from '../stops/types.ts';
 import { BATCH_OPERATIONS_MAX } from '../../../lib/contract/batch-limits.ts';
 import { CHANGES_LEVEL } from '../levels.ts';
 
@@ -87,6 +87,7 @@ export const ENTRY_COMMANDS: Commands<'write' | 'restore' | 'put-namespace' | 'd
       blind: addedAtLevel(4, list(text)),
       unchanged: UNCHANGED,
       endsStops: ENDS_STOPS,
+      ownEmergencies: OWN_EMERGENCIES,
     },
     apply: applyWrite,
   },

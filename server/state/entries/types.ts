@@ -3,6 +3,7 @@ import type { NameWalk } from '../../../lib/contract/name-walk.ts';
 import type { EntryType, LogPosition, TypeOrigin } from '../../../lib/contract/model.ts';
 import type { PublishBody, PutConditions } from '../change-requests/types.ts';
 import type { Restriction } from '../../../lib/contract/restricted.ts';
+import type { StopCause } from '../../../lib/contract/stops.ts';
 import type { StopName } from '../stops/types.ts';
 import type { Scope } from '../identity/key-types.ts';
 
@@ -19,12 +20,12 @@ export interface Precondition {
 }
 
 interface Undoing {
-  /** Of a verified undo: the revisions of the key that get a stop. From command level 12 on. */
+  /** Of a verified undo: the first revision that it takes back. From command level 12 on. */
   readonly undoes?: readonly number[] | undefined;
 }
 
 interface EndingStops {
-  /** The stops whose values the command publishes. Without it, a command for a key with a stop is refused. From command level 12 on. */
+  /** The stops that the command ends. At command level 12, a command for a stopped key is refused without it. */
   readonly endsStops?: readonly StopName[] | undefined;
 }
 
@@ -78,6 +79,8 @@ export type EntryCommandBody =
       /** Keys whose puts make a revision even if the value is unchanged. From command level 4 on. */
       readonly blind?: readonly string[] | undefined;
       readonly unchanged?: PublishBody['unchanged'];
+      /** Present if the write heeds stops: the emergencies whose stops do not bind it. From command level 13 on. */
+      readonly ownEmergencies?: readonly number[] | undefined;
     } & EndingStops)
   /** Writes the value of an old revision as a new one. This also brings a deleted key back. */
   | ({
@@ -129,8 +132,14 @@ export type EntryResult =
     }
   | { readonly kind: 'namespace-deleted'; readonly entriesDeleted: number }
   | { readonly kind: 'refused'; readonly code: 'version-conflict'; readonly operation: number; readonly current: EntryState | null }
-  /** The caller does not get this result: the proposer compares the values with the stops of their keys, and proposes again. */
+  /** Only at level 12. The caller does not get this result: the proposer adds `endsStops`, and proposes again. */
   | { readonly kind: 'refused'; readonly code: 'stops-uncompared' }
+  | {
+      readonly kind: 'refused';
+      readonly code: 'value-stopped';
+      readonly operation: number;
+      readonly stop: { readonly cause: StopCause; readonly actor: string; readonly number: number };
+    }
   | { readonly kind: 'refused'; readonly code: 'type-changed'; readonly operation: number; readonly type: EntryType };
 
 export interface EntryRow extends EntryState {

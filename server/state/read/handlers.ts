@@ -90,7 +90,7 @@ function prepareFeatureReads(
     archive: () => prepareArchive(db, histories.history, prepareStoredReader(connection), keyring),
     rollouts: () => prepareRolloutReads(db, histories.history, keyring),
     requests: () => prepareRequestReads(db, group, histories.history, tools.valueOf, proposals()),
-    stops: () => prepareStopReads(db, histories.history, tools.valueOf, proposals()),
+    stops: () => prepareStopReads(db),
     timeline: () => prepareTimeline(connection.sqlite, histories.history, tools.valueOf),
     timelineValues: () => prepareTimelineValues(connection, histories.history, tools.valueOf, keyring),
     compare: () => prepareCompare(db, tools.scan, histories.history, tools.valueOf),

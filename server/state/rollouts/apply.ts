@@ -8,6 +8,7 @@ import { actorOf, refuse, resultOf, storeHead } from '../change-requests/record.
 import type { RequestHead, RequestResult } from '../change-requests/types.ts';
 import { claimKeys, withEnded } from '../change-requests/rivals.ts';
 import { endOwnStops, stopRequest, stopperOf } from '../stops/record.ts';
+import { undoesRecentChange } from './recent-undo.ts';
 import type { CommandBody, CommandResult } from '../types.ts';
 import {
   type RollingRequest,
@@ -37,7 +38,7 @@ type StepOf<Kind extends RolloutStep['kind']> = Extract<RolloutStep, { kind: Kin
 const cellOf = (flag: boolean | undefined): number | null => (flag === undefined ? null : Number(flag));
 
 function start(context: ApplyContext, head: RequestHead, step: StepOf<'rollout-start'>): RequestResult {
-  const { plan, history, approvals, terms, settled, compatible } = step;
+  const { plan, history, approvals, terms, settled, compatible, excused } = step;
   const { timeMs, statements } = context;
   const latest = statements.rollouts.latest.get({ namespace: head.namespace });
   if (latest !== undefined && isActive(latest.state)) return refuseInProgress(latest);
@@ -66,6 +67,8 @@ function start(context: ApplyContext, head: RequestHead, step: StepOf<'rollout-s
     total: 0,
     selected: 0,
     settled,
+    excused,
+    skipsBake: undoesRecentChange(context, head) || undefined,
   };
   const started = updateRollout(context, { ...head, whenApproved: null, terms, rollout }, { state: 'running' });
   return withEnded(recordRollout(context, started, 'rollout-start'), ended);
@@ -102,7 +105,7 @@ function selectInstances(
   return recordRollout(context, next, 'rollout-stage', `stage ${stage} of ${rollout.plan.stages.length}: ${quota} of ${total} instances`);
 }
 
-/** A user who lets a paused rollout go on has named its values, so no stop binds it any more. */
+/** A user who lets a paused rollout go on has named its keys, so no stop binds it any more. */
 function overruleStops(context: ApplyContext, head: RollingRequest): RollingRequest {
   endOwnStops(context, head);
   return head.terms?.heedsStops === true ? { ...head, terms: { reveals: head.terms.reveals } } : head;

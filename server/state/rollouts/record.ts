@@ -2,7 +2,7 @@
 import type { StepKind } from '../../../lib/contract/change-requests.ts';
 import type { AuditAction } from '../../../lib/contract/model.ts';
 import { type RolloutCause, isActive } from '../../../lib/contract/rollouts.ts';
-import { isBlaming } from '../../../lib/contract/stops.ts';
+import { stopOfRollback } from '../../../lib/contract/stops.ts';
 import type { ApplyContext } from '../apply/context.ts';
 import { recordStep, refuse } from '../change-requests/record.ts';
 import type { RequestHead, RequestRefusal, RequestResult } from '../change-requests/types.ts';
@@ -69,7 +69,9 @@ export function rollBack(
   text: string,
   details: Partial<NonNullable<RolloutHead['cause']>> = {},
 ): RequestResult {
-  if (code === 'manual' || isBlaming(code)) stopRequest(context, head, stopperOf(context, code === 'manual' ? 'rolled-back' : code));
+  // A later run of a pipeline closes requests too, so the step that has caused these two decides about their stop.
+  const stop = code === 'closed' || code === 'changes-requested' ? null : stopOfRollback(code);
+  if (stop !== null) stopRequest(context, head, stopperOf(context, stop));
   return recordRollback(
     context,
     updateRollout(context, head, { state: 'rolled-back', cause: { code, text, blamed: [], ...details } }),

@@ -15,6 +15,7 @@ import {
   WAIT_KINDS,
   type Wait,
 } from '../../../lib/contract/rollouts.ts';
+import { KEY_STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { QUEUE_LEVEL, STOPS_LEVEL } from '../levels.ts';
 import { FAILURE_SOURCES, type Failure } from '../../../lib/contract/instances.ts';
 import type { CandidateChange } from '../../../lib/contract/schemas/rollouts.ts';
@@ -118,6 +119,10 @@ export type Settled = NonNullable<Infer<typeof SETTLED>>;
 /** The changes of other requests that the proposer has found not to contradict those of the same keys in this one. */
 export const COMPATIBLE = addedAtLevel(STOPS_LEVEL, list(object({ number: count, key: text })));
 
+/** The checks that were failing when the rollout of an undo started: its health URL, and metrics by name. They do not count. */
+const EXCUSED = object({ healthUrl: flag, metrics: list(text) });
+export type Excused = Infer<typeof EXCUSED>;
+
 export const ROLLOUT_STEPS = {
   'rollout-start': fields({
     kind: oneOf(['rollout-start']),
@@ -127,6 +132,7 @@ export const ROLLOUT_STEPS = {
     terms: TERMS,
     settled: SETTLED,
     compatible: COMPATIBLE,
+    excused: addedAtLevel(KEY_STOPS_LEVEL, EXCUSED),
   }),
   /** Begins a stage, or adds instances to the current one. With `repeats`, the current stage begins again. */
   'rollout-stage': fields({
@@ -200,7 +206,12 @@ export interface RolloutHead {
   /** What the metrics of the last stage did not cover. */
   readonly metricWarning?: string | undefined;
   readonly untested?: Untested | undefined;
+  /** Set if it was published although no instance uses its keys. */
+  readonly unaffected?: true | undefined;
   readonly settled?: Settled | undefined;
+  readonly excused?: Excused | undefined;
+  /** Set for the undo of a recent change, whose stages end as soon as their instances have accepted. */
+  readonly skipsBake?: true | undefined;
   /** How often the driver has resumed it. */
   readonly resumeCount?: number | undefined;
   readonly cause: {

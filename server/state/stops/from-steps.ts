@@ -1,5 +1,6 @@
 /** At the rise to command level 12, records the stops of the open requests whose rollouts were stopped before. */
-import { type StopCause, isBlaming } from '../../../lib/contract/stops.ts';
+import { isCancelledByUser } from '../../../lib/contract/life-cycle.ts';
+import { type StopCause, stopOfRollback } from '../../../lib/contract/stops.ts';
 import type { ApplyContext } from '../apply/context.ts';
 import type { RequestHead, StepRow } from '../change-requests/types.ts';
 import { stopRequest } from './record.ts';
@@ -16,12 +17,9 @@ const ATTEMPT_STEPS: ReadonlySet<StepRow['kind']> = new Set([
 /** @param last the last step that has begun, paused or ended an attempt to publish */
 function causeOf({ plan, rollout }: RequestHead, last: StepRow): StopCause | null {
   const code = rollout?.cause?.code;
-  // Only the leader gives a reason for a cancellation.
-  if (last.kind === 'cancel-auto-publish') return last.text === '' && plan !== undefined ? 'cancelled' : null;
+  if (last.kind === 'cancel-auto-publish') return isCancelledByUser(last) && plan !== undefined ? 'cancelled' : null;
   if (last.kind === 'rollout-pause') return code === 'manual' ? 'paused' : null;
-  if (last.kind !== 'rollout-rollback' || code === undefined) return null;
-  if (isBlaming(code)) return code;
-  return code === 'manual' || code === 'closed' || code === 'changes-requested' ? 'rolled-back' : null;
+  return last.kind === 'rollout-rollback' && code !== undefined ? stopOfRollback(code) : null;
 }
 
 export function recordEarlierStops(context: ApplyContext): void {

@@ -1,4 +1,4 @@
-/** The table of stops. A row refers to a value: that of a key in one iteration of a request, or that of a revision. */
+/** The table of stops. A key has a row for each request that stops it, and one for its last undo. */
 import { sql } from 'drizzle-orm';
 import { index, integer, sqliteTable, text, uniqueIndex } from 'drizzle-orm/sqlite-core';
 import { STOPS_LEVEL } from '../levels.ts';
@@ -14,12 +14,12 @@ export const stops = sqliteTable(
     /** Of the request; both are 0 for a revision. */
     number: integer('number').notNull(),
     iteration: integer('iteration').notNull(),
-    /** 0 for a request. */
+    /** The first revision that an undo has taken back; 0 for a request. */
     revision: integer('revision').notNull(),
-    /** The revision that the entry had when a request's value was stopped; 0 for none. */
+    /** The revision that the entry had when a request was stopped or, from level 13 on, that an undo has written; 0 for none. */
     live: integer('live').notNull(),
-    /** Whether a user with the reveal permission had set the request to be published. Any other restricted value may be a guess. */
-    isVouched: integer('is_vouched').$type<0 | 1>().notNull(),
+    /** Nothing reads it, but it is part of the state of level 12. */
+    reveals: integer('is_vouched').$type<0 | 1>().notNull(),
     cause: text('cause').$type<StopCause>().notNull(),
     actorId: text('actor_id').notNull(),
     actor: text('actor').notNull(),
@@ -42,5 +42,5 @@ export const STOPS_TABLE: TableDeclaration = {
   since: STOPS_LEVEL,
   key: [stops.namespace, stops.number, stops.key, stops.iteration, stops.revision],
   move: 'with-namespace',
-  retention: 'with their request or revision',
+  retention: 'ended ones with their request or revision',
 };

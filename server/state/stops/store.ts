@@ -1,6 +1,7 @@
 /** Statements on the table of stops, for the writer and for readers. */
 import { and, eq, lt, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
+import { KEY_STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { audit } from '../schema.ts';
 import { stops } from './schema.ts';
 
@@ -18,6 +19,8 @@ export function prepareStopStore(db: BetterSQLite3Database) {
   const isInForce = sql`is_ended = 0`;
   const isAfter = sql`(${namespace}, ${key}, ${number}, ${iteration}, ${revision}) > (${p('namespace')}, ${p('key')}, ${p('number')}, ${p('iteration')}, ${p('revision')})`;
   const ofKey = and(inNamespace, eq(key, p('key')));
+  const isUndo = and(eq(number, 0), eq(iteration, 0));
+  const mayExpire = sql`(is_ended = 1 OR ${p('level')} < ${sql.raw(String(KEY_STOPS_LEVEL))})`;
   return {
     /** Ended ones too. */
     named: select()
@@ -29,11 +32,17 @@ export function prepareStopStore(db: BetterSQLite3Database) {
       .orderBy(key, iteration, revision)
       .prepare(),
     ofNamespace: select().where(and(inNamespace, isInForce)).orderBy(key, number, iteration, revision).prepare(),
-    ofKey: select().where(and(ofKey, isInForce)).limit(1).prepare(),
+    ofKey: select().where(and(ofKey, isInForce)).orderBy(number, iteration, revision).prepare(),
+    /** Ended ones too. */
+    undosOfKey: select().where(and(ofKey, isUndo)).orderBy(revision).prepare(),
     after: select().where(and(isInForce, isAfter)).orderBy(namespace, key, number, iteration, revision).limit(STOP_PAGE_ROWS).prepare(),
     dropBelow: db
       .delete(stops)
-      .where(and(ofKey, eq(number, 0), eq(iteration, 0), lt(revision, p('revision'))))
+      .where(and(ofKey, isUndo, lt(revision, p('revision')), mayExpire))
+      .prepare(),
+    dropOfRequest: db
+      .delete(stops)
+      .where(and(inNamespace, eq(number, p('number')), mayExpire))
       .prepare(),
     changeOfEvent: db
       .select({ change: audit.change })

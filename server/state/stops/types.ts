@@ -1,21 +1,25 @@
 /** Commands and queries of stops, from command level 12 on. They are part of the contract in `../types.ts`. */
 import { STOPS_LEVEL } from '../levels.ts';
-import type { EntryType } from '../../../lib/contract/model.ts';
+import { KEY_STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { StopCause } from '../../../lib/contract/stops.ts';
+import type { RequestHead } from '../change-requests/types.ts';
 import { type Infer, type InferShape, addedAtLevel, count, flag, list, nullable, object, setFlag, text } from '../commands/fields.ts';
 
 const STOP_NAME = object({ key: text, number: count, iteration: count, revision: count });
 /** Identifies a stop within its namespace. */
 export type StopName = Infer<typeof STOP_NAME>;
 
-/** The stops whose values a write publishes, as its proposer has found. Absent if it has not compared them. */
+/** The stops that a write ends. At level 12, a write of a stopped key needs this field, which may be empty. */
 export const ENDS_STOPS = addedAtLevel(STOPS_LEVEL, list(STOP_NAME));
 
-/** Marks a verified undo, and lists the revisions of its key that get a stop. */
+/** Marks a verified undo, and names the first revision that it takes back. Level 12 may list several. */
 export const UNDOES = addedAtLevel(STOPS_LEVEL, list(count));
 
+/** Numbers of the emergency requests whose stops do not bind a command, because its author has applied them. */
+export const OWN_EMERGENCIES = addedAtLevel(KEY_STOPS_LEVEL, list(count));
+
 const TERMS_FIELDS = {
-  /** The publication is refused while it repeats a stopped value. */
+  /** The publication is refused while it changes a stopped key. */
   heedsStops: addedAtLevel(STOPS_LEVEL, setFlag),
   /** Restricted values may be compared, because the user may reveal them. */
   reveals: addedAtLevel(STOPS_LEVEL, setFlag),
@@ -26,9 +30,9 @@ export const TERMS = addedAtLevel(STOPS_LEVEL, object<Terms>(TERMS_FIELDS));
 
 export const STOP_FIELDS = {
   namespace: text,
-  /** Each has either the number of a request or a revision. The other is 0. */
+  /** The keys, each with the request or the revision that is undone. The other is 0. */
   values: list(object({ key: text, number: count, revision: count })),
-  /** The requests under way that have one of these values, as the proposer has found. */
+  /** The requests under way that it ends, each with one of these keys. */
   carriers: list(object({ number: count, key: text })),
   immediate: flag,
 };
@@ -48,31 +52,28 @@ export interface LiftResult {
   readonly keys: readonly string[];
 }
 
+/** Each names a stop by its id, and the revision that its entry must still have (0: none). */
+export const AGREE_FIELDS = { namespace: text, stops: list(object({ key: text, id: count, revision: count })) };
+export type AgreeBody = { readonly type: 'agree-stops' } & InferShape<typeof AGREE_FIELDS>;
+
 export interface StopRow extends StopName {
+  /** Changes whenever the stop is recorded again, or moves. A node of the previous release sends none. */
+  readonly id?: number | undefined;
   readonly namespace: string;
-  readonly op: 'put' | 'delete';
   readonly cause: StopCause;
   readonly actorId: string;
   readonly actor: string;
   readonly timeMs: number;
   readonly change: string | null;
-  /** Of a put, if the query asks for it. */
-  readonly value?: string | undefined;
-  /** Whether the value is left out because it is restricted. */
-  readonly restricted?: boolean | undefined;
-  /** Set if its request has proposed the value that the entry had anyway. */
-  readonly isVoid?: true | undefined;
-  /** Set if the change had only given the entry this type. The same value with another type is then not stopped. */
-  readonly type?: EntryType | undefined;
-  /** False if the value may be the guess of a user without the reveal permission. */
-  readonly isVouched: boolean;
+  /** Of the stop of an `apply --emergency`: who has opened its request. */
+  readonly appliedBy?: Pick<RequestHead, 'namespace' | 'author' | 'writers' | 'createdMs'> | undefined;
 }
 
 /** Lists of stops are in ascending order of this key. */
 export type StopSortKey = readonly [namespace: string, key: string, number: number, iteration: number, revision: number];
 
 export interface StopQueries {
-  /** The stops in force: not ended, and with a value that is neither purged nor expired. */
+  /** The stops in force. */
   stops: {
     readonly q: {
       /** Null for all whose names start with `prefix`. */
@@ -80,7 +81,7 @@ export interface StopQueries {
       readonly prefix: string;
       readonly scope: readonly string[] | null;
       readonly keys: readonly string[] | null;
-      readonly values: boolean;
+      readonly sinceMs?: number | undefined;
       readonly after: StopSortKey | null;
       readonly rowsMax: number;
     };

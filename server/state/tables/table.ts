@@ -1,5 +1,5 @@
 /** All tables. Their order is part of the state hash, and the order in which a move copies them: add new ones at the end. */
-import { REQUEST_TABLES } from '../change-requests/tables.ts';
+import { PASSING_BLOCKS_TABLE, REQUEST_TABLES } from '../change-requests/tables.ts';
 import { DESCRIPTION_HISTORY_TABLE } from '../descriptions/history.ts';
 import { DESCRIPTIONS_TABLE } from '../descriptions/schema.ts';
 import { apiKeys, documents, people } from '../identity/schema.ts';
@@ -128,4 +128,5 @@ export const TABLES: readonly TableDeclaration[] = [
   HOLDS_TABLE,
   DESCRIPTION_HISTORY_TABLE,
   STOPS_TABLE,
+  PASSING_BLOCKS_TABLE,
 ];

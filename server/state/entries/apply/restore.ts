@@ -2,14 +2,15 @@
 import type { CommandBody, CommandResult } from '../../types.ts';
 import { verifiedValue } from '../../value-hash.ts';
 import type { ApplyContext } from '../../apply/context.ts';
-import { endStops, refuseUncompared, stopRevisions } from '../../stops/record.ts';
+import { refuseStopped } from '../../stops/enforce.ts';
+import { endStops, stopRevisions } from '../../stops/record.ts';
 import { findHead, preconditionRefusal, putRevision } from './entries.ts';
 
 export function applyRestore(context: ApplyContext, body: Extract<CommandBody, { type: 'restore' }>): CommandResult {
   const { namespace, key, revision, message } = body;
   if (!context.namespaceExists(namespace)) return { kind: 'refused', code: 'namespace-not-found' };
-  const uncompared = refuseUncompared(context, body, [{ op: 'put', key }]);
-  if (uncompared !== null) return uncompared;
+  const stopped = refuseStopped(context, body, [{ op: 'put', key }]);
+  if (stopped !== null) return stopped;
   const head = findHead(context, namespace, key);
   const conflict = preconditionRefusal(context, body, key, head === null || head.deleted ? null : head, 0);
   if (conflict !== null) return conflict;

@@ -10,7 +10,8 @@ import type { ApplyContext } from '../../apply/context.ts';
 import { type Head, type Refusal, currentState, deleteRevision, findHead, preconditionRefusal, putRevision } from './entries.ts';
 import { createNamespace } from './put-namespace.ts';
 import { guardSecret } from '../../identity/apply/documents.ts';
-import { endStops, refuseUncompared, stopRevisions } from '../../stops/record.ts';
+import { refuseStopped } from '../../stops/enforce.ts';
+import { endStops, stopRevisions } from '../../stops/record.ts';
 import { storedOf } from '../../stored-value.ts';
 
 type WriteBody = Extract<CommandBody, { type: 'write' }>;
@@ -133,7 +134,7 @@ function auditUnchanged(context: ApplyContext, { namespace, message }: WriteBody
 }
 
 export function applyWrite(context: ApplyContext, body: WriteBody): CommandResult {
-  return refuseUncompared(context, body, body.operations) ?? writeEntries(context, body);
+  return refuseStopped(context, body, body.operations) ?? writeEntries(context, body);
 }
 
 export function writeEntries(context: ApplyContext, body: WriteBody): CommandResult {
