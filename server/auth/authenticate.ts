@@ -44,7 +44,7 @@ export type AuthResult =
 export type Authentication = AuthResult | { readonly kind: 'unverified'; readonly verify: () => Promise<AuthResult> };
 
 /** What a request has proven about its caller without the replicated state. It has no secret, so it can be sent to another node. */
-export type Claim =
+export type Credential =
   | { readonly kind: 'key'; readonly hash: string }
   | ({ readonly kind: 'session' } & SessionClaims)
   | ({ readonly kind: 'token' } & VerifiedToken);
@@ -111,7 +111,7 @@ export class Authenticator {
   }
 
   /** @returns null if the credentials are invalid whatever the state is */
-  claimOf(credentials: Credentials): Claim | null {
+  credentialOf(credentials: Credentials): Credential | null {
     const secret = presentedSecret(credentials);
     if (typeof secret === 'object') return null;
     if (secret === undefined) {
@@ -123,9 +123,9 @@ export class Authenticator {
     return token === null ? (isWellFormed(secret) ? { kind: 'key', hash } : null) : { ...token, kind: 'token' };
   }
 
-  resolve(claim: Claim): AuthResult {
-    if (claim.kind === 'key') return this.#byHash({ hash: claim.hash, row: null });
-    return claim.kind === 'token' ? this.#byVerifiedToken(claim) : this.#bySessionClaims(claim);
+  resolve(credential: Credential): AuthResult {
+    if (credential.kind === 'key') return this.#byHash({ hash: credential.hash, row: null });
+    return credential.kind === 'token' ? this.#byVerifiedToken(credential) : this.#bySessionClaims(credential);
   }
 
   #byKey(key: LastKey): AuthResult {

@@ -115,3 +115,13 @@ export function encodePrincipal(principal: Principal): string {
 export function decodePrincipal(text: string): Principal {
   return JSON.parse(text) as Principal;
 }
+
+/** Whether a node makes the call itself, which has no key id. */
+export function isSystem({ keyId }: Pick<Principal, 'keyId'>): boolean {
+  return keyId === '';
+}
+
+/** Whether a job of a node makes the call, as the system or in the name of a user. */
+export function isJob(principal: Principal): boolean {
+  return isSystem(principal) || principal.isImpersonated === true;
+}

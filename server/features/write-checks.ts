@@ -32,7 +32,6 @@ import { validateCommand } from './schemas/validate-command.ts';
 import { stopAtRefusal } from '../services/write/check-runner.ts';
 import { withComparisons } from './change-requests/comparisons.ts';
 import { isSettled } from './change-requests/conflicts.ts';
-import { withEndedStops } from './stops/compare.ts';
 import { dependsOnOf, changesWithFacts } from './change-requests/facts.ts';
 import { requireNoEarlierRollout, requireTurn } from './change-requests/queue.ts';
 
@@ -73,8 +72,7 @@ export async function checkWrite(services: Services, call: WriteCall, write: Wri
   if (keys.length === 0) return { epoch, body: permitted };
   const reviewed = (await run(() => checkDirectReview(services, namespace, permitted, keys))) ?? permitted;
   const direct = (await run(() => checkDirectRollout(services, namespace, reviewed, keys))) ?? reviewed;
-  const valid = await validateCommand(services, call, direct, run, pointerTo);
-  return { epoch, body: write.meetsStops === true ? await withEndedStops(services, call, valid) : valid };
+  return { epoch, body: await validateCommand(services, call, direct, run, pointerTo) };
 }
 
 /** Brings the rules up to date, so that a node that is behind does not refuse a secret whose key has just been restricted. */
@@ -106,8 +104,9 @@ async function checkRequestCommand(services: Services, call: WriteCall, body: St
   const approvals = requireApprovals(services, body, read, keys);
   const awaitsDependencies = await checkDependencies(services, call, body, read);
   const needsPlan = body.type === 'step-change' || (body.emergency === null && !isSettled(services, read.data));
-  if (needsPlan) requirePlan(services, read.data, keys, planOf(body, read.data));
   const isRollingOut = body.type === 'publish-change' ? body.silent !== undefined : body.step.kind === 'rollout-stage';
+  // A rollout keeps the plan of its start.
+  if (needsPlan && !isRollingOut) requirePlan(services, read.data, keys, planOf(body));
   if (isRollingOut) await requireTestedResets(services, call, { namespace, changes }, read.data.rollout?.startedMs ?? Infinity);
   // A required key may be about to arrive in a source. The publication itself checks that.
   if (!awaitsDependencies) await checkRequiredKeys(services, call, namespace, changes);
@@ -133,7 +132,7 @@ function deletedKeys(changes: readonly { readonly op: string; readonly key: stri
  * for the entries that have policies of their own.
  */
 async function changedKeys({ rules, reads }: Services, call: WriteCall, namespace: string, body: CommandBody): Promise<readonly string[]> {
-  if (body.type === 'put-namespace' || body.type === 'stop-values' || body.type === 'lift-stops') return [];
+  if (['put-namespace', 'stop-values', 'lift-stops', 'agree-stops'].includes(body.type)) return [];
   if (body.type === 'write') return body.operations.filter(({ op }) => op !== 'check').map(({ key }) => key);
   if (body.type === 'restore') return [body.key];
   const keys = [''];

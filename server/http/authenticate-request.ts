@@ -70,8 +70,8 @@ function asksWhyUnformed({ services, settings: { firstKeyHash }, authenticator }
   if (!FIRST_PATHS.has(request.routeOptions.url ?? '') || firstKeyHash === undefined) return false;
   if (services.engine.view(CLUSTER_GROUP).condition !== 'forming') return false;
   const { authorization, apiKey } = credentialsOf(request);
-  const claim = authenticator.claimOf({ authorization, apiKey, cookie: undefined });
-  return claim?.kind === 'key' && sameHash(firstKeyHash, claim.hash);
+  const credential = authenticator.credentialOf({ authorization, apiKey, cookie: undefined });
+  return credential?.kind === 'key' && sameHash(firstKeyHash, credential.hash);
 }
 
 async function refuseAsUnformed({ services: { engine } }: ApiRuntime): Promise<never> {
@@ -110,10 +110,10 @@ async function verifyOrRetry(
 ): Promise<AuthResult> {
   const authentication = firstAttempt.kind === 'unverified' ? await firstAttempt.verify() : firstAttempt;
   if (authentication.kind === 'known' && hasRight(authentication.principal.role, right)) return authentication;
-  const [claim, consistency] = [api.authenticator.claimOf(credentialsOf(request)), wellFormedConsistency(request)];
-  if (claim === null || consistency === null) return authentication;
+  const [credential, consistency] = [api.authenticator.credentialOf(credentialsOf(request)), wellFormedConsistency(request)];
+  if (credential === null || consistency === null) return authentication;
   const lateRequest = { consistency, address: request.ip, disconnectSignal: disconnectSignal(reply) };
-  return api.services.lateCredentials.retry(claim, authentication, lateRequest);
+  return api.services.lateCredentials.retry(credential, authentication, lateRequest);
 }
 
 function acceptCaller(request: ApiRequest, caller: Caller, right: Right): null {

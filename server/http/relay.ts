@@ -37,6 +37,7 @@ const FORWARDED_HEADERS = [
   'x-confman-restricted',
   'x-confman-client',
   'x-confman-instance',
+  'x-confman-accepted',
   'x-confman-first-key',
   'x-confman-service',
 ];

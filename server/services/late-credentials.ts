@@ -5,7 +5,7 @@
  * Anybody can send an unknown API key, so few of them are checked at a time, and fewer from one address.
  */
 import type { Claims } from '../auth/access-rules.ts';
-import type { Authenticator, Claim, AuthResult } from '../auth/authenticate.ts';
+import type { Authenticator, Credential, AuthResult } from '../auth/authenticate.ts';
 import type { Grant } from '../auth/principal.ts';
 import { sourceOf } from '../auth/sign-in-limit.ts';
 import type { ConsistencyRequest } from '../consistency/request.ts';
@@ -69,22 +69,22 @@ export class LateCredentials {
    *
    * @param refusal the result by this node's state. Of a stale node, it is final only if the leader confirms it, or no later state can change it
    */
-  async retry(claim: Claim, refusal: AuthResult, request: LateRequest): Promise<AuthResult> {
+  async retry(credential: Credential, refusal: AuthResult, request: LateRequest): Promise<AuthResult> {
     const { engine } = this.#routing;
     if (engine.view(CLUSTER_GROUP).condition !== 'ok') return refusal;
-    if (claim.kind === 'key' && this.#authenticator.isRevokedOrExpired(claim.hash)) return refusal;
-    const latest = await (claim.kind === 'key'
-      ? this.#authenticateKey(claim, request)
-      : this.#authenticateLatest(claim, request.consistency, request.disconnectSignal()));
+    if (credential.kind === 'key' && this.#authenticator.isRevokedOrExpired(credential.hash)) return refusal;
+    const latest = await (credential.kind === 'key'
+      ? this.#authenticateKey(credential, request)
+      : this.#authenticateLatest(credential, request.consistency, request.disconnectSignal()));
     const result = latest?.result ?? refusal;
     // A session that this node does not know yet is `late`, so an invalid one has ended.
-    const isOpen = result.kind === 'no-access' || (result.kind === 'invalid' && claim.kind === 'key');
+    const isOpen = result.kind === 'no-access' || (result.kind === 'invalid' && credential.kind === 'key');
     const { stale, appliedIndex, commitIndex } = engine.view(CLUSTER_GROUP);
     return isOpen && latest?.isConfirmed !== true && (stale || (latest !== null && appliedIndex < commitIndex)) ? UNCONFIRMED : result;
   }
 
-  #authenticateKey(claim: Extract<Claim, { kind: 'key' }>, request: LateRequest): Promise<Latest> | null {
-    const id = `${claim.hash} ${this.#readIndexTimeoutMs(claim, request.consistency) < LEADER_MS_MAX ? 'short' : 'full'}`;
+  #authenticateKey(credential: Extract<Credential, { kind: 'key' }>, request: LateRequest): Promise<Latest> | null {
+    const id = `${credential.hash} ${this.#readIndexTimeoutMs(credential, request.consistency) < LEADER_MS_MAX ? 'short' : 'full'}`;
     const shared = this.#outcomes.get(id);
     if (shared !== undefined) return shared;
     const source = sourceOf(request.address);
@@ -92,7 +92,7 @@ export class LateCredentials {
     if (this.#outcomes.size >= WAITING_MAX || waitingCount >= WAITING_PER_SOURCE_MAX) return null;
     this.#waitingBySource.set(source, waitingCount + 1);
     // Others may share the outcome, so it does not end when this client leaves.
-    const outcome = this.#authenticateLatest(claim, request.consistency, new AbortController().signal).finally(() => {
+    const outcome = this.#authenticateLatest(credential, request.consistency, new AbortController().signal).finally(() => {
       this.#outcomes.delete(id);
       const left = (this.#waitingBySource.get(source) ?? 1) - 1;
       if (left === 0) this.#waitingBySource.delete(source);
@@ -103,62 +103,65 @@ export class LateCredentials {
   }
 
   /** Authenticates at the leader's read index, or without a quorum at the last index that this node knows to be committed. */
-  async #authenticateLatest(claim: Claim, consistency: LateRequest['consistency'], signal: AbortSignal): Promise<Latest> {
+  async #authenticateLatest(credential: Credential, consistency: LateRequest['consistency'], signal: AbortSignal): Promise<Latest> {
     const { engine } = this.#routing;
     if (isWaitFutile(engine.view(CLUSTER_GROUP), 'read-index', consistency)) return { result: null, isConfirmed: false };
     const deadlineMs = deadlineOf(consistency);
-    const confirmed = await engine.readIndex(CLUSTER_GROUP, { timeoutMs: this.#readIndexTimeoutMs(claim, consistency), signal });
+    const confirmed = await engine.readIndex(CLUSTER_GROUP, { timeoutMs: this.#readIndexTimeoutMs(credential, consistency), signal });
     const index = confirmed.kind === 'ok' ? confirmed.index : engine.view(CLUSTER_GROUP).commitIndex;
-    const result = await this.#authenticateAt(claim, index, deadlineMs, signal);
+    const result = await this.#authenticateAt(credential, index, deadlineMs, signal);
     return { result, isConfirmed: result !== null && confirmed.kind === 'ok' };
   }
 
   /** A short wait shortens the timeout, unless the caller's token or session says that this node is behind. */
-  #readIndexTimeoutMs(claim: Claim, { token, maxWaitMs }: LateRequest['consistency']): number {
+  #readIndexTimeoutMs(credential: Credential, { token, maxWaitMs }: LateRequest['consistency']): number {
     const { engine } = this.#routing;
     const history = historyOf(engine, CLUSTER_GROUP);
     const element = token.find((one) => one.group === CLUSTER_GROUP && (one.history ?? history) === history);
-    const seenIndex = Math.max(Number(element?.index ?? 0n), claim.kind === 'session' ? (claim.signedInIndex ?? 0) : 0);
+    const seenIndex = Math.max(Number(element?.index ?? 0n), credential.kind === 'session' ? (credential.signedInIndex ?? 0) : 0);
     if (maxWaitMs === null || seenIndex > engine.view(CLUSTER_GROUP).commitIndex) return LEADER_MS_MAX;
     return Math.min(Math.max(maxWaitMs, LEADER_MS_MIN), LEADER_MS_MAX);
   }
 
   /** Authenticates by a state that includes a committed index of `default`. */
-  async #authenticateAt(claim: Claim, index: number, deadlineMs: number, signal: AbortSignal): Outcome {
+  async #authenticateAt(credential: Credential, index: number, deadlineMs: number, signal: AbortSignal): Outcome {
     const { engine, lag } = this.#routing;
-    const result = (await lag.isBehind(CLUSTER_GROUP, index, signal)) ? await this.#authenticateAtLeader(claim, index, signal) : null;
+    const result = (await lag.isBehind(CLUSTER_GROUP, index, signal)) ? await this.#authenticateAtLeader(credential, index, signal) : null;
     // A node that has caught up meanwhile may know of a revocation that the leader's result lacks.
     if (result !== null && (result.kind !== 'known' || engine.view(CLUSTER_GROUP).appliedIndex < index)) return result;
     const waited = await engine.waitApplied(CLUSTER_GROUP, index, { timeoutMs: Math.max(0, deadlineMs - performance.now()), signal });
-    return waited.kind === 'applied' ? this.#authenticator.resolve(claim) : null;
+    return waited.kind === 'applied' ? this.#authenticator.resolve(credential) : null;
   }
 
   /** What the access rules grant to a user, by a state that includes a committed index of `default`. @returns null if none could be reached */
   async grantsAt(issuer: string, claims: Claims, index: number, call: Call): Promise<readonly Grant[] | null> {
-    const claim = { kind: 'token', id: '', name: '', issuer, claims, expiresAtMs: 0, isTrusted: () => true } as const;
-    const result = await this.#authenticateAt(claim, index, deadlineOf(call.consistency), call.disconnectSignal());
+    const credential = { kind: 'token', id: '', name: '', issuer, claims, expiresAtMs: 0, isTrusted: () => true } as const;
+    const result = await this.#authenticateAt(credential, index, deadlineOf(call.consistency), call.disconnectSignal());
     return result === null ? null : result.kind === 'known' ? result.principal.grants : [];
   }
 
-  async #authenticateAtLeader(claim: Claim, index: number, signal: AbortSignal): Outcome {
+  async #authenticateAtLeader(credential: Credential, index: number, signal: AbortSignal): Outcome {
     const { engine, lag } = this.#routing;
-    const body = Buffer.from(JSON.stringify({ claim, index }));
+    const body = Buffer.from(JSON.stringify({ claim: credential, index }));
     const request = { method: 'POST', url: '/api/v1/none', headers: { [NODE_METHOD_HEADER]: AUTHENTICATE_METHOD }, body, principal: '{}' };
     const leader = lag.otherLeader(CLUSTER_GROUP)?.node ?? '';
     const result = await relayJson<AuthResult>(engine, leader, request, { timeoutMs: LEADER_MS_MAX, signal });
     // Only this node knows whether it still trusts the issuer of a token.
-    return result?.kind === 'known' && claim.kind === 'token'
-      ? { ...result, principal: { ...result.principal, isTrusted: claim.isTrusted } }
+    return result?.kind === 'known' && credential.kind === 'token'
+      ? { ...result, principal: { ...result.principal, isTrusted: credential.isTrusted } }
       : result;
   }
 
-  /** Authenticates a claim that another node has sent to this one, its leader. */
+  /** Authenticates a credential that another node has sent to this one, its leader. */
   async respond(body: RelayRequest['body']): Promise<RelayResponse> {
     const { engine, rules } = this.#routing;
-    const { claim, index } = JSON.parse(Buffer.from(body ?? []).toString()) as { readonly claim: Claim; readonly index: number };
+    const { claim: credential, index } = JSON.parse(Buffer.from(body ?? []).toString()) as {
+      readonly claim: Credential;
+      readonly index: number;
+    };
     await engine.waitApplied(CLUSTER_GROUP, index, { timeoutMs: LEADER_MS_MAX });
     const { appliedIndex, condition } = engine.view(CLUSTER_GROUP);
-    const result = condition === 'ok' && appliedIndex >= index ? this.#authenticator.resolve(claim) : null;
+    const result = condition === 'ok' && appliedIndex >= index ? this.#authenticator.resolve(credential) : null;
     const marks = { authenticatedIndex: engine.view(CLUSTER_GROUP).appliedIndex, rulesEpoch: rules.epoch() };
     const marked = result?.kind === 'known' ? { ...result, principal: { ...result.principal, ...marks } } : result;
     return { status: 200, headers: {}, body: Buffer.from(JSON.stringify(marked)) };

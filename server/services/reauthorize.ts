@@ -1,5 +1,5 @@
 /** Checks a caller again after a wait, so that nothing that was written after a withdrawal of access is delivered. */
-import { type Grant, type Principal, includesGrants, type Right } from '../auth/principal.ts';
+import { type Grant, type Principal, includesGrants, type Right, isSystem } from '../auth/principal.ts';
 import { linearizable } from './routing/linearizable.ts';
 import type { Call } from './call.ts';
 import type { Services } from './context.ts';
@@ -55,7 +55,7 @@ export async function requireStillAuthorized(services: Services, call: Call): Pr
  */
 export function clusterWriteEpoch(services: Services, call: Call): number {
   const { keyId, grants } = call.principal;
-  if (keyId === '' || grants.length === 0) return 0;
+  if (isSystem({ keyId }) || grants.length === 0) return 0;
   const epoch = services.rules.epoch();
   if (services.rules.hasChangedRecently() && narrowedCaller(services, call) !== null)
     throw new ServiceError('rules-changed', 'your permissions changed during this request: nothing was written', { retryAfterMs: 100 });

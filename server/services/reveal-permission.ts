@@ -1,4 +1,5 @@
 /** The permission to reveal restricted values, and how a service reads without it. */
+import { isSystem } from '../auth/principal.ts';
 import { mayReveal } from '../../lib/contract/restricted.ts';
 import type { Call } from './call.ts';
 import { ServiceError } from './errors.ts';
@@ -17,7 +18,7 @@ export function withRestricted<C extends Call>(call: C, restricted: Call['restri
 
 /** A node that acts by itself has no permission: it could pass the value on without an audit event that names the reader. */
 export function canReveal({ principal }: Pick<Call, 'principal'>, namespace: string): boolean {
-  return principal.keyId !== '' && mayReveal(principal.grants, namespace);
+  return !isSystem(principal) && mayReveal(principal.grants, namespace);
 }
 
 /** @param action such as `reading` */

@@ -23,6 +23,13 @@ export interface Membership {
   readonly grants: readonly Grant[];
 }
 
+export type Author = RequestHead['writers'][number];
+type Opened = Pick<RequestHead, 'namespace' | 'author' | 'writers' | 'createdMs'>;
+
+export function authorOf({ author, writers }: Opened): Author {
+  return { id: author.id, aliases: writers[0]?.aliases ?? [] };
+}
+
 export interface ApprovalStatus {
   readonly requirements: RequestSummary['requirements'];
   /** Ids of the users whose approvals count for at least one policy. */
@@ -98,7 +105,7 @@ export class Approvals {
    * Whether a user was removed after taking part in a request, so that whoever has their id now is somebody else. Older steps have no
    * epoch: they count as before the removal if the request is.
    */
-  #isRemoved({ id, epoch }: Participant, { createdMs }: RequestHead): boolean {
+  #isRemoved({ id, epoch }: Participant, { createdMs }: Opened): boolean {
     const { engine } = this.#services;
     if (!this.#removals.has(id)) {
       const user = engine.read(CLUSTER_GROUP, { type: 'person', id }).data;
@@ -109,7 +116,7 @@ export class Approvals {
   }
 
   /** Whether this very account opened a request. */
-  isOpenedBy(keyId: string, head: RequestHead): boolean {
+  isOpenedBy(keyId: string, head: Opened): boolean {
     return head.author.id === keyId && !this.#isRemoved(head.author, head);
   }
 
@@ -124,16 +131,24 @@ export class Approvals {
     return actorKind(keyId) === 'key' ? [name] : [];
   }
 
+  asAuthor(principal: Principal): Author {
+    return { id: principal.keyId, aliases: this.aliasesOf(principal) };
+  }
+
+  isAuthor(principal: Principal, head: RequestHead): boolean {
+    return this.hasAuthor(head, this.asAuthor(principal));
+  }
+
   /**
-   * Whether the caller opened a request. A pipeline outlives its credentials: a rotated API key keeps its name, and some issuers give each
+   * Whether somebody opened a request. A pipeline outlives its credentials: a rotated API key keeps its name, and some issuers give each
    * job another subject, so workloads are the same if the same access rule lets them write.
    */
-  isAuthor(principal: Principal, head: RequestHead): boolean {
+  hasAuthor(head: Opened, { id, aliases }: Author): boolean {
     const { namespace, author, writers } = head;
-    if (this.isOpenedBy(principal.keyId, head)) return true;
+    if (this.isOpenedBy(id, head)) return true;
     const kind = actorKind(author.id);
-    if (kind === 'person' || kind !== actorKind(principal.keyId)) return false;
-    const sharedAliases = this.aliasesOf(principal).filter((alias) => writers[0]?.aliases.includes(alias));
+    if (kind === 'person' || kind !== actorKind(id)) return false;
+    const sharedAliases = aliases.filter((alias) => writers[0]?.aliases.includes(alias));
     if (kind === 'key') return sharedAliases.length > 0;
     return hasRightIn(
       [...this.#accessRules].filter(([name]) => sharedAliases.includes(name)).map(([, rule]) => grantOf(rule)),
@@ -180,7 +195,9 @@ export class Approvals {
   statusOf(head: RequestRow, { review }: ReviewInForce = this.#services.rules.review(head.namespace, head.keys)): ApprovalStatus {
     const [{ namespace }, reviews] = [head, this.reviewsOf(head)];
     const counted = new Set<string>();
-    const missing = reviews.filter(({ verdict }) => verdict === 'request-changes').map(({ name }) => `${name} has requested changes`);
+    const missing = reviews
+      .filter(({ verdict }) => verdict === 'request-changes')
+      .map(({ name, from }) => `${name} has requested changes${from === undefined ? '' : ` in #${from}`}`);
     const objections = missing.map((clause) => `${clause}.`);
     // Of several rules with the same approvers, the strictest says all.
     const needs = new Map<string, { readonly lacking: number; readonly text: string }>();

@@ -1,6 +1,8 @@
 /** Creates, edits and reverts change requests. Every change is stored with its type and its base revision. */
 import type { NewChangeRequest, ProposedOperation, RequestEdit } from '../../../lib/contract/schemas/change-requests.ts';
 import { TITLE_CHARS_MAX } from '../../../lib/contract/change-requests.ts';
+import { KEY_STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { requireCommandLevel } from '../../services/levels.ts';
 import type { QueryResult, ProposedChange } from '../../state/types.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import { versionPosition } from '../../services/routing/version-position.ts';
@@ -125,7 +127,9 @@ async function changeOf(
 }
 
 export async function createRequest(services: Services, call: WriteCall, namespace: string, input: NewChangeRequest): SubmitResult {
-  requireNamespace(call.principal, 'write', namespace);
+  const { forEmergency } = input;
+  requireNamespace(call.principal, forEmergency === true ? 'admin' : 'write', namespace);
+  if (forEmergency === true) await requireCommandLevel(services, call, KEY_STOPS_LEVEL, namespace);
   if (services.settings.strictNamespaces) {
     const read = await services.reads.read(namespace, { type: 'namespace', namespace }, linearizable(call));
     if (read.data === null) throw new ServiceError('namespace-not-found', `there is no namespace ${namespace}`, {}, { read });
@@ -136,7 +140,7 @@ export async function createRequest(services: Services, call: WriteCall, namespa
   const aliases = new Approvals(services).aliasesOf(call.principal);
   const part = input.part === undefined ? undefined : { ...input.part, follows: input.part.follows ?? null };
   const content = { title, description, dependsOn, changes };
-  const step = { kind: 'create', ...content, draft, reverts: null, aliases, origin, part, publishMode } as const;
+  const step = { kind: 'create', ...content, draft, reverts: null, aliases, origin, part, publishMode, forEmergency } as const;
   return submit(services, call, stepBody({ namespace, number: 0 }, 0, step), 'write');
 }
 
@@ -229,10 +233,8 @@ export async function revertRequest(services: Services, call: WriteCall, name: R
       'out-of-date',
       sentence`the description of ${redescribed.key} has changed since: see ${cliCommand(`revert ${namespace} ${version} --keep=${shellWord(redescribed.key)}`)}`,
     );
-  // A retry has to reach its stored response even if the revert is published by now.
-  const pending = steps.filter(({ state }) => state !== 'done');
-  const reverted = pending.length > 0 ? pending : steps;
-  requireNoLiftedRestriction(pending, namespace, version);
+  const reverted = steps.filter(({ state }) => state !== 'done');
+  requireNoLiftedRestriction(reverted, namespace, version);
   const changes = reverted.map((one): ProposedChange => {
     const { key, before, after, state, written, description = null } = one;
     const revision = (state === 'ready' ? before?.revision : written) ?? 0;
@@ -250,7 +252,7 @@ export async function revertRequest(services: Services, call: WriteCall, name: R
     return { op: 'put', key, revision, type: after.type, value: after.value, description, ifRestricted };
   });
   if (changes.length > 1) checkBytes(changes.map(({ key, value }) => ({ op: 'put', key, value: value ?? '' })));
-  if (changes.length === 0)
+  if (steps.length === 0)
     throw new ServiceError(
       'nothing-to-change',
       `change request ${number} changed no value, and no description whose earlier text is retained`,
@@ -262,7 +264,11 @@ export async function revertRequest(services: Services, call: WriteCall, name: R
   const marked = changes.map((change) => ({ ...change, undoes: undone.get(change.key) }));
   const content = { title, description: `Reverts #${number}.`, dependsOn: [], changes: marked };
   const step = { kind: 'create', ...content, draft: false, reverts: number, aliases } as const;
-  const revert = await submit(services, call, stepBody({ namespace, number: 0 }, 0, step), 'write');
+  // A retry has to reach its stored response even if the revert is published by now. Any other command without changes is refused.
+  const revert = await submit(services, call, stepBody({ namespace, number: 0 }, 0, step), 'write').catch((error: unknown) => {
+    if (changes.length > 0 || !(error instanceof ServiceError) || error.code !== 'request-limit') throw error;
+    throw new ServiceError('nothing-to-change', `change request ${number} is undone already`);
+  });
   const isOutOfDate = changes.some(({ revision }, at) => revision !== (reverted[at]?.before?.revision ?? 0));
   // The plan of a retry lists the revert itself if the caller has made it part of the same change.
   const parts = requests.filter((one) => one.closes && one.namespace === namespace && one.number !== revert.data.number);

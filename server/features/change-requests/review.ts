@@ -15,7 +15,7 @@ import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import type { Approvals } from './approvals.ts';
-import { heeding } from './comparisons.ts';
+import { withStopCondition } from './comparisons.ts';
 import type { RequestName } from './errors.ts';
 import { findRequest } from './read.ts';
 import { type SubmitResult, publishBody, stepBody, submit } from './submit.ts';
@@ -87,5 +87,5 @@ export async function publishRequest(
   const { data, approvals } = await findRequest(services, linearizable(call), name, 'head');
   const mustWait = whenApproved && data.state === 'open' && (await approvals.mustWait(linearizable(call), data));
   const body = mustWait ? stepBody(name, iteration, { kind: 'auto-publish', text: '' }) : publishBody(services, name, iteration, emergency);
-  return submit(services, call, heeding(body, input), right);
+  return submit(services, call, withStopCondition(body, input), right);
 }

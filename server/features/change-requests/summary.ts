@@ -12,6 +12,7 @@ import { conflictsOf } from './conflicts.ts';
 import { awaitedText } from './dependencies.ts';
 import { outOfDateText } from './errors.ts';
 import { isActive } from '../../../lib/contract/rollouts.ts';
+import { isCancelledByUser, isUnderWay } from '../../../lib/contract/life-cycle.ts';
 import { dependsOnOf } from './facts.ts';
 import { describeWait, gapsOf, isForTurn } from './waits.ts';
 
@@ -23,7 +24,7 @@ export function toActor({ id, name }: Participant): RequestSummary['author'] {
 
 function toReview(review: RequestRow['reviews'][number], { requirements, counted }: ApprovalStatus): RequestSummary['reviews'][number] {
   const isUncounted = review.verdict === 'approve' && requirements.length > 0 && !counted.includes(review.id);
-  return { reviewer: toActor(review), verdict: review.verdict, ...(isUncounted ? { uncounted: true } : {}) };
+  return { reviewer: toActor(review), verdict: review.verdict, from: review.from, ...(isUncounted ? { uncounted: true } : {}) };
 }
 
 function isUnacknowledged({ published }: RequestRow): boolean {
@@ -39,10 +40,12 @@ function approvedText({ whenApproved }: RequestRow, { requiresRollout, waiting, 
   return (requiresRollout ?? plan) === undefined ? 'About to be published.' : 'Its rollout starts in its turn.';
 }
 
-function stopText({ whenApproved }: RequestRow, { stopped, rollout }: Progress): string | undefined {
+function stopText({ whenApproved }: RequestRow, { stopped, rollout, lastPlan, requiresRollout }: Progress): string | undefined {
   if (stopped?.kind === 'cancelled') {
-    if (stopped.text !== '') return `Automatic publication was cancelled: ${stopped.text}.`;
-    return stopped.byUser ? `${stopped.by.name} has cancelled its rollout.` : undefined;
+    if (!isCancelledByUser(stopped)) return `Automatic publication was cancelled: ${stopped.text}.`;
+    return stopped.byUser
+      ? `${stopped.by.name} has cancelled its ${(lastPlan ?? requiresRollout) === undefined ? 'publication' : 'rollout'}.`
+      : undefined;
   }
   if (whenApproved !== null || rollout?.state !== 'rolled-back' || rollout.outdated === true) return undefined;
   return 'The last rollout was rolled back, and nothing was published.';
@@ -117,19 +120,10 @@ function emergencyOf({ published }: RequestRow): RequestSummary['emergency'] {
   return { reason: published.emergency, acknowledgedBy: published.acknowledgedBy === null ? null : toActor(published.acknowledgedBy) };
 }
 
-/** Whether a user has rolled back or cancelled the last attempt to roll out a request. Only a user may then start it again. */
-export function isStoppedByUser({ rules }: Pick<Services, 'rules'>, row: RequestRow): boolean {
-  const { namespace, keys, whenApproved, plan, rollout, stop, isRolloutOutdated } = row;
-  if (stop === undefined || row.isLifted === true || whenApproved !== null || isActive(rollout?.state)) return false;
-  if (stop.kind === 'cancel-auto-publish')
-    return stop.text === '' && (plan !== undefined || rules.rollout(namespace, keys).requiredBy !== null);
-  return isRolloutOutdated !== true && (rollout?.cause?.code === 'manual' || rollout?.cause?.code === 'closed');
-}
-
-function stopOf(services: Pick<Services, 'rules'>, row: RequestRow): RequestSummary['stopped'] {
-  const { whenApproved, rollout, stop, isRolloutOutdated } = row;
-  if (stop === undefined || whenApproved !== null || isActive(rollout?.state)) return undefined;
-  const facts = { by: toActor({ id: stop.actorId, name: stop.actor }), byUser: isStoppedByUser(services, row) };
+function stopOf(row: RequestRow): RequestSummary['stopped'] {
+  const { rollout, stop, isRolloutOutdated } = row;
+  if (stop === undefined || isUnderWay(row)) return undefined;
+  const facts = { by: toActor({ id: stop.actorId, name: stop.actor }), byUser: row.isStoppedByUser === true };
   if (stop.kind === 'cancel-auto-publish') return { kind: 'cancelled', ...facts, text: stop.text };
   return isRolloutOutdated === true ? undefined : { kind: 'rolled-back', ...facts, text: rollout?.cause?.text ?? stop.text };
 }
@@ -149,7 +143,7 @@ function progressOf(services: Pick<Services, 'rules'>, principal: Principal, row
     lastPlan: lastPlanOf(row),
     requiresRollout: isRequired || undefined,
     waiting: isReady && row.outOfDate.length === 0 ? describeWait(principal, row) : undefined,
-    stopped: stopOf(services, row),
+    stopped: stopOf(row),
     rollout: rollout && { id: rollout.id, state: rollout.state, outdated, gaps: gapsOf(principal, rollout) },
   };
 }

@@ -1,14 +1,16 @@
 /** Closes a request that a later run of its pipeline has made obsolete. */
+import { KEY_STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { compareValues } from '../../../lib/contract/compare-values.ts';
 import type { RequestSupersession } from '../../../lib/contract/schemas/change-requests.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import type { WriteCall } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
+import { hasLevel } from '../../services/levels.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 import type { RequestName } from './errors.ts';
 import { type FoundRequest, findRequest } from './read.ts';
-import { isStoppedByUser } from './summary.ts';
 import { type SubmitResult, stepBody, submit } from './submit.ts';
 
 function proposesExactly({ changes, outOfDate }: FoundRequest, operations: RequestSupersession['unless'] = []): boolean {
@@ -19,7 +21,7 @@ function proposesExactly({ changes, outOfDate }: FoundRequest, operations: Reque
     if (operation?.op !== op) return false;
     if (operation.op === 'delete') return true;
     if (operation.op === 'put' && operation.ifRestricted !== ifRestricted) return false;
-    const isSameValue = operation.op === 'describe' || (operation.value === value && (operation.type ?? type) === type);
+    const isSameValue = compareValues({ type, ...operation }, { op, value, type }) === 'equal';
     return isSameValue && (operation.description ?? null) === description;
   });
 }
@@ -32,7 +34,7 @@ export async function supersedeRequest(
   services: Services,
   call: WriteCall,
   name: RequestName,
-  { iteration, reason, unless, keepsStopped }: RequestSupersession,
+  { iteration, reason, unless, keepsStopped, continued }: RequestSupersession,
 ): SubmitResult {
   const { namespace, number } = name;
   requireNamespace(call.principal, 'write', namespace);
@@ -43,7 +45,13 @@ export async function supersedeRequest(
   const restricted = head.data.origin === 'apply' ? 'unchecked' : 'omit';
   const { data } = await findRequest(services, withRestricted(linearizable(call), restricted), name, 'changes');
   // Without `keepsStopped`, the caller may start the rollout of a request that it keeps. So it has to open a new one, with new approvals.
-  const mayKeep = data.state === 'open' && data.iteration === iteration && (keepsStopped === true || !isStoppedByUser(services, data));
+  const mayKeep = data.state === 'open' && data.iteration === iteration && (keepsStopped === true || data.isStoppedByUser === undefined);
   const keeps = mayKeep && proposesExactly(data, unless);
-  return submit(services, call, stepBody(name, iteration, { kind: 'supersede', text: reason, keeps }), 'write');
+  const step = {
+    kind: 'supersede',
+    text: reason,
+    keeps,
+    continued: hasLevel(services, namespace, KEY_STOPS_LEVEL) ? continued : undefined,
+  } as const;
+  return submit(services, call, stepBody(name, iteration, step), 'write');
 }

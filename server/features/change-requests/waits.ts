@@ -62,8 +62,19 @@ export function describeWait(principal: Principal, head: RequestHead): RequestSu
 }
 
 /** What a published rollout has not tested; undefined if nothing is known. */
-export function gapsOf(principal: Principal, { untested, metricWarning }: RolloutHead): string[] | undefined {
-  const gaps = metricWarning === undefined ? [] : [metricWarning];
+export function gapsOf(principal: Principal, head: RolloutHead): string[] | undefined {
+  const { state, untested, metricWarning, unaffected, excused, skipsBake } = head;
+  if (state !== 'published') return undefined;
+  const failing = [
+    ...(excused?.healthUrl === true ? ['the health URL'] : []),
+    ...(excused?.metrics ?? []).map((name) => `the metric ${name}`),
+  ];
+  const gaps = [
+    unaffected && 'not tested, because no instance uses its keys',
+    skipsBake && 'without bake times, as the undo of a recent change',
+    ...failing.map((check) => `${check} was failing before, and did not count`),
+    metricWarning,
+  ].filter((gap) => gap !== undefined);
   if (untested === undefined) return gaps.length === 0 ? undefined : gaps;
   const names = untested.names.filter((one) => mayRead(principal, one));
   const others = countOf(untested.count - names.length, names.length === 0 ? 'consumer' : 'more consumer');

@@ -74,6 +74,7 @@ async function encryptBody(services: Services, call: Call, keyId: string, body: 
     case 'restore':
     case 'stop-values':
     case 'lift-stops':
+    case 'agree-stops':
     case 'put-namespace':
     case 'delete-namespace':
       return body;

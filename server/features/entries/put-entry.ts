@@ -4,6 +4,7 @@ import type { Change, Precondition } from '../../state/types.ts';
 import type { ReadResult, WriteCall, WriteResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { requireNamespace } from '../../services/guards.ts';
+import { requireUnbound, stopsOfWrite } from '../stops/enforce.ts';
 import { dryRunEntries } from './dry-run.ts';
 import { stateToEntry } from '../../services/rows.ts';
 import { writeEntries } from './write-entries.ts';
@@ -22,7 +23,11 @@ export async function putEntry(services: Services, call: WriteCall, input: PutEn
   requireNamespace(call.principal, 'write', namespace);
   const put = { op: 'put', key, value: body.value, type: body.type ?? null, description: body.description } as const;
   const operation = precondition.ifMatch === undefined && precondition.ifAbsent !== true ? put : { ...put, ...precondition };
-  const written = await writeEntries(services, call, namespace, [operation], { message: body.message ?? '', pointerTo: () => POINTER });
+  const written = await writeEntries(services, call, namespace, [operation], {
+    message: body.message ?? '',
+    pointerTo: () => POINTER,
+    unlessStopped: body.unlessStopped,
+  });
   const { group, position, replayed, clock, clockIgnored, change, warnings } = written;
   const data = entryWriteResponse(group, namespace, written.data.changes, written.data.namespaceCreated);
   return { data, group, position, replayed, clock, clockIgnored, change, warnings };
@@ -44,6 +49,7 @@ export async function dryRunPut(services: Services, call: WriteCall, input: PutE
   const { namespace, key, body, precondition } = input;
   requireNamespace(call.principal, 'write', namespace);
   const operation = { op: 'put', key, value: body.value, type: body.type ?? null, description: body.description, ...precondition } as const;
+  if (body.unlessStopped === true) requireUnbound(await stopsOfWrite(services, call, namespace, [operation]), false);
   const read = await dryRunEntries(services, call, namespace, [operation], () => POINTER);
   const [entry = null] = read.data.entries;
   const { resolved } = read.data;

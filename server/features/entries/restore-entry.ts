@@ -26,7 +26,7 @@ export async function restoreEntry(services: Services, call: WriteCall, input: R
   const command = { type: 'restore', namespace, key, revision, message, ...precondition } as const;
   const deadlineMs = writeDeadline(services, call);
   const namespaceCreated = !services.settings.strictNamespaces && (await recreateNamespace(services, call, input, command, deadlineMs));
-  const undoes = await undoneByRestore(services, call, command);
+  const undoes = await undoneByRestore(services, linearizable(call), namespace, key, revision);
   const written = await writeOrThrow(services, call, { namespace, body: { ...command, undoes }, frees: false }, deadlineMs);
   const { data } = written;
   if (data.kind !== 'written') throw new TypeError(`a restore was answered with ${data.kind}`);

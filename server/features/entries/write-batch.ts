@@ -8,6 +8,7 @@ import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { versionPosition } from '../../services/routing/version-position.ts';
+import { requireUnbound, stopsOfWrite } from '../stops/enforce.ts';
 import { verifyUndos } from '../stops/undone.ts';
 import { requireKeptResolved } from '../undo/keep-resolved.ts';
 import { dryRunEntries } from './dry-run.ts';
@@ -41,6 +42,8 @@ export async function dryRunBatch(services: Services, call: WriteCall, input: Ba
   const inputs = await operationInputsOf(services, call, input);
   const refusals = new RefusalCollector();
   await refusals.run(async () => requireKeptResolved(services, call, namespace, body.operations));
+  if (body.unlessStopped === true)
+    await refusals.run(async () => requireUnbound(await stopsOfWrite(services, call, namespace, inputs), false));
   const read = await dryRunEntries(services, call, namespace, inputs, pointerTo, refusals);
   return { ...read, data: { dryRun: true, namespace, namespaceCreated: read.data.namespaceCreated, resolved: read.data.resolved } };
 }
@@ -49,7 +52,11 @@ export async function writeBatch(services: Services, call: WriteCall, input: Bat
   const { namespace, body } = input;
   const inputs = await operationInputsOf(services, call, input);
   await requireKeptResolved(services, call, namespace, body.operations);
-  const written = await writeEntries(services, call, namespace, inputs, { message: body.message ?? '', pointerTo });
+  const written = await writeEntries(services, call, namespace, inputs, {
+    message: body.message ?? '',
+    pointerTo,
+    unlessStopped: body.unlessStopped,
+  });
   const { changes, namespaceCreated } = written.data;
   const version = formatVersion(written.group, written.position);
   return { ...written, data: { version, namespace, namespaceCreated, changes: changes.map(toBatchChange) } };

@@ -10,6 +10,7 @@ import type {
 } from '../../state/types.ts';
 import type { WriteCall, WriteResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
+import { ownEmergenciesOf, stopsOfWrite } from '../stops/enforce.ts';
 import { type PutInput, revalidatePut, validatePut, withoutValue } from './validate-put.ts';
 import { refusalOf } from '../../services/write/refusals.ts';
 import { writeCommand, writeDeadline } from '../../services/write/write-command.ts';
@@ -35,15 +36,17 @@ export async function writeEntries(
   call: WriteCall,
   namespace: string,
   inputs: readonly OperationInput[],
-  options: { readonly message: string; readonly pointerTo: (operation: number) => string },
+  options: { readonly message: string; readonly pointerTo: (operation: number) => string; readonly unlessStopped?: true | undefined },
 ): Promise<WriteResult<EntriesWritten>> {
   const deadlineMs = writeDeadline(services, call);
   const { message, pointerTo } = options;
   const operations = await validateOperations(services, call, namespace, inputs, pointerTo);
   const freesSpace = operations.every(({ op }) => op === 'delete' || op === 'check');
   const subject = { namespace, keys: operations.map((operation) => operation.key) };
+  const ownEmergencies = options.unlessStopped && ownEmergenciesOf(await stopsOfWrite(services, call, namespace, operations));
   for (let attempt = 1; ; attempt += 1) {
-    const body = writeBody(services, namespace, operations, message);
+    const plain = writeBody(services, namespace, operations, message);
+    const body = ownEmergencies === undefined ? plain : { ...plain, ownEmergencies };
     const written = await writeCommand(services, call, { namespace, body, frees: freesSpace, pointerTo }, deadlineMs);
     const { data } = written;
     if (data.kind === 'written') {

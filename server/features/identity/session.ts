@@ -1,4 +1,5 @@
 /** Sessions of the console: signing in with an API key, and telling callers who they are. */
+import { KEY_STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { Session } from '../../../lib/contract/schemas/access.ts';
 import { actorKind } from '../../../lib/contract/names.ts';
 import type { Authenticator, AuthResult } from '../../auth/authenticate.ts';
@@ -29,7 +30,7 @@ export function clusterIdOf({ engine }: Pick<Services, 'engine'>): string | null
   return engine.identity(CLUSTER_GROUP)?.clusterId ?? null;
 }
 
-/** The claim `groups` of a user; undefined for other callers. */
+/** The credential `groups` of a user; undefined for other callers. */
 export function groupsOf({ engine }: Services, { by, keyId }: Principal): string[] | undefined {
   const person = by === undefined ? null : engine.read(CLUSTER_GROUP, { type: 'person', id: keyId }).data;
   if (person === null) return undefined;
@@ -38,7 +39,7 @@ export function groupsOf({ engine }: Services, { by, keyId }: Principal): string
 }
 
 /** A node that does not serve promises nothing: its caller goes on with other nodes, which have a lower level. */
-function capabilitiesOf({ levelGate, settings }: Services): Session['capabilities'] {
+function capabilitiesOf({ engine, levelGate, settings }: Services): Session['capabilities'] {
   if (levelGate.obstacle() !== null) return undefined;
   return {
     batchOperationsMax: BATCH_OPERATIONS_MAX,
@@ -52,6 +53,7 @@ function capabilitiesOf({ levelGate, settings }: Services): Session['capabilitie
     hasRankedNames: true,
     hasMetricWindows: true,
     hasStops: true,
+    hasKeyStops: engine.view(CLUSTER_GROUP).level >= KEY_STOPS_LEVEL,
   };
 }
 
@@ -110,9 +112,11 @@ export async function signIn(services: Services, tools: SessionTools, secret: st
     linkPrincipal === null
       ? tools.authenticator.bySecret(secret)
       : ({ kind: 'known', principal: linkPrincipal, applied: services.replicas.position(CLUSTER_GROUP) } as const);
-  const claim =
-    authentication.kind === 'known' ? null : tools.authenticator.claimOf({ authorization: undefined, apiKey: secret, cookie: undefined });
-  if (claim?.kind === 'key') authentication = await services.lateCredentials.retry(claim, authentication, request);
+  const credential =
+    authentication.kind === 'known'
+      ? null
+      : tools.authenticator.credentialOf({ authorization: undefined, apiKey: secret, cookie: undefined });
+  if (credential?.kind === 'key') authentication = await services.lateCredentials.retry(credential, authentication, request);
   if (authentication.kind === 'unseeded') throw new ServiceError('node-not-ready', authentication.detail, { retryAfterMs: 1000 });
   if (authentication.kind !== 'known') {
     // Parallel attempts may have reached the limit during the wait.

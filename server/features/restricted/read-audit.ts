@@ -2,6 +2,7 @@
  * Audits reads of restricted values. A user's read is committed before the value is sent. Services have to work without a quorum, so their
  * reads are buffered, once per caller, value and day.
  */
+import { isSystem } from '../../auth/principal.ts';
 import { LRUCache } from 'lru-cache';
 import type { MonotonicMs } from '../../clock/clock.ts';
 import type { Engine } from '../../engine/types.ts';
@@ -34,7 +35,7 @@ class RefusalAudit {
     key: string,
     nowMs: MonotonicMs,
   ): boolean {
-    if (keyId === '' || this.buffer.length >= BUFFER_MAX) return false;
+    if (isSystem({ keyId }) || this.buffer.length >= BUFFER_MAX) return false;
     const lastWindow = this.#windows.get(keyId);
     const window =
       lastWindow !== undefined && nowMs - lastWindow.sinceMs < WINDOW_MS ? lastWindow : { sinceMs: nowMs, keys: new Set<string>() };

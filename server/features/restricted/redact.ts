@@ -69,14 +69,6 @@ const REDACTORS: { readonly [N in ValueQueryName]: Redactor<N> } = {
     const { number: request, iteration, changes } = data.rollout;
     return { rollout: { ...data.rollout, changes: changes.filter(({ key }) => !redaction.hides({ namespace, key, request, iteration })) } };
   },
-  stops: (page, redaction) => ({
-    ...page,
-    rows: page.rows.map((row) => {
-      const { namespace, key, number: request, iteration, revision } = row;
-      const name = request === 0 ? { namespace, key, revision } : { namespace, key, request, iteration };
-      return row.value !== undefined && redaction.hides(name) ? { ...row, value: undefined, restricted: true } : row;
-    }),
-  }),
   changeRequest: (request, redaction) => {
     if (request === null) return null;
     const { namespace, number } = request;

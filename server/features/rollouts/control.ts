@@ -24,6 +24,9 @@ import { findRequest } from '../change-requests/read.ts';
 import { type SubmitResult, publishBody, stepBody, submit } from '../change-requests/submit.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
+import { KEY_STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { hasLevel } from '../../services/levels.ts';
+import { failingMetrics } from './undo-shortcuts.ts';
 import { hasServices } from './tally.ts';
 import { checkHealth } from './health.ts';
 import { isSelected } from './selections.ts';
@@ -34,7 +37,7 @@ import type { StagedPublisher } from '../change-requests/staged-publisher.ts';
 import type { MonotonicMs } from '../../clock/clock.ts';
 import { type Report, isFailedCheck } from './observation.ts';
 import { findOverloaded } from './overload.ts';
-import { heeding } from '../change-requests/comparisons.ts';
+import { withStopCondition } from '../change-requests/comparisons.ts';
 import { isSettled } from '../change-requests/conflicts.ts';
 import { Approvals } from '../change-requests/approvals.ts';
 import { RolloutQueue } from '../change-requests/queue.ts';
@@ -89,7 +92,7 @@ async function afterReturns<T>(
 
 /**
  * Returns the command that starts a rollout now.
- * @throws ServiceError if the request could not be published, required instances are missing, or the health URL already fails
+ * @throws ServiceError if the request could not be published, required instances are missing, or the health URL already fails and it is no undo
  */
 async function startBody(
   services: RolloutServices,
@@ -99,20 +102,21 @@ async function startBody(
   plan: Plan,
 ): Promise<StepBody> {
   const { namespace, keys } = request;
-  const body = stepBody(request, iteration, {
-    kind: 'rollout-start',
-    plan,
-    history: historyOf(services.engine, CLUSTER_GROUP),
-    approvals: [],
-  });
+  const step = { kind: 'rollout-start', plan, history: historyOf(services.engine, CLUSTER_GROUP), approvals: [] } as const;
+  const body = stepBody(request, iteration, step);
   await services.checkWrite(services, call, { namespace, body, attempt: 1, right: 'open' });
   const { connected } = await services.instances.census(call, { namespace, id: null });
   requireInstances(services, call, request, plan, {
     connected,
     minimums: await consumerMinimums(services, call, { namespace, keys }, connected),
   });
-  const healthError = plan.healthUrl === undefined ? null : await checkHealth(services, plan.healthUrl, call.disconnectSignal());
-  if (healthError === null) return body;
+  const isUndo = request.isUndo === true && hasLevel(services, namespace, KEY_STOPS_LEVEL);
+  const [healthError, metrics] = await Promise.all([
+    plan.healthUrl === undefined ? null : checkHealth(services, plan.healthUrl, call.disconnectSignal()),
+    isUndo ? failingMetrics(services, plan, connected) : [],
+  ]);
+  if (healthError === null && metrics.length === 0) return body;
+  if (isUndo) return stepBody(request, iteration, { ...step, excused: { healthUrl: healthError !== null, metrics } });
   const wait = { cause: 'unhealthy', namespace, number: null } as const;
   throw new WaitError('unhealthy', `the health URL fails before the rollout has started: ${healthError}`, wait);
 }
@@ -152,7 +156,7 @@ async function prepareStart(
   const plan = withServices(completePlan(rollout, base));
   const isScheduling = whenApproved === true && !isActive(data.rollout?.state);
   const body = await (isScheduling ? scheduleOrStart : startBody)(services, call, data, iteration, plan);
-  return { plan, body: heeding(body, publication) };
+  return { plan, body: withStopCondition(body, publication) };
 }
 
 /** `whenApproved` asks for an outcome, so it also succeeds if that rollout is under way or has published the request. */
@@ -255,16 +259,19 @@ export interface InstanceReport {
   readonly status: LiveStatus | FinalStatus;
   readonly reason: RejectionReason | null;
   readonly failure?: Failure | undefined;
+  /** With `left`: the instance says that it works with the candidate. */
+  readonly hasAccepted?: boolean;
 }
 
 async function verdictOnLeaving(
   { engine, instances, sources }: RolloutServices,
   call: WriteCall,
-  { namespace, id, instance }: InstanceReport,
+  { namespace, id, instance, hasAccepted }: InstanceReport,
   row: InstanceRow,
 ): Promise<Verdict> {
   const localReport = instances.reportOf(namespace, id, instance);
   const nowMs = sources.monotonicMs();
+  if (hasAccepted === true) return evaluateDeparture(row, { status: 'accepted', atMs: nowMs }, nowMs, true);
   if (!isOverdue(localReport, nowMs)) return evaluateDeparture(row, localReport, nowMs, true);
   const { reports, missing } = await instances.census(call, { namespace, id, instance });
   const report = reports.get(instance);

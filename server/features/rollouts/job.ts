@@ -11,6 +11,10 @@ import { linkedNamespaces } from '../change-requests/queue.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { systemCall } from '../../services/routing/group-client.ts';
 import type { PublishBody } from '../../state/types.ts';
+import { KEY_STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { hasLevel } from '../../services/levels.ts';
+import { planInEffect } from './undo-shortcuts.ts';
+import { replacesNoValue } from './unused-keys.ts';
 import { decide } from './decide.ts';
 import { consumerMinimums, untestedConsumers } from './consumers.ts';
 import type { Decision, Observation } from './observation.ts';
@@ -114,7 +118,7 @@ export class RolloutJob {
       if (selection !== null && this.#rollouts.delete(namespace)) this.#changeDetector.clear();
       return false;
     }
-    const { head } = rollout;
+    const head = { ...rollout.head, plan: planInEffect(rollout.head) };
     if (driven.health?.id !== head.id)
       driven.health = {
         id: head.id,
@@ -135,6 +139,7 @@ export class RolloutJob {
     const observation: Observation = {
       ...census,
       ...rollout,
+      head,
       overloaded,
       minimums,
       ...driven.health.poll(),
@@ -144,10 +149,11 @@ export class RolloutJob {
       nowMs: sources.monotonicMs(),
       wallMs: sources.wallMs(),
     };
-    const [timers, decision] = decide(instances.timers.get(namespace) ?? null, observation);
+    const [timers, decided] = decide(instances.timers.get(namespace) ?? null, observation);
     void driven.health.metrics.poll(timers, observation);
     instances.timers.set(namespace, timers);
-    if (decision === null) return false;
+    if (decided === null) return false;
+    const decision = await this.#withUnusedKeys(namespace, rollout, decided);
     const { warning } = driven.health.metrics;
     const gaps = (): Pick<PublishBody, 'metricWarning' | 'untested'> => ({
       metricWarning: warning,
@@ -162,6 +168,15 @@ export class RolloutJob {
       await this.#propose(namespace, rollout, pauseDecision(observation, 'not-allowed', error.message, error.code === 'not-approved'));
     }
     return true;
+  }
+
+  /** If no instance uses the keys, a request that replaces no value needs no user. That it was not tested has to be on record. */
+  async #withUnusedKeys(namespace: string, { number }: KnownRollout, decision: Decision): Promise<Decision> {
+    if (!hasLevel(this.#services, namespace, KEY_STOPS_LEVEL))
+      return decision.kind === 'publish' ? { ...decision, unaffected: undefined } : decision;
+    const isUnused = decision.kind === 'rollout-control' && decision.action === 'pause' && decision.cause === 'unaffected';
+    const isHarmless = isUnused && (await replacesNoValue(this.#services, systemCall(this.#stopSignal), { namespace, number }));
+    return isHarmless ? { kind: 'publish', silent: [], unaffected: true } : decision;
   }
 
   /** @throws ServiceError if approvals, schemas or policies would refuse the next stage */

@@ -136,7 +136,7 @@ export type Control = Extract<RolloutStep, { kind: 'rollout-control' }>;
 export type Decision =
   | Control
   | Extract<RolloutStep, { kind: 'rollout-stage' }>
-  | ({ readonly kind: 'publish'; readonly silent: readonly string[] } & Pick<PublishBody, 'metricWarning' | 'untested'>);
+  | ({ readonly kind: 'publish'; readonly silent: readonly string[] } & Pick<PublishBody, 'metricWarning' | 'untested' | 'unaffected'>);
 
 export function stopDecision(
   { id, sequence }: RolloutHead,

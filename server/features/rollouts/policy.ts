@@ -46,11 +46,9 @@ export function checkDirectRollout(
   );
 }
 
-/** The plan by which a command publishes; undefined for all at once, which includes ending a rollout before its last stage has passed. */
-export function planOf(body: StepBody | PublishBody, { rollout }: RequestHead): Plan | undefined {
-  if (body.type === 'publish-change') return body.silent === undefined ? undefined : rollout?.plan;
-  if (body.step.kind === 'rollout-stage') return rollout?.plan;
-  return 'plan' in body.step ? body.step.plan : undefined;
+/** The plan that a command schedules or starts; undefined for all at once, which includes ending a rollout before its last stage has passed. */
+export function planOf(body: StepBody | PublishBody): Plan | undefined {
+  return body.type === 'step-change' && 'plan' in body.step ? body.step.plan : undefined;
 }
 
 /** @param plan the plan by which the keys are to be published; undefined for all at once */
@@ -74,7 +72,7 @@ export function requirePlan(
   if (!isSamePlan(plan, requiredPlan))
     throw new ServiceError(
       'rollout-required',
-      `${policyName(requiredBy)} prescribes another rollout plan: roll the rollout back if it has begun, and start it again without a plan of your own`,
+      `${policyName(requiredBy)} prescribes another rollout plan: start the rollout without a plan of your own`,
     );
 }
 

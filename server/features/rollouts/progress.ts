@@ -227,7 +227,7 @@ function decideWithoutInstances({ head, instances, connected }: Observation): Ne
   const isUnaffected = connected.length > 0 && connected.every(({ instance }) => instances.get(instance)?.status === 'unaffected');
   if (!isUnaffected) return pause('no-instances', 'no affected instance is connected');
   return head.advanced
-    ? { kind: 'publish', silent: [] }
+    ? { kind: 'publish', silent: [], unaffected: true }
     : pause('unaffected', 'no instance uses the changed keys; advance publishes them', true);
 }
 

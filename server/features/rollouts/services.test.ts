@@ -57,6 +57,19 @@ test('replaces a healthy canary, even if it leaves through another node, and pau
   expect(await audited(env, 'rollout.paused')).toEqual([expect.stringContaining('#1: left: more than half')]);
 });
 
+test('replaces a canary that says that it has accepted, although the node with its reports is gone', async () => {
+  const env = await prepared();
+  const canary = await env.connect('vic', of('a'));
+  await env.start();
+  const { id } = await env.until({ counts: { selected: 1 } });
+  const body = { namespace: env.ns.name, version: '0:0', rollout: id, status: 'left' };
+  const headers = { ...env.headers(canary), 'x-confman-accepted': 'true' };
+  await env.ns.fixture.apis.apps[0]!.inject({ method: 'POST', url: '/api/v1/readers', headers, body });
+  env.disconnect(canary);
+  await env.connect('vic', of('a'));
+  await env.until({ state: 'running', counts: { accepted: 1, left: 1 } }, 'accepted');
+});
+
 test('a client that declares nothing rejects if it leaves after a skipped report', async () => {
   const env = await prepared();
   const instance = await env.connect();

@@ -1,4 +1,4 @@
-/** Stops the values of a reverted change that are not published: those of its requests, and those that a later write has replaced. */
+/** Stops the keys of a reverted change that has nothing to publish: it was never published, or a later write has replaced it. */
 import type { RecordedStops, StopRecord, StoppedValue } from '../../../lib/contract/schemas/stops.ts';
 import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
@@ -7,64 +7,48 @@ import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { withMinVersion } from '../../services/lists/read-layer.ts';
-import { canReveal, withRestricted } from '../../services/reveal-permission.ts';
+import { withRestricted } from '../../services/reveal-permission.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import { writeOrThrow } from '../../services/write/refusals.ts';
 import type { StopBody } from '../../state/types.ts';
-import { type Change, mayCompare } from './compare.ts';
-import { requestsUnderWay } from './under-way.ts';
+import { requestsUnderWay } from '../change-requests/under-way.ts';
 
 const CONCURRENT_READS = 8;
-
-type Content = Change & { readonly isVouched: boolean };
 
 const stored = (value: StoppedValue): StopBody['values'][number] =>
   'request' in value ? { key: value.key, number: value.request, revision: 0 } : { ...value, number: 0 };
 
-/** @throws ServiceError if a value does not exist */
-async function contentsOf({ reads }: Services, call: Call, namespace: string, values: StopBody['values']): Promise<readonly Content[]> {
-  const ofRevision = async ({ key, revision }: StopBody['values'][number]): Promise<Content> => {
+/** @throws ServiceError if a named revision or change does not exist */
+async function requireExisting({ reads }: Services, caller: Call, namespace: string, values: readonly StoppedValue[]): Promise<void> {
+  const call = withRestricted(caller, 'omit');
+  const revisions = values.filter((value) => 'revision' in value);
+  await mapConcurrently(revisions, CONCURRENT_READS, async ({ key, revision }) => {
     const { data } = await reads.read(namespace, { type: 'revision', namespace, key, revision }, call);
     if (data === null) throw new ServiceError('revision-not-found', `${key} has no revision ${revision} that is kept`);
-    return { op: data.deleted ? 'delete' : 'put', key, value: data.value, type: data.type, isVouched: true };
-  };
-  const contents: Content[] = [];
-  for (const [number, some] of groupBy(values, (value) => value.number)) {
-    if (number === 0) {
-      contents.push(...(await mapConcurrently(some, CONCURRENT_READS, ofRevision)));
-      continue;
-    }
+  });
+  const changes = values.filter((value) => 'request' in value);
+  for (const [number, some] of groupBy(changes, ({ request }) => request)) {
     const { data } = await reads.read(namespace, { type: 'changeRequest', namespace, number, detail: 'changes' }, call);
-    const changes = new Map(data?.isPrivate === false ? data.changes.map((change) => [change.key, change]) : []);
-    for (const { key } of some) {
-      const change = changes.get(key);
-      if (change === undefined) throw new ServiceError('request-not-found', `${namespace} has no request ${number} that changes ${key}`);
-      contents.push({ ...change, isVouched: data?.terms?.reveals === true });
-    }
+    const keys = new Set(data?.isPrivate === false ? data.changes.map(({ key }) => key) : []);
+    const missing = some.find(({ key }) => !keys.has(key));
+    if (missing !== undefined)
+      throw new ServiceError('request-not-found', `${namespace} has no request ${number} that changes ${missing.key}`);
   }
-  return contents;
 }
 
-/** The requests under way that have one of some values, including those from which the values are taken. */
-export async function carriersOf(
+/** The requests under way that a stop of some keys ends, each with such a key: the named ones, and those of pipelines. */
+export async function requestsToEnd(
   services: Services,
-  caller: Call,
+  call: Call,
   namespace: string,
-  named: readonly StoppedValue[],
+  values: readonly StoppedValue[],
 ): Promise<StopBody['carriers']> {
-  const call = withRestricted(caller, 'unchecked');
-  const values = named.map(stored);
-  const byKey = groupBy(await contentsOf(services, call, namespace, values), ({ key }) => key);
-  const requests = await requestsUnderWay(services, call, namespace, new Set(byKey.keys()));
+  const keys = new Set(values.map(({ key }) => key));
+  const named = new Set(values.flatMap((value) => ('request' in value ? value.request : [])));
+  const requests = await requestsUnderWay(services, withRestricted(call, 'omit'), namespace, keys);
   return requests.flatMap(({ number, changes, terms, isUndo }) => {
-    const reveals = canReveal(caller, namespace) && terms?.reveals === true;
-    const isCarried = ({ op, key, value, type }: Change): boolean =>
-      (byKey.get(key) ?? []).some((one) => {
-        if (op !== 'put' || one.op !== 'put') return op === 'delete' && one.op === 'delete';
-        return mayCompare(services, namespace, key, reveals && one.isVouched) && one.value === value && one.type === type;
-      });
-    const carried = isUndo === true ? undefined : (values.find((one) => one.number === number) ?? changes.find(isCarried));
-    return carried === undefined ? [] : { number, key: carried.key };
+    const key = changes.find((change) => change.op !== 'describe' && keys.has(change.key))?.key;
+    return key !== undefined && isUndo !== true && (named.has(number) || terms?.heedsStops === true) ? { number, key } : [];
   });
 }
 
@@ -76,7 +60,8 @@ export async function recordStops(
 ): Promise<WriteResult<RecordedStops>> {
   requireNamespace(call.principal, 'write', namespace);
   const latest = withMinVersion(call, await services.reads.read(namespace, { type: 'namespace', namespace }, linearizable(call)));
-  const carriers = await carriersOf(services, latest, namespace, values);
+  await requireExisting(services, latest, namespace, values);
+  const carriers = await requestsToEnd(services, latest, namespace, values);
   const body = { type: 'stop-values', namespace, values: values.map(stored), carriers, immediate } as const;
   // Stopping must succeed when the storage is full.
   const written = await writeOrThrow(services, call, { namespace, body, frees: true });

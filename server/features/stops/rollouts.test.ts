@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { phaseOf } from '../../../lib/contract/life-cycle.ts';
 import { put } from '../change-requests/testing/review-fixture.ts';
 import { type RolloutFixture, rolloutFixture } from '../rollouts/testing/rollout-fixture.ts';
-import { batch, compare, stopsOf } from './testing/stops.ts';
+import { batch, pipelineWrite, stopsOf } from './testing/stops.ts';
 
 const prepared = rolloutFixture();
 const REQUIRED = { rollout: { required: true, bake: 'manual' } };
@@ -41,7 +41,7 @@ test.each<[string, (r: RolloutFixture) => Promise<unknown>, readonly string[]]>(
   ['closing', async (r) => r.ns.act('bob', '1/close'), ['a rolled-back bob']],
   ['a request for changes', async (r) => r.ns.act('bob', '1/reviews', { verdict: 'request-changes' }), ['a rolled-back bob']],
   ['an emergency write of the old value', async (r) => emergency(r, [put('a', '0')]), ['a overwritten ada']],
-  ['an emergency write of the same value', async (r) => emergency(r, [put('a', '1')]), []],
+  ['an emergency write of the same value', async (r) => emergency(r, [put('a', '1')]), ['a overwritten ada']],
   ['a rejection', async (r) => r.report([...r.streams.keys()][0]!, 'rejected'), ['a rejected vic']],
   ['superseding', async (r) => r.ns.act('ann', '1/supersede', { reason: 'Later' }), []],
   ['an edit', async (r) => r.ns.act('ann', '1/edits', { operations: [put('a', '2')] }), []],
@@ -51,22 +51,25 @@ test.each<[string, (r: RolloutFixture) => Promise<unknown>, readonly string[]]>(
   await act(r);
   expect((await r.show()).state).not.toBe('running');
   expect(await stopsOf(r.ns, 'vic')).toEqual(expected);
-  expect(await compare(r.ns, 'a', '1', 'vic')).toBe(expected.length > 0 ? 'repeated' : 'free');
-  expect(await compare(r.ns, 'a', '3', 'vic')).toBe('free');
+  expect(await pipelineWrite(r.ns, [put('a', '3')])).toBe(expected.length > 0 ? 'value-stopped' : 'written');
 });
 
-test.each(['cancel-auto-publish', 'close'])('%s stops a waiting rollout, but neither an undo nor a plain request', async (route) => {
-  const r = await prepared({ review: { approvals: 1 } });
-  await r.ns.propose('ann', [put('b', '1')]);
-  await r.ns.propose('ann', [{ op: 'delete', key: 'a', revertsTo: 0 }]);
-  await r.ns.act('ann', '2/publish', { whenApproved: true });
-  for (const number of [3, 1]) {
-    expect(await r.ns.act('ann', `${number}/publish`, QUEUE)).toBe('open');
-    await r.ns.act('bob', `${number}/${route}`);
-  }
-  await r.ns.act('bob', `2/${route}`);
-  expect(await stopsOf(r.ns)).toEqual(['a cancelled bob']);
-});
+test.each(['cancel-auto-publish', 'close'])(
+  '%s stops a waiting request, with or without a rollout, but neither an undo nor an idle one',
+  async (route) => {
+    const r = await prepared({ review: { approvals: 1 } });
+    await r.ns.propose('ann', [put('b', '1')]);
+    await r.ns.propose('ann', [{ op: 'delete', key: 'a', revertsTo: 0 }]);
+    await r.ns.act('ann', '2/publish', { whenApproved: true });
+    for (const number of [3, 1]) {
+      expect(await r.ns.act('ann', `${number}/publish`, QUEUE)).toBe('open');
+      await r.ns.act('bob', `${number}/${route}`);
+    }
+    await r.ns.propose('ann', [put('c', '1')]);
+    for (const number of [2, 4]) await r.ns.act('bob', `${number}/${route}`);
+    expect(await stopsOf(r.ns)).toEqual(['a cancelled bob', 'b cancelled bob']);
+  },
+);
 
 test('a failure during a pause keeps the stop of the user', async () => {
   const r = await running();
@@ -75,7 +78,7 @@ test('a failure during a pause keeps the stop of the user', async () => {
   expect([(await r.show()).state, await stopsOf(r.ns)]).toEqual(['rolled-back', ['a paused bob']]);
 });
 
-test('resuming or starting a request ends its stops, but not those of a value that an edit has replaced', async () => {
+test('resuming or starting a request ends its stops, but not those of a key that an edit has changed', async () => {
   const r = await running();
   await r.control('pause');
   await r.control('resume');
@@ -88,7 +91,7 @@ test('resuming or starting a request ends its stops, but not those of a value th
   await r.control('rollback');
   await r.ns.act('ann', '1/edits', { operations: [put('a', '2')] });
   expect(await r.ns.act('ann', '1/publish', { ...QUEUE, iteration: 2 })).toBe('open');
-  expect(await compare(r.ns, 'a', '1')).toBe('repeated');
+  expect(await stopsOf(r.ns)).toEqual(['a rolled-back bob']);
 });
 
 test("a stop holds against a pipeline's request that was queued before it", async () => {
@@ -98,10 +101,10 @@ test("a stop holds against a pipeline's request that was queued before it", asyn
   await r.control('rollback');
   await untilPhase(r, 2, 'cancelled');
   const { status, rollout } = await r.ns.show('ann', 2);
-  expect([status, rollout]).toEqual([expect.stringContaining('this value of a is stopped, because bob has rolled back #1'), undefined]);
+  expect([status, rollout]).toEqual([expect.stringContaining('a is stopped, because bob has rolled back #1'), undefined]);
 });
 
-test("a pipeline's rollout pauses when a user cancels another with its value, until the user resumes it", async () => {
+test("a pipeline's rollout pauses when a user cancels another for its key, until the user resumes it", async () => {
   const r = await running(REQUIRED, PIPELINE);
   await r.ns.propose('cat', [put('a', '1')]);
   await r.ns.act('cat', '2/publish', QUEUE);
@@ -112,16 +115,57 @@ test("a pipeline's rollout pauses when a user cancels another with its value, un
   await r.until({ stage: 1, status: expect.stringContaining('baking') as string }, 'accepted');
   await r.control('advance');
   await r.until({ state: 'published' }, 'accepted');
-  expect(await stopsOf(r.ns)).toEqual([]);
+  expect(await stopsOf(r.ns)).toEqual(['a cancelled bob']);
 });
 
-test("a failed rollout stops only a pipeline's emergency, and a retry does not end that stop", async () => {
+test('a failed rollout binds a pipeline without a rollout, until a rollout has published its keys', async () => {
+  const r = await running({});
+  await r.report([...r.streams.keys()][0]!, 'rejected');
+  await r.ns.propose('ann', [put('a', 'fixed')]);
+  expect(await pipelineWrite(r.ns, [put('a', 'fixed')])).toBe('value-stopped');
+  for (const body of [{}, { whenApproved: true }, { emergency: 'now' }])
+    expect(await r.ns.act('ada', '2/publish', { ...body, unlessStopped: true })).toBe('value-stopped');
+  expect(await r.ns.act('ann', '2/publish', PIPELINE)).toBe('open');
+  await untilPhase(r, 2, 'running');
+  expect(await stopsOf(r.ns)).toEqual(['a rejected vic']);
+  await r.ns.act('ann', '2/rollout', { iteration: undefined, id: (await r.ns.show('ann', 2)).rollout?.id, action: 'publish' });
+  expect([await r.ns.entries(), await stopsOf(r.ns)]).toEqual([['a=fixed@2'], []]);
+});
+
+test('only a user tries a failed request again while it is open, also if a pipeline proposes it anew', async () => {
   const r = await running();
   await r.report([...r.streams.keys()][0]!, 'rejected');
-  expect(await r.ns.act('ann', '1/publish', PIPELINE)).toBe('open');
-  expect(await r.ns.act('ada', '1/publish', { emergency: 'now', unlessStopped: true })).toBe('value-stopped');
-  expect(await r.ns.act('ada', '1/publish', { emergency: 'now' })).toBe('published');
-  expect(await stopsOf(r.ns)).toEqual([]);
+  await r.ns.propose('cat', [put('a', '1')]);
+  for (const number of [1, 2]) {
+    const { json } = await r.ns.fixture.api.post(`${r.ns.path}/change-requests/${number}/publish`, { iteration: 1, ...PIPELINE });
+    expect(json).toMatchObject({
+      code: 'value-stopped',
+      detail: expect.stringContaining(`confman rollout start ${r.ns.name} 1`) as string,
+    });
+  }
+  await r.ns.act('ann', '1/close');
+  expect(await r.ns.act('cat', '2/publish', PIPELINE)).toBe('open');
+});
+
+test.each([
+  ['a request for changes', async (r: RolloutFixture) => r.ns.act('bob', '1/reviews', { verdict: 'request-changes' }), true],
+  ['an emergency write', async (r: RolloutFixture) => emergency(r, [put('a', '0')]), false],
+  ['a rejection', async (r: RolloutFixture) => r.report([...r.streams.keys()][0]!, 'rejected'), false],
+])('after %s, a request counts as stopped by a user exactly if it has such a stop', async (_, act, byUser) => {
+  const r = await running();
+  await act(r);
+  expect((await r.ns.show()).stopped).toMatchObject({ byUser });
+});
+
+test('a rollout keeps the plan of its start when the required one changes', async () => {
+  const r = await running();
+  await r.connect();
+  await r.ns.setPolicy({ rollout: { required: true, bake: '1h' } });
+  for (const stage of [1, 4]) {
+    await r.until({ stage, state: 'running', status: expect.stringContaining('baking') as string }, 'accepted');
+    await r.control('advance');
+  }
+  await r.until({ state: 'published' }, 'accepted');
 });
 
 test('an editor lifts the stops of a change, after which its request no longer counts as stopped by a user', async () => {
@@ -141,16 +185,7 @@ test('an editor lifts the stops of a change, after which its request no longer c
   expect(await r.ns.act('ann', '2/publish', PIPELINE)).toBe('open');
 });
 
-test('a value that the entry had anyway gets no stop', async () => {
-  const r = await prepared(REQUIRED);
-  await r.ns.act('ann', '1/edits', { operations: [put('a', '0'), put('b', '1')] });
-  await r.connect();
-  await r.ns.act('ann', '1/publish', { ...QUEUE, iteration: 2 });
-  await r.control('rollback');
-  expect([await stopsOf(r.ns), await compare(r.ns, 'a', '0')]).toEqual([['b rolled-back bob'], 'free']);
-});
-
-test('an emergency ends the running and waiting requests for its keys at once, names them, and stops only what it has overruled', async () => {
+test('an emergency ends the running and waiting requests for its keys at once, names them, and stops only its own keys', async () => {
   const r = await running();
   await r.ns.propose('ann', [put('b', '1'), put('c', '1')]);
   await r.ns.propose('ann', [put('d', '1')]);
@@ -177,16 +212,17 @@ test('another value for a queued key is refused, unless one of the two was not c
   expect(await schedule({ op: 'delete', key: 'a' })).toMatchObject(refusal(1));
   expect(await schedule(put('b', '1'))).toMatchObject({ number: 4, state: 'open' });
   expect(await schedule(put('b', '2'))).toMatchObject(refusal(4));
+  expect(await schedule(put('b', '1', { type: 'number' }))).toMatchObject(refusal(4));
   expect(await schedule(put('b', '1'))).toMatchObject({ state: 'open' });
   expect(await schedule(put('b', '3', { ifChanged: true }))).toMatchObject({ state: 'open' });
   await r.ns.setPolicy({ ...REQUIRED, restricted: ['a'] });
   // The first value may be a guess, so not even a user with the reveal permission has it compared.
   expect(await schedule(put('a', '2'), 'root')).toMatchObject({ state: 'open' });
-  expect(await schedule(put('a', '3'), 'root')).toMatchObject(refusal(8));
+  expect(await schedule(put('a', '3'), 'root')).toMatchObject(refusal(9));
   expect(await schedule(put('a', '2'))).toMatchObject({ state: 'open' });
 });
 
-test('an undo ends the request for its key instead of being refused, and stops the undone value once it is published', async () => {
+test('an undo ends the request for its key instead of being refused, and stops its key once it is published', async () => {
   const r = await prepared({});
   await batch(r.ns, [put('a', 'bad')]);
   await r.ns.setPolicy(REQUIRED);
@@ -201,7 +237,7 @@ test('an undo ends the request for its key instead of being refused, and stops t
     [],
   ]);
   await r.ns.act('ada', '2/publish', { emergency: 'faster' });
-  expect([await stopsOf(r.ns), await compare(r.ns, 'a', 'bad')]).toEqual([['a undone ada'], 'repeated']);
+  expect(await stopsOf(r.ns)).toEqual(['a undone ada']);
 });
 
 test('an entry that has the proposed value already is no conflict, and is neither tried nor written again', async () => {

@@ -1,6 +1,5 @@
-/** Verifies that operations which claim to be an undo restore an earlier revision, and finds the values that they undo. */
-import type { EntryType } from '../../../lib/contract/model.ts';
-import { UNDONE_MAX } from '../../../lib/contract/stops.ts';
+/** Verifies that operations which claim to be an undo restore an earlier revision, and finds the first revision that they take back. */
+import { type Content, compareValues } from '../../../lib/contract/compare-values.ts';
 import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
 import type { Call, WriteCall } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
@@ -8,71 +7,57 @@ import { ServiceError, invalidField } from '../../services/errors.ts';
 import { withMinVersion } from '../../services/lists/read-layer.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
-import type { Query, QueryResult, RevisionRow } from '../../state/types.ts';
+import type { Query, QueryResult } from '../../state/types.ts';
 
 const CONCURRENT_READS = 16;
+const PAGE_ROWS = 100;
 
-interface Operation {
-  readonly op: string;
+interface Operation extends Content {
   readonly key: string;
-  readonly value?: string | null | undefined;
-  readonly type?: EntryType | null | undefined;
   readonly revertsTo?: number | undefined;
 }
 
-/** Values that the caller may not compare count as different. */
-function isSame(a: RevisionRow, b: RevisionRow): boolean {
-  return a.deleted || b.deleted ? a.deleted === b.deleted : a.value !== null && a.value === b.value && a.type === b.type;
+/** The revision that has created an entry, or else the oldest one that is kept; none if there is no entry. */
+async function creationOf({ reads }: Services, call: Call, namespace: string, key: string): Promise<readonly number[]> {
+  // Most entries whose creation is undone have one revision, and values may be large.
+  for (let oldest: number | null = null, rowsMax = 2; ; rowsMax = PAGE_ROWS) {
+    const query: Query<'history'> = { type: 'history', namespace, key, beforeRevision: oldest, rowsMax };
+    const { rows, more }: QueryResult<'history'> = (await reads.scan(namespace, query, withRestricted(call, 'omit'))).data;
+    const end = rows.findIndex(({ deleted }) => deleted);
+    oldest = (end === -1 ? rows : rows.slice(0, end)).at(-1)?.revision ?? oldest;
+    if (end !== -1 || !more) return oldest === null ? [] : [oldest];
+  }
 }
 
-/**
- * The revisions that a return to an earlier one undoes, newest first, and one for each value.
- *
- * @param earlier null for the time before the entry was last created
- */
-async function undoneRevisions(
+/** The revision after a restored one; none if that is the current one. */
+export async function undoneByRestore(
   { reads }: Services,
   call: Call,
-  { namespace, key }: Pick<RevisionRow, 'namespace' | 'key'>,
-  earlier: RevisionRow | null,
+  namespace: string,
+  key: string,
+  restored: number,
 ): Promise<readonly number[]> {
-  const undone: RevisionRow[] = [];
-  // Nearly every undo has one revision to find, and values may be large.
-  for (let beforeRevision: number | null = null, rowsMax = 2; ; rowsMax = UNDONE_MAX) {
-    const query: Query<'history'> = { type: 'history', namespace, key, beforeRevision, rowsMax };
-    const { rows, more }: QueryResult<'history'> = (await reads.scan(namespace, query, withRestricted(call, 'compare'))).data;
-    const end = rows.findIndex((row) => (earlier === null ? row.deleted : row.revision <= earlier.revision));
-    undone.push(...(end === -1 ? rows : rows.slice(0, end)));
-    if (end !== -1 || !more || undone.length >= UNDONE_MAX) break;
-    beforeRevision = rows.at(-1)?.revision ?? 0;
-  }
-  const isNew = (row: RevisionRow, at: number): boolean => ![earlier ?? [], undone.slice(0, at)].flat().some((one) => isSame(one, row));
-  return undone.slice(0, UNDONE_MAX).flatMap((row, at) => (isNew(row, at) ? row.revision : []));
+  const { data } = await reads.read(namespace, { type: 'entryHeads', namespace, keys: [key] }, call);
+  return data[0]?.revision === restored ? [] : [restored + 1];
 }
 
 /** @throws ServiceError unless the operation has the content that it claims to restore */
-async function restoredBy(
-  services: Services,
-  call: Call,
-  namespace: string,
-  operation: Operation,
-  at: number,
-): Promise<RevisionRow | null> {
-  const { op, key, value, type, revertsTo: revision = 0 } = operation;
+async function undoneBy(services: Services, call: Call, namespace: string, operation: Operation, at: number): Promise<readonly number[]> {
+  const { op, key, revertsTo: revision = 0 } = operation;
   const pointer = `/operations/${at}/revertsTo`;
   if ((op === 'delete') !== (revision === 0))
     throw invalidField(pointer, 'a deletion reverts to 0, and a put to the revision of its value');
-  if (revision === 0) return null;
+  if (revision === 0) return creationOf(services, call, namespace, key);
   const { data } = await services.reads.read(namespace, { type: 'revision', namespace, key, revision }, withRestricted(call, 'compare'));
   if (data?.restricted === true) throw services.readAudit.refuse(call, 'reverting', namespace, key);
   if (data?.purged === true) throw new ServiceError('revision-purged', `the value of revision ${revision} of ${key} was purged`);
   if (data === null) throw new ServiceError('revision-not-found', `${key} has no revision ${revision} that is kept`);
-  if (data.value !== value || (type ?? data.type) !== data.type)
+  if (compareValues({ ...operation, type: operation.type ?? data.type }, { ...data, op: 'put' }) !== 'equal')
     throw invalidField(pointer, `revision ${revision} of ${key} has another value or type`);
-  return data;
+  return undoneByRestore(services, call, namespace, key, revision);
 }
 
-/** Returns, by key, the revisions that the operations with `revertsTo` undo. */
+/** Returns, by key, the field `undoes` of the operations with `revertsTo`. */
 export async function verifyUndos(
   services: Services,
   caller: WriteCall,
@@ -82,20 +67,11 @@ export async function verifyUndos(
   const undos = [...operations.entries()].filter(([, { revertsTo }]) => revertsTo !== undefined);
   if (undos.length === 0) return new Map();
   const call = withMinVersion(caller, await services.reads.read(namespace, { type: 'namespace', namespace }, linearizable(caller)));
-  const undone = await mapConcurrently(undos, CONCURRENT_READS, async ([at, operation]) => {
-    const earlier = await restoredBy(services, call, namespace, operation, at);
-    return [operation.key, await undoneRevisions(services, call, { namespace, key: operation.key }, earlier)] as const;
-  });
-  return new Map(undone);
-}
-
-/** The revisions that the restore of an earlier one undoes. If that has no value, the restore itself is refused. */
-export async function undoneByRestore(
-  services: Services,
-  caller: Call,
-  { namespace, key, revision }: Pick<RevisionRow, 'namespace' | 'key' | 'revision'>,
-): Promise<readonly number[]> {
-  const call = withRestricted(linearizable(caller), 'compare');
-  const read = await services.reads.read(namespace, { type: 'revision', namespace, key, revision }, call);
-  return read.data === null ? [] : undoneRevisions(services, withMinVersion(call, read), read.data, read.data);
+  return new Map(
+    await mapConcurrently(
+      undos,
+      CONCURRENT_READS,
+      async ([at, one]) => [one.key, await undoneBy(services, call, namespace, one, at)] as const,
+    ),
+  );
 }

@@ -1,18 +1,19 @@
 /**
  * Follows the values of a reverted change that its own edits and rollbacks do not reach. A later commit may have superseded its request
- * and proposed them again, a canary may have rejected them, or a write may have replaced them. The user means the values all the same.
+ * and proposed them again, a canary may have rejected them, or a write may have replaced them. Their keys are stopped all the same.
  */
 import type { StoppedValue } from '../../../lib/contract/schemas/stops.ts';
 import type { UndoRequest, UndoStop } from '../../../lib/contract/schemas/undo.ts';
-import { isBlaming } from '../../../lib/contract/stops.ts';
+import { compareValues } from '../../../lib/contract/compare-values.ts';
+import { isFailure } from '../../../lib/contract/stops.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
 import { cliCommand, sentence } from '../../../lib/contract/sentence.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 import type { QueryResult, RequestChangeRow } from '../../state/types.ts';
-import { readStops } from '../stops/compare.ts';
-import { carriersOf } from '../stops/record.ts';
+import { stopsOfKeys } from '../stops/read.ts';
+import { requestsToEnd } from '../stops/record.ts';
 import { NOW, isAfter } from './past.ts';
 import { type Planner, type Step, entryId, isKeepRequested, isKeyWanted, may } from './planner.ts';
 import { type ChangeEvent, type RevertTarget, type Reverted, eventsOfWrite, isInScope, writesEntries } from './revert-goals.ts';
@@ -44,8 +45,7 @@ async function versionWith({ past }: Planner, namespace: string, change: Request
   const [head] = await past.history(namespace, change.key, NOW);
   const row = head === undefined ? null : await past.revision(namespace, change.key, head.revision);
   if (row === null) return change.op === 'delete' ? '' : null;
-  const isEqual = change.op === 'delete' ? row.deleted : row.value !== null && row.value === change.value && row.type === change.type;
-  if (!isEqual) return null;
+  if (compareValues(change, { ...row, op: row.deleted ? 'delete' : 'put' }) !== 'equal') return null;
   return row.revision === change.revision ? '' : formatVersion(row.group, row.position);
 }
 
@@ -66,7 +66,7 @@ export async function findUnpublished(
 ): Promise<Unpublished> {
   const found = { events: [] as ChangeEvent[], values: [] as Named[] };
   const written = new Set(own.filter(writesEntries).map(({ namespace, key }) => entryId({ namespace, key: key ?? '' })));
-  // The end of a rollout stops all its values by itself. If the user has left out some keys, the stop has to end it instead.
+  // The end of a rollout stops all its keys by itself. If the user has left out some keys, the stop has to end it instead.
   const isPartial = planner.keys !== undefined || planner.keep.some(({ key }) => key !== undefined);
   const rollouts = isPartial ? [] : ending.filter((one) => one.rollout !== null || one.waiting === true);
   const seen = new Set(rollouts.map(({ namespace, number }) => `${namespace} ${number}`));
@@ -111,7 +111,7 @@ async function replacedValues(planner: Planner, steps: readonly Step[]): Promise
   return values;
 }
 
-/** Leaves out the values that a user has stopped already, so that a second run finds nothing to do. */
+/** Leaves out what a user has stopped already, so that a second run finds nothing to do. */
 export async function planStops(planner: Planner, { values }: Unpublished, steps: readonly Step[]): Promise<UndoStop[]> {
   const { services, past } = planner;
   const stops: UndoStop[] = [];
@@ -119,17 +119,15 @@ export async function planStops(planner: Planner, { values }: Unpublished, steps
     const { call } = await past.layer(namespace);
     const keys = some.map(({ value }) => value.key);
     const known = new Set<string>();
-    for await (const { data } of readStops(services, call, namespace, keys, false))
-      for (const { key, number, revision, cause } of data.rows) if (!isBlaming(cause)) known.add(`${number} ${revision} ${key}`);
-    const missing = some
-      .map(({ value }) => value)
-      .filter((value) => !known.has('request' in value ? `${value.request} 0 ${value.key}` : `0 ${value.revision} ${value.key}`));
+    for (const { key, number, cause } of (await stopsOfKeys(services, call, namespace, keys)).data)
+      if (!isFailure(cause)) known.add(`${number} ${key}`);
+    const missing = some.map(({ value }) => value).filter((value) => !known.has(`${'request' in value ? value.request : 0} ${value.key}`));
     if (missing.length === 0) continue;
     const own = new Set(missing.flatMap((value) => ('request' in value ? value.request : [])));
-    const ends = (await carriersOf(services, call, namespace, missing)).flatMap(({ number }) => (own.has(number) ? [] : number));
+    const ends = (await requestsToEnd(services, call, namespace, missing)).flatMap(({ number }) => (own.has(number) ? [] : number));
     const names = joinTruncated([...new Set(missing.map(({ key }) => key))], NAMED_MAX);
-    const others = ends.length === 0 ? '' : `, and ends ${ends.map((number) => `#${number}`).join(', ')}, which would publish it`;
-    stops.push({ namespace, values: missing, ends, detail: `Stops the change of ${names} in ${namespace} for pipelines${others}` });
+    const others = ends.length === 0 ? '' : `, and ends ${ends.map((number) => `#${number}`).join(', ')}, which would change it`;
+    stops.push({ namespace, values: missing, ends, detail: `Stops ${names} in ${namespace} for pipelines${others}` });
   }
   return stops;
 }

@@ -10,7 +10,7 @@ import { header } from '../../http/request-context.ts';
 import type { ApiRuntime } from '../../http/runtime.ts';
 import type { Call } from '../../services/call.ts';
 import type { ApiRequest } from '../../http/exchange.ts';
-import { INSTANCE_HEADER } from '../../../lib/contract/rollouts.ts';
+import { ACCEPTED_HEADER, INSTANCE_HEADER } from '../../../lib/contract/rollouts.ts';
 import { FIRST_KEY_HEADER, SERVICE_HEADER } from '../../../lib/contract/instances.ts';
 import { REVISIONS_MAX, WAS_HELD_HEADER } from '../../../lib/contract/restarts.ts';
 import { Permit, PermitRequest } from '../../../lib/contract/schemas/restarts.ts';
@@ -86,6 +86,7 @@ export const readerRoutes = [
     headers: {
       'X-Confman-Client': 'Name of the reader; by default that of its API key',
       'X-Confman-Instance': 'With `rollout`: the id that the watch has sent',
+      'X-Confman-Accepted': 'With the status `left`: `true` if the instance has accepted the candidate, and works with it',
       ...FIRST_KEY_DOC,
     },
     responses: { 200: { description: 'Noted in memory; a final report on a rollout is committed', schema: schemas.ReportReaderAnswer } },
@@ -95,7 +96,8 @@ export const readerRoutes = [
       const { namespace, rollout: id, status, reason = null, failure } = body;
       if (id !== undefined && status !== undefined) {
         const { instance } = instanceOf(ownerOf(api, request, call), header(request.raw, INSTANCE_HEADER), name);
-        await reportRollout(api.services, writeCall(), { namespace, id, instance, status, reason, failure });
+        const hasAccepted = header(request.raw, ACCEPTED_HEADER) === 'true';
+        await reportRollout(api.services, writeCall(), { namespace, id, instance, status, reason, failure, hasAccepted });
         return plainResponse({ name });
       }
       try {

@@ -51,7 +51,7 @@ export class SharedStatus {
   readonly #shorts: Int32Array;
   /** Last row written to each slot. Most fields stay the same, and comparing them is cheaper than storing them. */
   readonly #writtenRows = new Map<number, SharedStatusRow>();
-  /** Last row read from each slot. It is valid while the slot's sequence number stays the same, which is odd during a write (a seqlock). */
+  /** Last row read from each slot. It is valid while the slot's sequence number stays the same, which is odd during a write. */
   readonly #cachedRows: ({ readonly sequence: number; readonly row: SharedStatusRow } | undefined)[] = [];
 
   constructor(buffer: SharedArrayBuffer = new SharedArrayBuffer(GROUPS_MAX * (LONGS_PER_SLOT * 8 + SHORTS_PER_SLOT * 4))) {
@@ -96,6 +96,7 @@ export class SharedStatus {
     return this.#short(slot, SHORT.generation);
   }
 
+  /** It does not retry, so a row may mix two writes. Each field is one that was written. */
   read(slot: number): SharedStatusRow {
     const sequence = this.#short(slot, SHORT.sequence);
     const cached = this.#cachedRows[slot];

@@ -2,7 +2,7 @@
 import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
 import { PROBLEMS, type ProblemCode } from '../../../lib/contract/problems.ts';
 import { DEFAULT_GROUP, formatToken } from '../../../lib/contract/token.ts';
-import { encodePrincipal, type Principal } from '../../auth/principal.ts';
+import { encodePrincipal, type Principal, isJob } from '../../auth/principal.ts';
 import type { MonotonicMs } from '../../clock/clock.ts';
 import type { Engine, ProposedCommand, ProposeOptions, ProposeOutcome, RelayRequest } from '../../engine/types.ts';
 import type { QueryResult, Query, QueryName } from '../../state/types.ts';
@@ -162,7 +162,7 @@ export class RemoteGroups {
 
 /** A principal for another node, which authenticates it again if it has applied at least as much. */
 export function withAuthenticatedIndex(engine: Pick<Engine, 'view'>, principal: Principal): Principal {
-  if (principal.keyId === '' || principal.isImpersonated === true) return principal;
+  if (isJob(principal)) return principal;
   return { ...principal, authenticatedIndex: Math.max(principal.authenticatedIndex ?? 0, engine.view(DEFAULT_GROUP).appliedIndex) };
 }
 

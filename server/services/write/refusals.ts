@@ -1,4 +1,5 @@
 /** Turns refusals of the state machine into the problems that callers get. */
+import { stopText } from '../../../lib/contract/stops.ts';
 import type { Entry } from '../../../lib/contract/model.ts';
 import { unreachable } from '../../../lib/kernel/assert.ts';
 import type { Call, WriteCall } from '../call.ts';
@@ -84,7 +85,11 @@ export async function refusalOf(
     case 'type-changed':
       return error('too-busy', `the type of ${key} keeps changing: try again`, { retryAfterMs: 100 });
     case 'stops-uncompared':
-      throw new TypeError('a write that was compared with its stops was returned');
+      throw new TypeError('a write with endsStops was returned');
+    case 'value-stopped': {
+      const { cause, actor: name, number } = refusal.stop;
+      return error('value-stopped', stopText([key], { cause, by: { name }, request: number || undefined }));
+    }
     default:
       return unreachable(refusal);
   }

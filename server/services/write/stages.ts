@@ -17,8 +17,6 @@ export interface WriteToCheck {
   /** Right that the caller needs, where it differs from the usual one of the command; `open` if the node itself acts. */
   readonly right?: Right | undefined;
   readonly pointerTo?: PointerTo | undefined;
-  /** Whether an earlier attempt has found that one of its keys has a stop. */
-  readonly meetsStops?: boolean | undefined;
   /** By default the first refusal is thrown. */
   readonly run?: RunCheck | undefined;
 }

@@ -1,6 +1,6 @@
 /** Proposes commands and reports their outcome. */
 import { hash } from 'node:crypto';
-import { must, unreachable } from '../../../lib/kernel/assert.ts';
+import { assert, must, unreachable } from '../../../lib/kernel/assert.ts';
 import { type ClockValue, compareClock, formatClock } from '../../clock/hlc.ts';
 import type { ProposedCommand, ProposeOptions, ProposeOutcome } from '../../engine/types.ts';
 import type { Applied, CommandBody, CommandResult, Precondition } from '../../state/types.ts';
@@ -64,12 +64,12 @@ export async function writeCommand(
   const actor = { keyId: call.principal.keyId, name: call.principal.name };
   const idempotency = { scope: idempotencyScope(call, idempotencyKey), request: call.write.bodyHash };
   const callerClock = call.write.clock;
-  let meetsStops = false;
+  let wanted = input.body;
   for (let attempt = 1; ; attempt += 1) {
     const { epoch, body } =
       namespace === null
         ? { epoch: clusterWriteEpoch(services, call), body: input.body }
-        : await checkWrite(services, call, { namespace, body: input.body, right, pointerTo, attempt, meetsStops });
+        : await checkWrite(services, call, { namespace, body: wanted, right, pointerTo, attempt });
     const placement = await placementOfWrite(services, namespace, call, deadlineMs);
     const { group } = placement;
     const encryptionKeyId = namespace === null ? null : rules.encryptionKeyId;
@@ -101,8 +101,8 @@ export async function writeCommand(
       continue;
     }
     const refusal = data.kind === 'refused' ? data.code : null;
-    if (refusal === 'stops-uncompared' && !meetsStops) {
-      meetsStops = true;
+    if (refusal === 'stops-uncompared' && wanted === input.body) {
+      wanted = endingNoStops(wanted);
       continue;
     }
     // The group does not own the namespace and has done nothing: the same command goes to its next owner.
@@ -118,6 +118,12 @@ export async function writeCommand(
     const recordedUnder = isRecorded ? call.write.idempotencyKey : null;
     return { ...written, replayed, recordedUnder, warnings: await warningsOf(services, call, namespace, data) };
   }
+}
+
+/** Level 12 wants to know which stops a write of a stopped key ends. */
+function endingNoStops(body: CommandBody): CommandBody {
+  assert(body.type === 'write' || body.type === 'restore', 'only a direct write is returned for its stops');
+  return { ...body, endsStops: [] };
 }
 
 /** The write is committed, so a failure to find its warnings must not fail it. */

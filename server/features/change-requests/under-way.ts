@@ -1,5 +1,5 @@
 /** Finds the requests that will publish some keys without a further command. */
-import { isActive } from '../../../lib/contract/rollouts.ts';
+import { isUnderWay } from '../../../lib/contract/life-cycle.ts';
 import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
@@ -18,7 +18,7 @@ export async function requestsUnderWay(
 ): Promise<readonly NonNullable<QueryResult<'changeRequest'>>[]> {
   const query = { type: 'changeRequests', namespace, scope: null, among: 'active', before: null, rowsMax: OPEN_ROWS } as const;
   const rows = (await reads.scan(namespace, query, call)).data.rows.filter(
-    (row) => row.number !== except && (row.whenApproved !== null || isActive(row.rollout?.state)) && row.keys.some((key) => keys.has(key)),
+    (row) => row.number !== except && isUnderWay(row) && row.keys.some((key) => keys.has(key)),
   );
   const found = await mapConcurrently(rows, CONCURRENT_READS, async ({ number }) =>
     reads.scan(namespace, { type: 'changeRequest', namespace, number, detail: 'changes' }, call),
