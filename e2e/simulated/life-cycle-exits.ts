@@ -69,7 +69,7 @@ function orderOf(moment: Moment, values: readonly Value[]): readonly [first: str
   return own !== undefined && isPublished(moment, { ...own, value: null }) ? [own.namespace, SOURCE] : [];
 }
 
-/** A pipeline leaves alone exactly the namespaces with a stopped value and their dependents. It is not green if that skips anything new. */
+/** A pipeline leaves alone exactly the namespaces with a stopped key and their dependents, and then fails. */
 function* skipFaults(write: Write, model: StopModel, own: readonly ChangeRequest[]): Generator<string> {
   const { user, values, skipped, code, startedMs } = write;
   const seen = seenBy(write, model);
@@ -86,15 +86,7 @@ function* skipFaults(write: Write, model: StopModel, own: readonly ChangeRequest
     if (!mayBeStopped.some((one) => causes.includes(one.namespace))) yield `nothing of it is stopped in ${namespace}`;
     if (own.some((one) => one.namespace === namespace && Date.parse(one.createdAt) >= startedMs)) yield `it has changed ${namespace}`;
   }
-  if (skipped.length === 0) return;
-  const isProposed = (value: Value): boolean =>
-    [...seen[0]!.open].some((request) => request.author.name === PIPELINE && valuesOf(request).some((one) => isSame(one, value)));
-  const isNew = (value: Value): boolean =>
-    !mayBeStopped.includes(value) && !isProposed(value) && !seen.some((one) => isPublished(one, value));
-  if (code !== 7 && (isEmergency(write) || values.some(isNew))) yield 'it has skipped a commit';
-  const isOnlyStopped = values.every((value) => stopped.includes(value) || seen.every((one) => isPublished(one, value)));
-  const isRerun = isOnlyStopped && seen.every((one) => model.isWholeChange(one, values));
-  if (code !== 0 && isRerun && !isEmergency(write) && !isWaiting(write)) yield 'it is a rerun that does not wait';
+  if (skipped.length > 0 && code !== 7) yield 'it has skipped a commit';
 }
 
 function* exitFaults(write: Write, model: StopModel, own: readonly ChangeRequest[]): Generator<string> {
@@ -107,11 +99,14 @@ function* exitFaults(write: Write, model: StopModel, own: readonly ChangeRequest
   if (code === 0 && !isWaiting(write)) {
     const isLeft = (value: Value): boolean =>
       !own.some((request) => valuesOf(request).some((one) => isSame(one, value))) &&
-      !seenBy(write, model).some((one) => isPublished(one, value) || (skipped.includes(value.namespace) && stopsOf(one, value).length > 0));
-    for (const value of values.filter(isLeft)) yield `${textOf(value)} is neither published, proposed nor stopped`;
+      !seenBy(write, model).some((one) => isPublished(one, value));
+    for (const value of values.filter(isLeft)) yield `${textOf(value)} is neither published nor proposed`;
     return;
   }
   if (code === 7 && skipped.length > 0) return;
+  // The server has refused a failed request, or one whose key was stopped after the plan.
+  const isRefused = (moment: Moment): boolean => values.some((value) => stopsOf(moment, value, true).length > 0);
+  if (code === 7 && err.includes('was left alone') && model.between(startedMs, endedMs).some(isRefused)) return;
   if (code === 4 && (err.includes('no-instances') || err.search(KEY_QUEUED) >= 0)) return;
   if (!isWaiting(write) || !isTrueExit(code, own, startedMs, endedMs, startedMs + WAIT_S * 1000)) yield 'that is untrue of its requests';
 }
@@ -121,4 +116,11 @@ export function writeViolations(write: Write, model: StopModel, requests: readon
   const subject = `${write.line} at ${new Date(write.startedMs).toISOString()} exits with ${write.code}`;
   const faults = [...queueFaults(write, model), ...skipFaults(write, model, own), ...exitFaults(write, model, own)];
   return faults.map((fault) => `${subject}, but ${fault}: ${write.err}`);
+}
+
+/** A stop ends without a user only during a run whose files have the published value. */
+export function agreementViolations(writes: readonly Write[], { agreements }: StopModel): string[] {
+  const isOf = (agreement: StopModel['agreements'][number], { user, values, startedMs, endedMs }: Write): boolean =>
+    user === PIPELINE && startedMs <= agreement.timeMs && agreement.timeMs <= endedMs && values.some((one) => isSame(one, agreement));
+  return agreements.flatMap((one) => (writes.some((write) => isOf(one, write)) ? [] : `no files had ${textOf(one)}, whose stop has ended`));
 }

@@ -18,7 +18,10 @@ interface Written extends Value {
   readonly timeMs?: number;
 }
 
+/** Its `value` is the one that was stopped or written. The stop covers every value of the key. */
 export interface Stop extends Written {
+  /** Whether the pipeline has made it itself, with an emergency. */
+  readonly isOwn?: boolean;
   readonly cause: 'rollback' | 'pause' | 'cancellation' | 'emergency' | 'undo' | 'blame';
   readonly request?: ChangeRequest;
 }
@@ -43,9 +46,10 @@ export const valuesOf = ({ namespace, changes }: ChangeRequest): Value[] => chan
 export const isSameKey = (a: Value, b: Value): boolean => a.namespace === b.namespace && a.key === b.key;
 export const isSame = (a: Value, b: Value): boolean => isSameKey(a, b) && a.value === b.value;
 export const contradicts = (a: Value, b: Value): boolean => isSameKey(a, b) && a.value !== b.value;
+const keysAfter = (start: string, message: string): readonly string[] => message.split(start)[1]?.split(', ') ?? [];
 export const textOf = ({ namespace, key, value }: Value): string => `${namespace} ${key}=${value}`;
 
-function entryOf({ published }: Pick<Moment, 'published'>, wanted: Value): Written {
+export function entryOf({ published }: Pick<Moment, 'published'>, wanted: Value): Written {
   return published.find((one) => isSameKey(one, wanted)) ?? { ...wanted, value: null };
 }
 
@@ -53,12 +57,16 @@ export const isPublished = (moment: Pick<Moment, 'published'>, value: Value): bo
 
 /** The stops that keep a pipeline from changing a key to a value. */
 export function stopsOf(moment: Pick<Moment, 'published' | 'stops'>, value: Value, isEmergency = false): Stop[] {
-  return isPublished(moment, value) ? [] : moment.stops.filter((one) => isSame(one, value) && (isEmergency || one.cause !== 'blame'));
+  return isPublished(moment, value)
+    ? []
+    : moment.stops.filter((one) => isSameKey(one, value) && one.isOwn !== true && (isEmergency || one.cause !== 'blame'));
 }
 
 export class StopModel {
   readonly moments: Moment[] = [];
   readonly violations: string[] = [];
+  /** The entries with which runs of the pipeline have agreed, and when. */
+  readonly agreements: Required<Omit<Written, 'change'>>[] = [];
   published: readonly Written[];
   stops: readonly Stop[] = [];
   readonly #open = new Set<ChangeRequest>();
@@ -79,7 +87,10 @@ export class StopModel {
       for (const event of command) {
         const request = this.#requests.get(requestOf(event));
         const lift = event.action === 'stop.lifted' ? lifts.findLast(({ startedMs }) => startedMs <= timeMs) : undefined;
-        if (lift !== undefined) this.#end((one) => one.namespace === event.namespace && [one.key, one.change].includes(lift.changeOrKey));
+        if (event.action === 'stop.lifted' && event.actor === PIPELINE) this.#agree(event);
+        else if (lift !== undefined)
+          this.#end((one) => one.namespace === event.namespace && [one.key, one.change].includes(lift.changeOrKey));
+        else if (event.action === 'stop.recorded') this.#record(event, request);
         else if (request !== undefined) this.#follow(event, request, command);
       }
       this.#checkQueue(command);
@@ -93,20 +104,6 @@ export class StopModel {
     return this.moments.slice(first).filter(({ timeMs }) => timeMs <= untilMs);
   }
 
-  /** Whether some values include all that were stopped together with one of them, and none of their entries was written since. */
-  isWholeChange(now: Moment, values: readonly Value[]): boolean {
-    return values
-      .flatMap((value) => stopsOf(now, value))
-      .every((stop) => {
-        const then = this.moments.find(({ stops }) => stops.includes(stop))!;
-        const together = now.stops.filter((one) => one.namespace === stop.namespace && one.change === stop.change);
-        return (
-          entryOf(then, stop).timeMs === entryOf(now, stop).timeMs &&
-          together.every((one) => values.some((value) => isSame(one, value) && !isPublished(now, value)))
-        );
-      });
-  }
-
   #remember(timeMs: number): void {
     const { published, stops } = this;
     this.moments.push({ timeMs, published, stops, open: new Set(this.#open), underWay: new Map(this.#underWay) });
@@ -116,11 +113,35 @@ export class StopModel {
     this.stops = this.stops.filter((one) => !matches(one));
   }
 
-  /** A value that the entry had anyway is no change, so it is not stopped. Only a canary stops an undo. */
+  #agree({ namespace, message, time }: AuditEvent): void {
+    const values = keysAfter('agree with ', message).map((key) => entryOf(this, { namespace: namespace ?? '', key, value: null }));
+    this.agreements.push(...values.map((one) => ({ ...one, timeMs: Date.parse(time) })));
+    this.#end((stop) => values.some((one) => isSameKey(one, stop)));
+  }
+
+  /** An undo with nothing to publish. */
+  #record({ namespace, message }: AuditEvent, request: ChangeRequest | undefined): void {
+    const values = keysAfter('may not change ', message).map((key) => ({ namespace: namespace ?? '', key, value: null }));
+    if (request === undefined) this.#replace(values.map((one) => ({ ...one, cause: 'undo' })));
+    else
+      this.#stop(
+        request,
+        'undo',
+        valuesOf(request).filter((value) => values.some((one) => isSameKey(one, value))),
+      );
+  }
+
+  /** Only a canary stops an undo, and a key that is to be deleted needs an entry. */
   #stop(request: ChangeRequest, cause: Stop['cause'], values = valuesOf(request)): void {
     if (request.author.name === UNDOER && cause !== 'blame') return;
-    const changed = values.filter((value) => !isPublished(this, value) && !this.#replaced.get(request)?.some((one) => isSame(one, value)));
+    const changed = values.filter((value) => value.value !== null || !isPublished(this, value));
     this.stops = [...this.stops, ...changed.map((value) => ({ ...value, cause, request, change: request.change }))];
+  }
+
+  /** Adds the stops of an undo or an emergency in place of earlier ones. */
+  #replace(stops: readonly Stop[]): void {
+    this.#end((stop) => (stop.request === undefined || stop.cause === 'emergency') && stops.some((one) => isSameKey(one, stop)));
+    this.stops = [...this.stops, ...stops];
   }
 
   #overrule(request: ChangeRequest): void {
@@ -142,27 +163,24 @@ export class StopModel {
     }
     if (action === 'request.auto-publish-on') this.#underWay.set(request, 'waiting');
     if (action === 'rollout.started') this.#underWay.set(request, 'running');
-    const undone = action === 'stop.recorded' ? event.message?.split('undone ')[1]?.split(', ') : undefined;
-    if (undone !== undefined)
-      this.#stop(
-        request,
-        'undo',
-        valuesOf(request).filter(({ key }) => undone.includes(key)),
-      );
     if (action === 'rollout.paused' && actor === OPERATOR) this.#stop(request, 'pause');
     if (['rollout.started', 'rollout.stage', 'request.published', 'request.emergency'].includes(action)) this.#checkValues(event, request);
-    if (action === 'request.published' || action === 'request.emergency') this.#publish(request, Date.parse(event.time));
+    if (action === 'request.published' || action === 'request.emergency') this.#publish(request, event, command);
     if (['rollout.rolled-back', 'request.auto-publish-off', 'request.closed'].includes(action)) this.#interrupt(event, request, command);
     if (action === 'request.closed') this.#open.delete(request);
   }
 
-  #publish(request: ChangeRequest, timeMs: number): void {
+  #publish(request: ChangeRequest, { action, time }: AuditEvent, command: readonly AuditEvent[]): void {
+    const timeMs = Date.parse(time);
     const values = valuesOf(request);
     const written = values.filter((one) => !isPublished(this, one)).map((one) => ({ ...one, change: request.change, timeMs }));
     this.published = [...this.published.filter((entry) => !written.some((one) => isSameKey(one, entry))), ...written];
-    const undone = request.author.name === UNDOER ? (this.#replaced.get(request) ?? []) : [];
-    this.stops = [...this.stops, ...undone.map((one): Stop => ({ ...one, cause: 'undo' }))];
-    this.#end((stop) => values.some((one) => isSame(one, stop)));
+    const isTested = command.some((one) => one.action === 'rollout.published');
+    this.#end((stop) => stop.request === request || (isTested && stop.cause === 'blame' && values.some((one) => isSameKey(one, stop))));
+    const isOwn = request.author.name === PIPELINE;
+    if (request.author.name === UNDOER) this.#replace((this.#replaced.get(request) ?? []).map((one) => ({ ...one, cause: 'undo' })));
+    else if (action === 'request.emergency')
+      this.#replace((isOwn ? written : values).map((one) => ({ ...one, cause: 'emergency', request, change: request.change, isOwn })));
     this.#open.delete(request);
     this.#underWay.delete(request);
   }
@@ -177,26 +195,26 @@ export class StopModel {
     const phase = this.#underWay.get(request);
     this.#underWay.delete(request);
     const emergency = this.#subjectOf(command, 'request.emergency');
-    const undo = this.#subjectOf(command, 'request.auto-publish-on', 'rollout.started', 'stop.recorded');
+    const isMadeWay = command.some((one) => ['request.auto-publish-on', 'rollout.started', 'stop.recorded'].includes(one.action));
     const { cause = '' } = request.steps.find((one) => one.kind === 'rollout-rollback' && one.time === time) ?? {};
     if (action === 'request.auto-publish-off' && actor === 'confman') this.#checkCancellation(request);
-    else if (phase === undefined || undo !== undefined) return;
-    else if (emergency !== undefined) {
-      const overwritten = valuesOf(request).filter((value) => valuesOf(emergency).some((one) => contradicts(one, value)));
-      this.#stop(request, 'emergency', overwritten);
-    } else if (BLAMING.has(cause)) this.#stop(request, 'blame');
+    else if (phase === undefined || isMadeWay || emergency !== undefined) return;
+    else if (BLAMING.has(cause)) this.#stop(request, 'blame');
     else if (cause !== 'overwritten' && [OPERATOR, UNDOER].includes(actor))
       this.#stop(request, phase === 'running' ? 'rollback' : 'cancellation');
   }
 
-  /** No pipeline starts a rollout of a stopped value, selects instances for it, or publishes it. */
+  /** No pipeline starts a rollout that changes a stopped key, selects instances for it, or publishes it. */
   #checkValues({ action }: AuditEvent, request: ChangeRequest): void {
     if (this.#askedBy.get(request) !== PIPELINE) return;
     const [stop] = valuesOf(request).flatMap((one) => stopsOf(this, one, action === 'request.emergency'));
-    if (stop !== undefined) this.violations.push(`${action} of ${nameOf(request)} repeats ${textOf(stop)} after its ${stop.cause}`);
+    if (stop !== undefined) this.violations.push(`${action} of ${nameOf(request)} changes ${stop.key} after its ${stop.cause}`);
+    const failed = this.stops.find((one) => one.cause === 'blame' && one.request === request);
+    if (action === 'rollout.started' && failed !== undefined)
+      this.violations.push(`the pipeline has started the failed ${nameOf(request)}`);
   }
 
-  /** The leader cancels only what is out of date, or a pipeline's stopped value. */
+  /** The leader cancels only what is out of date, or what a pipeline proposes for a stopped key. */
   #checkCancellation(request: ChangeRequest): void {
     const isOutdated = (value: Value): boolean => (entryOf(this, value).timeMs ?? 0) > Date.parse(request.createdAt) - COMMIT_MS;
     const isStopped = (value: Value): boolean => this.#askedBy.get(request) === PIPELINE && stopsOf(this, value).length > 0;

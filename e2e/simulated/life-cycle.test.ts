@@ -1,6 +1,7 @@
 /**
  * Mixes commits, old jobs, proposals, approvals, pauses, rollbacks, undos, emergencies, lifts, stopped services and elections in seeded
- * orders, under required rollouts, with and without review. `CONFMAN_SEEDS=50` runs more seeds.
+ * orders, under required rollouts, with and without review. `CONFMAN_SEEDS=50` runs more seeds. `stops-model.test.ts` of the CLI
+ * has the other kinds of pipelines and values.
  */
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { type Phase, phaseOf } from '../../lib/contract/life-cycle.ts';
@@ -10,7 +11,7 @@ import { until } from '../../testing/harness/until.ts';
 import { installProgram } from '../../testing/sim/host/spawn.ts';
 import { Random } from '../../testing/sim/random.ts';
 import { RealCluster } from '../cluster/cluster.ts';
-import { WAIT_S, type Write, causesMet, writeViolations } from './life-cycle-exits.ts';
+import { WAIT_S, type Write, agreementViolations, causesMet, writeViolations } from './life-cycle-exits.ts';
 import {
   type Name,
   OPERATOR,
@@ -25,7 +26,7 @@ import {
   untrueCause,
 } from './life-cycle-rules.ts';
 import { FIRST_COMMIT, PAY, SHOP, Site } from './life-cycle-site.ts';
-import { type Lift, StopModel, type Value, isSameKey, stopsOf, valuesOf } from './life-cycle-stops.ts';
+import { type Lift, StopModel, type Value, entryOf, isSameKey, stopsOf, valuesOf } from './life-cycle-stops.ts';
 
 const STEPS = 40;
 const SEEDS = modelSeeds(2, 12);
@@ -110,13 +111,11 @@ class Team {
     await this.#apply(this.#commits[0]);
   }
 
-  /** Commits an earlier or a new value for each stopped key. */
+  /** Commits the published value for each stopped key, and a new one for each key of a failed rollout. */
   #correct(model: StopModel, isWrong: (value: Value) => boolean = () => false): readonly Value[] {
-    const isRight = (value: Value): boolean => stopsOf(model, value).length === 0 && !isWrong(value);
-    const correct = (value: Value): Value => {
-      const earlier = this.#commits.flat().find((one) => isSameKey(one, value) && isRight(one));
-      return earlier !== undefined && this.#random.chance(0.6) ? earlier : this.#newValue(value);
-    };
+    const isRight = (value: Value): boolean => stopsOf(model, value, true).length === 0 && !isWrong(value);
+    const correct = (value: Value): Value =>
+      stopsOf(model, value).length > 0 ? { ...value, value: entryOf(model, value).value } : this.#newValue(value);
     this.#commits.unshift(this.#commits[0].map((one) => (isRight(one) ? one : correct(one))));
     return this.#commits[0];
   }
@@ -315,12 +314,9 @@ class Team {
     await site.ok(PIPELINE, site.applyLine(commit).replace('apply', 'plan').replace('--yes', '--exit-code'));
   }
 
-  /** A commit has a stopped value among new ones. Its run does not wait, so only the stop can make it fail. */
+  /** A commit changes every key. Its run does not wait, so only a stop can make it fail. */
   async #commitBesideStop(): Promise<void> {
-    const model = await this.#model();
-    const stop = model.stops.findLast((one) => stopsOf(model, one).length > 0 && FIRST_COMMIT.some((value) => isSameKey(one, value)));
-    if (stop === undefined) return;
-    this.#commits.unshift(this.#commits[0].map((one) => (isSameKey(one, stop) ? { ...one, value: stop.value } : this.#newValue(one))));
+    this.#commits.unshift(this.#commits[0].map((one) => this.#newValue(one)));
     await this.#apply(this.#commits[0], '--when-approved');
   }
 
@@ -338,6 +334,7 @@ class Team {
     this.#site.violations.push(
       ...model.violations,
       ...writes.flatMap((one) => writeViolations(one, model, requests)),
+      ...agreementViolations(writes, model),
       ...orderViolations(events, requests),
       ...restartViolations(requests),
       ...bad.map((one) => `${nameOf(one)} has published a bad value`),
@@ -349,7 +346,7 @@ class Team {
   }
 }
 
-test.each(SEEDS)('requests end in their turn, stopped values stay stopped, and exit codes are true, seed %i', async (seed) => {
+test.each(SEEDS)('requests end in their turn, stopped keys stay stopped, and exit codes are true, seed %i', async (seed) => {
   const cluster = await RealCluster.start();
   onTestFinished(async () => cluster.stop());
   const site = new Site(cluster);

@@ -1,4 +1,7 @@
-/** Names the writes that a plan overwrites, such as a revert that the files do not have yet. Only the caller's own are left out. */
+/** Names the writes that a plan overwrites, such as a fix by hand that the files do not have yet. Those of `apply` and the caller's own are left out. */
+import { APPLY_SOURCE } from '../../../lib/changes/executor.ts';
+import { isConfmanError } from '../../../lib/client/errors.ts';
+import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import type { Connection } from '../connect.ts';
@@ -8,23 +11,47 @@ import type { Note } from './source.ts';
 
 const KEYS_NAMED_MAX = 5;
 const MESSAGE_CHARS = 60;
+const READS_AT_ONCE = 16;
 
-type LastWrite = Readonly<Record<'namespace' | 'key' | 'version' | 'author' | 'message', string>>;
+type LastWrite = Readonly<Record<'namespace' | 'key' | 'version' | 'author' | 'message' | 'time', string>>;
+
+/** The audit log has the request id of a write, and for a publication that of the call which opened its request. */
+async function isFromApply({ client, compare }: Connection, { namespace, key, version, time }: LastWrite): Promise<boolean> {
+  try {
+    const to = new Date(Date.parse(time) + 1).toISOString();
+    const write = (await client.audit({ ...compare, namespace, key, from: time, to }).all()).find((event) => event.version === version);
+    const { change, request } = write ?? {};
+    const openings =
+      change === undefined || request === undefined
+        ? []
+        : await client.audit({ ...compare, namespace, change, action: 'request.opened' }).all();
+    return (openings.find((event) => event.request === request) ?? write)?.requestId.startsWith(`${APPLY_SOURCE}-`) === true;
+  } catch (error) {
+    if (isConfmanError(error, 'forbidden')) return false;
+    throw error;
+  }
+}
 
 /** Returns one note for each such write. */
-export async function overwriteNotes({ client, read }: Connection, { changes }: Plan): Promise<readonly Note[]> {
+export async function overwriteNotes(connection: Connection, { changes }: Plan): Promise<readonly Note[]> {
+  const { client, read } = connection;
   const overwritten = changes.flatMap((change): LastWrite | [] => {
     const { now, lastRevision } = change;
     return now === null
       ? (lastRevision ?? [])
       : keepsValue(change)
         ? []
-        : { ...now, key: isUncompared(change) ? `${now.key} (if it differs)` : now.key, author: now.updatedBy };
+        : { ...now, key: isUncompared(change) ? `${now.key} (if it differs)` : now.key, author: now.updatedBy, time: now.updatedAt };
   });
   if (overwritten.length === 0) return [];
   const { actor } = (await client.signIn.whoAmI({ ...read, session: false })).data;
   const foreign = overwritten.filter(({ author }) => author !== actor.name);
-  return [...groupBy(foreign, ({ namespace, version }) => `${namespace} ${version}`).values()].flatMap((entries) => {
+  const writes = await mapConcurrently(
+    [...groupBy(foreign, ({ namespace, version }) => `${namespace} ${version}`).values()],
+    READS_AT_ONCE,
+    async (entries) => (entries[0] !== undefined && (await isFromApply(connection, entries[0])) ? [] : entries),
+  );
+  return writes.flatMap((entries) => {
     const keys = joinTruncated(
       entries.map(({ key }) => key),
       KEYS_NAMED_MAX,

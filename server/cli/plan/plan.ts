@@ -54,6 +54,8 @@ export interface Change extends Origin {
 
 export interface DesiredEntry extends Pick<SourceEntry, 'key' | 'expands' | 'usesDefault' | 'isExported' | 'isSecret'> {
   readonly value?: string | undefined;
+  /** Set if the entry is known to have this value already. */
+  readonly isEqual?: true | undefined;
 }
 
 /** What a plan knows about a namespace that it has read. */
@@ -302,8 +304,10 @@ async function planPut(entry: SourceEntry, now: Entry | null, plan: Plan, option
     plan.notes.push({ ...origin, text: row.desired.note ?? '' });
   const conflict = options.strict ? conflictLine(value) : null;
   const unreadable = wholeFile ? pointerReason(value, base?.value) : null;
-  if (row.kind === 'equal') plan.equal += 1;
-  else if (unreadable !== null) refuse(unreadable, undefined);
+  if (row.kind === 'equal') {
+    plan.equal += 1;
+    plan.namespaces.get(namespace)?.desired.set(entry.key, { ...entry, value, isEqual: true });
+  } else if (unreadable !== null) refuse(unreadable, undefined);
   else if (row.reason !== null) refuse(row.reason, row.valueLine);
   else if (conflict !== null) refuse(CONFLICT, conflict);
   else {

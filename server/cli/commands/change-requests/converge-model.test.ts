@@ -129,7 +129,9 @@ class Model {
   }
 
   async #edit(): Promise<void> {
-    await p.ok('root', `put ${this.#random.pick(NAMESPACES)} ${this.#random.pick(KEYS)} manual --emergency outage`);
+    const entry = `${this.#random.pick(NAMESPACES)} ${this.#random.pick(KEYS)}`;
+    await p.ok('root', `put ${entry} manual --emergency outage`);
+    await p.run('root', `rollout lift ${entry}`);
     this.#isSettled = false;
   }
 

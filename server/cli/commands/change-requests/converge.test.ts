@@ -156,6 +156,7 @@ test('a rerun keeps the rest of a change whose first part is published, and repl
   await p.start({ 'prod.env': 'a=1' });
   await p.job({ 'prod.env': keys('k', 1001) }, '--allow-split');
   await p.ok('bob', 'requests close shop/prod 1');
+  await p.ok('bob', `rollout lift shop/prod ${(await p.open())[0]?.change}`);
   expect(await p.job(undefined, '--allow-split')).toContain('#2: superseded');
   await p.ok('bob', 'requests approve shop/prod 3');
   await p.ok('bob', 'requests publish shop/prod 3');

@@ -81,3 +81,24 @@ test('a request that cannot be opened stops no other namespace', async () => {
   expect([code, stderr]).toEqual([4, expect.stringContaining('shop/dev: too many requests are open')]);
   expect(await pipeline.open()).toMatchObject([{ namespace: 'shop/prod' }]);
 });
+
+test.each([
+  ['apply', `apply ${pipeline.SOURCE} --yes`],
+  ['apply through a request', `apply ${pipeline.SOURCE} --yes --when-approved`],
+  ['import', `import ${pipeline.SOURCE} --yes`],
+  ['promote', 'promote shop/dev shop/prod --yes'],
+])('the server refuses %s if a key is stopped after the plan', async (_, line) => {
+  await pipeline.start({ 'dev.yaml': 'a: 1\nb: 1\n', ...FIRST }, 'review.approvals=1 review.except=shop/prod');
+  pipeline.commit({ 'dev.yaml': 'a: 1\nb: 1\n', 'prod.yaml': 'a: 1\nb: 1\n' });
+  pipeline.before(
+    ({ method, path }) => method === 'POST' && !path.includes('dryRun'),
+    // This stop changes no entry, so no precondition protects the key.
+    async () => {
+      await pipeline.post('bob', 'shop/prod', '', { title: 'Idle', operations: [{ op: 'put', key: 'a', value: '9' }] });
+      await pipeline.send('bob', 'POST', '/namespaces/shop%2Fprod/stops', { values: [{ key: 'a', request: 1 }] });
+    },
+  );
+  const { code, stdout, stderr } = await pipeline.run('ci', line);
+  expect([code, stdout + stderr]).toEqual([7, expect.stringContaining('a is stopped, because bob has undone #1')]);
+  expect([await pipeline.ok('ci', 'get shop/prod a'), (await pipeline.run('ci', 'get shop/prod b')).code]).toEqual(['0', 3]);
+});

@@ -124,13 +124,13 @@ test('an approval promises a turn', async () => {
   expect(nextLines(request)).toEqual([expect.stringContaining('starts in its turn')]);
 });
 
-test('a plan says that a stopped request is not started, and a wait says so once', async () => {
+test('a plan says that a failed request is not started, and a wait says so once', async () => {
   const p = await prepared(ROLLOUT);
   await p.r.connect();
   await p.ok('apply - --from env -n NS --yes --when-approved');
   await p.until(2, 'running');
-  await p.ok('rollout rollback NS', { user: 'bob' });
+  await p.reject(2);
   const { code, stdout, stderr } = await p.run('apply - --from env -n NS --yes --wait 1h');
-  expect([code, (stdout + stderr).match(/not started, because bob/g)?.length]).toEqual([7, 1]);
-  expect(await p.ok('plan - --from env -n NS')).toContain('does not start it, because bob has rolled it back');
+  expect([code, (stdout + stderr).match(/was left alone/g)?.length]).toEqual([7, 1]);
+  expect(await p.ok('plan - --from env -n NS')).toContain('has failed, so apply does not start it again');
 });

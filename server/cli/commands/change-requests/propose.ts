@@ -1,11 +1,11 @@
 /** Sends the changes of a writing command as change requests: `--when-approved`, `--wait`, `--propose`, `--rollout` and `--emergency`. */
 import { ConfmanError, isConfmanError } from '../../../../lib/client/errors.ts';
+import { isUnderWay } from '../../../../lib/contract/life-cycle.ts';
 import { isActive } from '../../../../lib/contract/rollouts.ts';
 import type { RequestReceipt, RequestSummary } from '../../../../lib/contract/schemas/change-requests.ts';
 import type { BatchOperation } from '../../../../lib/contract/schemas/entries.ts';
-import type { Stop } from '../../../../lib/contract/schemas/stops.ts';
 import type { RolloutPlan } from '../../../../lib/contract/schemas/rollouts.ts';
-import { ChangeExecutor, type DoneStep } from '../../../../lib/changes/executor.ts';
+import { APPLY_SOURCE, ChangeExecutor, type DoneStep } from '../../../../lib/changes/executor.ts';
 import type { NamespaceChange } from '../../../../lib/changes/steps.ts';
 import { isRefusal, needsRequest, refusalsIn } from '../../../../lib/changes/validate-batches.ts';
 import { confirmOption, flagOption, textOption } from '../../arguments.ts';
@@ -14,7 +14,8 @@ import { CommandError, EXIT, UsageError, exitCodeOf, explain } from '../../exit.
 import type { Run } from '../../declaration.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { type Proposed, type ProposedRequest, reportAll, reportOne } from './report.ts';
-import { type Skipped, isRerun, skippedText } from './skipped.ts';
+import type { Skipped } from '../../plan/skipped.ts';
+import { skippedError } from '../../plan/stops.ts';
 import type { ReusedRequest, SupersedeResult } from './supersede.ts';
 import type { OpenedRequest } from '../../../../lib/changes/proposal.ts';
 import type { RequestName } from '../../../../lib/client/resources/change-requests.ts';
@@ -31,8 +32,8 @@ interface ProposeOptions {
   /** What `apply` has done with the requests of its earlier runs. */
   readonly earlier?: Omit<SupersedeResult, 'overtaken'>;
   readonly plan?: Plan;
-  /** Where `apply` proposes nothing. */
-  readonly skipped?: Skipped;
+  /** Of a command that heeds stops: where it proposes nothing. */
+  readonly skipped?: Skipped | undefined;
   /** Used without `--message`. */
   readonly title?: string | undefined;
 }
@@ -50,12 +51,8 @@ export function isProposing(run: Run): boolean {
   );
 }
 
-function isOnItsWay({ whenApproved, rollout }: RequestSummary): boolean {
-  return whenApproved !== null || isActive(rollout?.state);
-}
-
 /** Whether a request from an earlier run is already being published in the way that this run specifies. */
-function isUnderWay(run: Run, { whenApproved, rollout }: RequestSummary): boolean {
+function needsNoPublication(run: Run, { whenApproved, rollout }: RequestSummary): boolean {
   if (textOption(run, 'emergency') !== undefined) return false;
   return isActive(rollout?.state) || (whenApproved !== null && !flagOption(run, 'rollout'));
 }
@@ -65,23 +62,21 @@ async function openRequests(
   run: Run,
   connection: Connection,
   changes: Changes,
-  { earlier, plan, title }: ProposeOptions,
+  { earlier, plan, skipped, title }: ProposeOptions,
 ): Promise<Proposed> {
   const rollout = await rolloutPlanOf(run);
   const [emergency, whenApproved] = [textOption(run, 'emergency'), flagOption(run, 'whenApproved') || rollout !== undefined];
-  // A user may stop a value after the plan, also while this run's request waits.
-  const unlessStopped = earlier !== undefined || undefined;
+  // A user may stop a key after the plan, also while this run's request waits.
+  const unlessStopped = skipped !== undefined || undefined;
   const publication = emergency !== undefined || whenApproved ? { emergency, whenApproved, rollout, unlessStopped } : undefined;
   // Dependencies that --message states become fields here, and later edits of the text change nothing.
   const dependsOn = dependenciesOf(textOption(run, 'message') ?? '');
-  // An emergency does not rely on the approvals that a stopped request still has.
-  const allKept = (earlier?.kept ?? []).map((one) => (emergency === undefined ? one : { ...one, stop: undefined }));
-  const keptIn = groupBy(allKept, ({ request }) => request.namespace);
+  const keptIn = groupBy(earlier?.kept ?? [], ({ request }) => request.namespace);
   const namespaces = changes.map(([namespace, operations]): NamespaceChange => {
     const kept = keptIn.get(namespace) ?? [];
     const reused = kept.map((one) => ({
       existing: one.receipt,
-      publication: one.stop !== undefined || isUnderWay(run, one.request) ? undefined : publication,
+      publication: needsNoPublication(run, one.request) ? undefined : publication,
     }));
     return {
       namespace,
@@ -121,13 +116,16 @@ async function openRequests(
     if (failure === undefined) return;
     if (!isRefusal(failure.cause)) throw unpublishedError(run, receipt, failure.cause);
     // The next run of `apply` takes up its request. Any other would stay behind, and be out of date soon.
-    const isOutrun = earlier === undefined && isConfmanError(failure.cause, 'key-queued');
+    const isStopped = isConfmanError(failure.cause, 'value-stopped');
+    const isOutrun = earlier === undefined && (isStopped || isConfmanError(failure.cause, 'key-queued'));
     const isClosed = kept === undefined && (await closeRefused(run, connection, receipt, isOutrun));
     if (isClosed) requests.pop();
-    errors.push(isClosed ? failure.cause : unpublishedError(run, receipt, failure.cause));
+    if (isStopped)
+      errors.push(new CommandError(`${namespace} was left alone: ${explain(failure.cause)}`, EXIT.rolledBack, { cause: failure.cause }));
+    else errors.push(isClosed ? failure.cause : unpublishedError(run, receipt, failure.cause));
   };
   try {
-    await new ChangeExecutor(connection.client, 'cli', connection.capabilities).run(
+    await new ChangeExecutor(connection.client, earlier === undefined ? 'cli' : APPLY_SOURCE, connection.capabilities).run(
       { namespaces, after: plan?.after, message: textOption(run, 'message')?.trim() || title },
       {
         write: connection.write,
@@ -163,7 +161,7 @@ function proposedRequest(
   kept?: ReusedRequest,
 ): ProposedRequest {
   const { namespace, number } = receipt;
-  const isKeptUnderWay = kept !== undefined && isOnItsWay(kept.request);
+  const isKeptUnderWay = kept !== undefined && isUnderWay(kept.request);
   return {
     receipt: {
       ...receipt,
@@ -175,7 +173,6 @@ function proposedRequest(
     attempt: kept?.attempt ?? { namespace, number, afterStep: 0 },
     change: kept?.change ?? change,
     needs: [...dependsOn, ...(part?.follows === undefined ? [] : [{ namespace, number: part.follows }])],
-    stop: kept?.stop,
     isRefused: failure !== undefined,
   };
 }
@@ -221,7 +218,7 @@ export async function propose(
   connection: Connection,
   namespace: string,
   operations: readonly BatchOperation[],
-  title?: string,
+  options: Pick<ProposeOptions, 'title' | 'skipped'> = {},
 ): Promise<void> {
   const { client, write, print } = connection;
   // Refuses a cluster that is too old, although the command may be a plain one such as `put`.
@@ -229,7 +226,7 @@ export async function propose(
   await requireOneBatch(connection, namespace, operations);
   await requireEmergencyRole(run, connection, [namespace]);
   if (!flagOption(run, 'dryRun'))
-    return reportOne(run, connection, await openRequests(run, connection, [[namespace, operations]], { title }));
+    return reportOne(run, connection, await openRequests(run, connection, [[namespace, operations]], options));
   await awaitDryRun(run, client.config.dryRunBatch(namespace, { operations: [...operations] }, write));
   await announceRollout(run, connection, namespace);
   const { data, text } = await dryRunPreview(connection, namespace, operations);
@@ -266,33 +263,14 @@ export async function batchesOf(run: Run, connection: Connection, changes: Chang
   return batches;
 }
 
-/**
- * Adds what a run has left alone. That is its error, unless it is a rerun, which skips no commit. A rerun reports the open requests of
- * those namespaces like its own, and so still follows a paused rollout.
- */
-function withSkipped(run: Run, proposed: Proposed, changes: Changes, skipped: Skipped, kept: readonly ReusedRequest[]): Proposed {
-  const isEmergency = textOption(run, 'emergency') !== undefined;
-  const text = skippedText(skipped, kept, isEmergency);
-  const failed = { ...proposed, skipped, errors: [new CommandError(text, EXIT.rolledBack), ...proposed.errors] };
-  if (isEmergency || !isRerun(skipped, changes, kept)) return failed;
-  const own = kept.filter(({ request, stop }) => skipped.namespaces.has(request.namespace) && (stop !== undefined || isOnItsWay(request)));
-  const isReported = ({ namespace, key }: Stop): boolean =>
-    own.some(({ request }) => request.namespace === namespace && request.keys?.includes(key));
-  const isWaiting = textOption(run, 'wait') !== undefined || (flagOption(run, 'rollout') && !flagOption(run, 'detach'));
-  if (isWaiting && !skipped.stops.every(isReported)) return failed;
-  const requests = own.map((one) => proposedRequest({ receipt: one.receipt }, { dependsOn: one.request.waitsFor }, one));
-  return { ...proposed, skipped, note: text, requests: [...proposed.requests, ...requests] };
-}
-
 /** Proposes changes, and prints the requests. Those that were opened are printed even if a later one fails. */
 export async function proposeAll(run: Run, connection: Connection, changes: Changes, options: ProposeOptions = {}): Promise<void> {
   await batchesOf(run, connection, changes);
   const { skipped, earlier } = options;
   const rest = changes.filter(([namespace]) => skipped?.namespaces.has(namespace) !== true);
   const opened = await openRequests(run, connection, rest, options);
-  const proposed =
-    skipped === undefined || skipped.stops.length === 0 ? opened : withSkipped(run, opened, changes, skipped, earlier?.kept ?? []);
-  if (proposed.note !== undefined) await run.io.stderr.write(`confman: ${proposed.note}\n`);
+  const stopped = skipped && skippedError(skipped);
+  const proposed = stopped ? { ...opened, skipped, errors: [stopped, ...opened.errors] } : opened;
   const isOneRollout = flagOption(run, 'rollout') && proposed.requests.length + proposed.errors.length > 0;
   return isOneRollout ? reportOne(run, connection, proposed) : reportAll(run, connection, proposed, earlier?.superseded);
 }

@@ -145,16 +145,16 @@ test("a user's rollback stands through later runs of apply", async () => {
   await p.until(2, 'running');
   await p.ok('rollout rollback NS', { user: 'bob' });
   const rerun = await p.run(`${APPLY} --when-approved`);
-  expect(rerun).toMatchObject({ code: 0, stdout: expect.stringContaining('because bob has rolled it back. Revert its commit') as unknown });
+  expect(rerun).toMatchObject({ code: 7, stderr: expect.stringContaining('because bob has rolled back #2') as unknown });
   for (const flag of ['--wait 1h', '--rollout']) expect((await p.run(`${APPLY} ${flag}`)).code, flag).toBe(7);
   expect(await p.phase(2)).toBe('rolled-back');
 
-  await p.ok(`${printed(rerun, 'rollout start')} --detach`);
+  await p.ok('rollout start NS 2 --detach');
   const following = await p.run(`${APPLY} --wait 0`);
   expect([following.code, following.stderr]).toEqual([9, expect.stringContaining('#2 is not finished')]);
   await p.ok('rollout rollback NS', { user: 'bob' });
   const larger = await p.run(`${APPLY} --when-approved`, { stdin: 'a=new\nb=1\n' });
-  expect([larger.code, larger.stderr]).toEqual([7, expect.stringContaining('was left alone: the change of a is stopped')]);
+  expect([larger.code, larger.stderr]).toEqual([7, expect.stringContaining('was left alone: a is stopped')]);
   expect(await p.r.ns.listed('root', '?state=open')).not.toContain(3);
 });
 

@@ -16,12 +16,12 @@ import { requestHint } from '../../hints.ts';
 import { connectToSupported } from '../../supported-cluster.ts';
 
 /** The rollout plan that a request has of its own; undefined if it has none, or if a policy prescribes one. */
-function ownPlanOf({ state, requiresRollout, plan, lastPlan, stopped, publishMode }: ChangeRequest): RolloutPlan | undefined {
+function ownPlanOf({ state, requiresRollout, plan, lastPlan, publishMode }: ChangeRequest): RolloutPlan | undefined {
   if (state !== 'open' || requiresRollout === true) return undefined;
   const stored = plan ?? lastPlan;
   // Metrics always come from the policy.
   if (stored !== undefined) return { ...stored, metrics: undefined };
-  return publishMode === 'gradual' || stopped?.byUser === true ? {} : undefined;
+  return publishMode === 'gradual' ? {} : undefined;
 }
 
 /** Publishes a request, or starts its rollout if it has a plan or the policy requires one. Only `--when-approved` accepts one that lacks approvals. */

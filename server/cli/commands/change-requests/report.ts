@@ -8,14 +8,16 @@ import { joinTruncated } from '../../../../lib/kernel/truncate.ts';
 import { flagOption, textOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
-import { CommandError, EXIT, exitCodeOf, explain } from '../../exit.ts';
+import { CommandError, exitCodeOf, explain } from '../../exit.ts';
 import { NAMESPACES_AT_ONCE } from '../../plan/plan.ts';
 import { printable } from '../../text-table.ts';
-import type { Skipped } from './skipped.ts';
+import type { Skipped } from '../../plan/skipped.ts';
+import { skippedData } from '../../plan/stops.ts';
+import { sayStopped } from '../../say-stopped.ts';
 import { watchOrDetach } from '../rollouts/wait.ts';
 import { type Attempt, type Ending, isUnchanged, nameOf } from '../rollouts/attempt.ts';
 import { type Followed, failureOf, followRequests } from '../rollouts/follow.ts';
-import { hint, requestHint } from '../../hints.ts';
+import { hint } from '../../hints.ts';
 
 const NAMED_MAX = 5;
 
@@ -28,7 +30,7 @@ interface Receipt extends Omit<RequestReceipt, 'version'> {
   readonly waitsFor?: readonly Dependency[];
   readonly part?: { readonly index: number; readonly count: number };
   /** Once it is known that the request has ended, or the wait for it. */
-  readonly outcome?: Ending['outcome'] | 'unfinished' | 'stopped' | undefined;
+  readonly outcome?: Ending['outcome'] | 'unfinished' | undefined;
   readonly gaps?: readonly string[] | undefined;
 }
 
@@ -38,8 +40,6 @@ export interface ProposedRequest {
   readonly change: string | undefined;
   /** Requests that have to be published first. */
   readonly needs?: readonly RequestName[];
-  /** What a user has done to its rollout, which the command therefore has not started. */
-  readonly stop?: string | undefined;
   /** Whether its publication has failed. An error then names it. */
   readonly isRefused?: boolean;
   /** Whether it is rolled out although no policy requires that. */
@@ -52,9 +52,8 @@ export interface Proposed {
   /** Each comes after those that it needs. */
   readonly requests: readonly ProposedRequest[];
   readonly errors: readonly unknown[];
-  /** Where `apply` has proposed nothing, and why, if that is no error. */
-  readonly skipped?: Skipped;
-  readonly note?: string;
+  /** Where nothing was proposed, because of a stop. */
+  readonly skipped?: Skipped | undefined;
 }
 
 interface Result {
@@ -94,11 +93,6 @@ function endedText({ namespace, number, state, ended = [] }: Receipt): string {
   return ended.map((other) => `${nameOf({ namespace, number: other })}: ended by ${cause}, and will not be published\n`).join('');
 }
 
-function stopText({ receipt, stop }: ProposedRequest): string {
-  const ways = `Revert its commit, or try again with its approvals: ${requestHint('rollout start', receipt)}`;
-  return printable(`${labelOf(receipt)}: not started, because ${stop}. ${ways}`);
-}
-
 /** Reads what a receipt does not tell. The request exists, so a failure of this read must not fail the command. */
 async function detailsOf({ client, write }: Connection, { receipt, hasOwnPlan }: ProposedRequest): Promise<ChangeRequest | undefined> {
   if (receipt.state !== 'published' && receipt.requiresRollout !== true && hasOwnPlan !== true) return undefined;
@@ -108,8 +102,8 @@ async function detailsOf({ client, write }: Connection, { receipt, hasOwnPlan }:
 /** The requests that can be published without anybody starting them, or one that they need. */
 function underWay(requests: readonly ProposedRequest[]): readonly ProposedRequest[] {
   const stuck = new Set<string>();
-  return requests.filter(({ receipt, needs = [], stop, isRefused }) => {
-    if (stop !== undefined || isRefused === true || needs.some((one) => stuck.has(nameOf(one)))) stuck.add(nameOf(receipt));
+  return requests.filter(({ receipt, needs = [], isRefused }) => {
+    if (isRefused === true || needs.some((one) => stuck.has(nameOf(one)))) stuck.add(nameOf(receipt));
     return !stuck.has(nameOf(receipt));
   });
 }
@@ -129,16 +123,17 @@ function changeOf(requests: readonly ProposedRequest[], receipts: readonly Recei
 
 async function resultOf(run: Run, connection: Connection, { requests, errors }: Proposed, isFollowing: boolean): Promise<Result> {
   const accepted = requests.filter(({ isRefused }) => isRefused !== true);
+  const stopped: Record<'namespace' | 'key', string>[] = [];
   const lines = await mapConcurrently(accepted, NAMESPACES_AT_ONCE, async (one): Promise<readonly [Receipt, string]> => {
-    // A command that follows its requests reports a stop as its error.
-    if (one.stop !== undefined) return [{ ...one.receipt, outcome: 'stopped' }, isFollowing ? '' : `${stopText(one)}\n`];
     if (one.isJoined === true) return [one.receipt, ''];
     const request = await detailsOf(connection, one);
+    if (request?.emergency) stopped.push(...request.changes.map(({ key }) => ({ namespace: request.namespace, key })));
     const outcome = request !== undefined && isUnchanged(request) ? 'unchanged' : 'published';
     const receipt: Receipt = one.receipt.state === 'published' ? { ...one.receipt, outcome } : one.receipt;
     return [receipt, receiptText(run, receipt, request, one.hasOwnPlan) + endedText(receipt)];
   });
   const [opened, text] = [lines.map(([receipt]) => receipt), lines.map(([, line]) => line).join('')];
+  await sayStopped(run, connection, { keys: stopped });
   if (!isFollowing) return { receipts: opened, change: changeOf(requests, opened), text, errors };
   if ((connection.output ?? 'table') === 'table') await run.io.stdout.write(text);
   const attempts = underWay(requests).flatMap(({ receipt, attempt }) => (receipt.state === 'published' ? [] : attempt));
@@ -147,8 +142,7 @@ async function resultOf(run: Run, connection: Connection, { requests, errors }: 
   const followed = await followRequests(run, connection, attempts);
   const byName = new Map(followed.map((one) => [nameOf(one), one]));
   const receipts = opened.map((one) => finalReceipt(one, byName.get(nameOf(one))));
-  const stops = requests.filter(({ stop }) => stop !== undefined).map((one) => new CommandError(stopText(one), EXIT.rolledBack));
-  return { receipts, change: changeOf(requests, receipts), text: '', errors: [...errors, ...stops, failureOf(run, followed) ?? []].flat() };
+  return { receipts, change: changeOf(requests, receipts), text: '', errors: [...errors, failureOf(run, followed) ?? []].flat() };
 }
 
 /** Reports all errors, with the exit code of the first. */
@@ -168,7 +162,7 @@ export async function reportOne(
   throwIfAny(proposed.errors);
   const [only] = proposed.requests;
   const isRollout = flagOption(run, 'rollout');
-  if (isRollout && only !== undefined && only.stop === undefined) return watchOrDetach(run, connection, only);
+  if (isRollout && only !== undefined) return watchOrDetach(run, connection, only);
   const { receipts, change, text, errors } = await resultOf(
     run,
     connection,
@@ -192,7 +186,7 @@ export async function reportAll(
     throw error;
   });
   const isEmpty = receipts.length + errors.length === 0;
-  const skipped = proposed.skipped && { namespaces: [...proposed.skipped.namespaces], stops: proposed.skipped.stops };
+  const skipped = skippedData(proposed.skipped);
   await connection.print({ requests: receipts, superseded, skipped, change }, () => (isEmpty ? 'No change request was opened.\n' : text));
   throwIfAny(errors);
 }

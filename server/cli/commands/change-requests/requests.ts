@@ -3,7 +3,7 @@ import { joinTruncated } from '../../../../lib/kernel/truncate.ts';
 import { awaitsRollout } from '../../../../lib/contract/queue.ts';
 import { nameOf, watchCommand } from '../rollouts/attempt.ts';
 import { coveredBy, requireRequests } from '../rollouts/scope.ts';
-import { phaseOf } from '../../../../lib/contract/life-cycle.ts';
+import { isUnderWay, phaseOf } from '../../../../lib/contract/life-cycle.ts';
 import type { RequestName } from '../../../../lib/client/resources/change-requests.ts';
 import type { Answer } from '../../../../lib/client/types.ts';
 import { type RequestState, publishModeText } from '../../../../lib/contract/change-requests.ts';
@@ -11,6 +11,7 @@ import type { ChangeRequest, RequestReceipt, RequestReview } from '../../../../l
 import { flagOption, namespaceArgument, numberArgument, textOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import { iterationOf, readRequest } from '../../read-request.ts';
+import { sayStopped } from '../../say-stopped.ts';
 import { printList } from '../../print-list.ts';
 import type { Run } from '../../declaration.ts';
 import { preview, printable } from '../../text-table.ts';
@@ -57,8 +58,10 @@ async function send(
 ): Promise<undefined> {
   const name = requestArguments(args);
   const connection = await run.connect();
-  const { data } = await step(connection, await readRequest(connection, name));
+  const request = await readRequest(connection, name);
+  const { data } = await step(connection, request);
   await connection.print(data, () => `${nameOf(data)}: ${resultText}\n`);
+  if (data.state === 'closed' && isUnderWay(request)) await sayStopped(run, connection, { requests: [name] });
 }
 
 /** Says why approvals alone will not get a request published; null if they will. */
@@ -111,6 +114,7 @@ export function review(verdict: RequestReview['verdict']): Action {
     const iteration = iterationOf(run, request, verdict === 'approve');
     const { data } = await client.changeRequests.review(request, { iteration, verdict, text: textOption(run, 'message') }, write);
     await print(data, () => `${nameOf(data)}: ${RESULT_TEXTS[verdict]}\n`);
+    if (verdict === 'request-changes' && isUnderWay(request)) await sayStopped(run, connection, { requests: [name] });
     if (verdict !== 'approve') return;
     const obstacle = obstacleOf(request);
     if (obstacle !== null) return void (await run.io.stderr.write(`confman: warning: ${nameOf(request)} ${printable(obstacle)}\n`));

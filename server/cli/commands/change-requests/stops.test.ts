@@ -1,5 +1,6 @@
-/** What a pipeline does about the values that a user has stopped, and what an emergency does about the queue. */
+/** What a pipeline does about the keys that a user has stopped, and what an emergency does about the queue. */
 import { describe, expect, test } from 'vitest';
+import { stopsOf } from '../../../features/stops/testing/stops.ts';
 import { type Publishing, publishingFixture } from './testing/publishing-fixture.ts';
 
 const { prepared } = publishingFixture();
@@ -41,34 +42,38 @@ test.each([
   ['rollout rollback NS', 'bob has rolled back #2'],
   ['rollout pause NS', 'bob has paused #2'],
   ['revert NS --request 2 --yes', 'bob has rolled back #2'],
-  ['put NS a 0 --emergency outage', 'ada has ended #2 with an emergency write'],
+  ['put NS a 0 --emergency outage', 'ada has made an emergency write'],
 ])('after "%s", the next commit leaves the namespace alone, publishes the others, and fails', async (line, reason) => {
   const { p, other, commit } = await rollingOut();
-  await p.ok(line, { user: line.includes('emergency') ? 'ada' : 'bob' });
+  const stopping = await p.run(line, { user: line.includes('emergency') ? 'ada' : 'bob' });
+  expect([stopping.code, stopping.stderr]).toEqual([
+    0,
+    expect.stringContaining(`${p.name}: stopped for pipelines: a. If git manages this`),
+  ]);
   const before = await openNumbers(p);
   const { code, stderr } = await p.run(`${commit('a: bad\nb: new', 'x: "1"')} --when-approved`);
-  expect([code, stderr]).toEqual([7, expect.stringContaining(`${p.name} was left alone: the change of a is stopped, because ${reason}`)]);
+  expect([code, stderr]).toEqual([7, expect.stringContaining(`${p.name} was left alone: a is stopped, because ${reason}`)]);
   expect([await p.ok(`get ${other} x`), (await openNumbers(p)).filter((one) => !before.includes(one))]).toEqual(['1', []]);
   expect(await p.phase(2)).not.toBe('running');
 
-  await p.ok(`${commit('a: fixed\nb: new', 'x: "1"')} --when-approved`);
-  const [fix = 0] = await openNumbers(p);
-  await p.until(fix, 'running');
-  expect((await p.run(`${commit('a: bad')} --wait 1s`)).code).toBe(7);
-  expect(await openNumbers(p)).toEqual([]);
+  expect((await p.run(`${commit('a: fixed', 'x: "1"')} --wait 1s`)).code).toBe(7);
+
+  const reverted = await p.run(`${commit('a: "0"\nb: new', 'x: "1"')} --when-approved`);
+  expect([reverted.code, reverted.stderr, await stopsOf(p.r.ns)]).toEqual([0, expect.stringContaining('agrees with a'), []]);
+  const [next = 0] = await openNumbers(p);
+  await p.until(next, 'running');
 });
 
-test('a rerun with nothing but the stopped change fails only if it waits, and follows a paused rollout', async () => {
+test('a rerun fails, and neither closes nor starts the stopped request', async () => {
   const { p, commit } = await rollingOut();
   const rerun = commit('a: bad');
   const codes = async (): Promise<unknown> => [(await p.run(`${rerun} --when-approved`)).code, (await p.run(`${rerun} --wait 1s`)).code];
   await p.ok('rollout pause NS', { user: 'bob' });
-  expect([await codes(), await p.phase(2)]).toEqual([[0, 9], 'paused']);
+  expect([await codes(), await p.phase(2)]).toEqual([[7, 7], 'paused']);
   await p.ok('rollout rollback NS', { user: 'bob' });
-  expect([await codes(), await p.phase(2)]).toEqual([[0, 7], 'rolled-back']);
+  expect([await codes(), await p.phase(2)]).toEqual([[7, 7], 'rolled-back']);
   await p.ok('requests close NS 2');
-  expect([await codes(), await openNumbers(p)]).toEqual([[0, 7], []]);
-  expect((await p.run(`${rerun} --when-approved`)).stderr).toContain('the change of a is stopped');
+  expect([await codes(), await openNumbers(p)]).toEqual([[7, 7], []]);
 });
 
 test('a rerun as an emergency fails, and its plan says that it leaves the namespace alone', async () => {
@@ -76,14 +81,14 @@ test('a rerun as an emergency fails, and its plan says that it leaves the namesp
   await p.ok('rollout rollback NS', { user: 'bob' });
   const { code, stdout, stderr } = await p.run(`${commit('a: bad')} --emergency outage`, { user: 'ada' });
   expect([code, await p.ok('get NS a')]).toEqual([7, '0']);
-  expect(stdout + stderr).toContain(`or has --emergency leaves ${p.name} alone`);
+  expect(stdout + stderr).toContain(`A run leaves ${p.name} alone`);
 });
 
 test('the printed command lifts the stop, and the next run rolls the change out with the same request', async () => {
   const { p, commit } = await rollingOut();
   await p.ok('rollout rollback NS', { user: 'bob' });
   const { stderr } = await p.run(`${commit('a: bad')} --when-approved`);
-  expect(await follow(p, stderr, 'to let pipelines repeat it')).toContain(`${p.name}: lifted the stop of a`);
+  expect(await follow(p, stderr, 'to lift it')).toContain(`${p.name}: lifted the stop of a`);
   await p.ok(`${commit('a: bad')} --when-approved`);
   await p.until(2, 'running');
   expect((await p.run('rollout lift NS a')).code).toBe(3);
@@ -93,7 +98,7 @@ test('viewers see a stop in the plan and in the status of the service', async ()
   const { p, commit } = await rollingOut();
   await p.ok('rollout rollback NS', { user: 'bob' });
   const plan = `${commit('a: bad\nb: new').replace('apply', 'plan').replace(' --yes', '')} --read-only`;
-  const text = 'the change of a is stopped, because bob has rolled back #2';
+  const text = 'a is stopped, because bob has rolled back #2';
   expect(await p.ok(plan, { user: 'vic' })).toContain(text);
   expect(JSON.parse(await p.ok(`${plan} -o json`, { user: 'vic' }))).toMatchObject({ stops: [{ key: 'a', request: 2 }] });
   for (const user of ['vic', 'ann']) expect(await p.ok('rollout status NS', { user })).toContain(text);
@@ -107,28 +112,115 @@ test('an emergency for one namespace does not publish the value that has crashed
   const { p, other, commit } = await rollingOut();
   await p.reject(2);
   const { code, stderr } = await p.run(`${commit('a: bad', 'x: fix')} --emergency outage`, { user: 'ada' });
-  expect([code, stderr]).toEqual([7, expect.stringContaining('an instance has rejected it in the rollout of #2')]);
+  expect([code, stderr]).toEqual([7, expect.stringContaining('an instance has rejected the rollout of #2')]);
   expect([await p.ok('get NS a'), await p.ok(`get ${other} x`)]).toEqual(['0', 'fix']);
-  await p.ok(`${commit('a: bad', 'x: fix')} --when-approved`);
-  await p.until(2, 'running');
 });
 
-test('after an undo, only a pipeline that opens requests is refused: a plain apply and promote warn, and put says nothing', async () => {
-  const p = await prepared();
-  const source = await p.sibling({});
-  await p.ok(`put ${source.name} a bad`);
-  const commit = p.apply({ [p.name]: 'a: bad\nb: new' });
-  const writeAndUndo = async (line: string): Promise<string> => {
-    const { stdout, stderr } = await p.run(`${line} -o json`);
-    await p.ok(`revert NS ${(JSON.parse(stdout) as { change: string }).change} --yes`, { user: 'bob' });
-    return stdout + stderr;
+test('after a crash, a commit to another namespace crashes no canary, and a correction needs no manual step', async () => {
+  const { p, other, commit } = await rollingOut();
+  await p.reject(2);
+  const { code, stderr } = await p.run(`${commit('a: bad', 'x: "1"')} --when-approved`);
+  expect([code, await p.phase(2), await p.ok(`get ${other} x`)]).toEqual([7, 'rolled-back', '1']);
+  expect(stderr).toContain(`confman rollout start ${p.name} 2`);
+  await p.ok(`${commit('a: fixed', 'x: "1"')} --when-approved`);
+  await p.until(3, 'running');
+});
+
+test("a reviewer's block outlasts a colleague's commit, but not the revert of its own", async () => {
+  const p = await prepared({ review: { approvals: 1 } });
+  const blocks = async (text: string): Promise<number> => {
+    await p.ok(`${p.apply({ [p.name]: text })} --when-approved`);
+    return (await p.r.ns.show('ann', (await openNumbers(p))[0])).reviews.length;
   };
-  const text = 'is stopped, because bob has undone it';
-  expect(await writeAndUndo('put NS a bad')).not.toContain('stopped');
-  expect((await p.run(`${commit} --when-approved`)).code).toBe(7);
-  expect(await writeAndUndo(commit)).toContain(text);
-  expect(await writeAndUndo(`promote ${source.name} NS --yes`)).toContain(text);
-  expect(await writeAndUndo('put NS a bad')).not.toContain('stopped');
+  await blocks('a: bad');
+  await p.ok('requests request-changes NS 2 -m no', { user: 'bob' });
+  expect([await blocks('a: bad\nb: new'), await blocks('a: "0"\nc: new'), await blocks('a: good\nb: new')]).toEqual([1, 0, 0]);
+});
+
+/** `a` was set to bad, and undone. */
+async function undone(): Promise<Publishing> {
+  const p = await prepared();
+  await p.ok('requests close NS 1');
+  const { change } = JSON.parse(await p.ok('put NS a bad -o json')) as { change: string };
+  expect((await p.run(`revert NS ${change} --yes`, { user: 'bob' })).stderr).toContain('stopped for pipelines: a.');
+  return p;
+}
+
+const PIPELINES: Readonly<Record<string, (p: Publishing, a: string) => Promise<string>>> = {
+  apply: async (p, a) => p.apply({ [p.name]: `a: "${a}"\nb: new` }),
+  import: async (p, a) => p.apply({ [p.name]: `a: "${a}"\nb: new` }).replace('apply', 'import'),
+  promote: async (p, a) => {
+    const { name } = await p.sibling({});
+    await p.ok(`set ${name} a=${a} b=new`);
+    return `promote ${name} NS --yes`;
+  },
+};
+
+describe.each(Object.entries(PIPELINES))('%s', (name, lineOf) => {
+  test.each(['', ' --when-approved'])('%s changes no stopped key, and ends the stop only when it really runs and agrees', async (how) => {
+    const p = await undone();
+    const { code, stderr } = await p.run(`${await lineOf(p, 'other')}${how}`);
+    expect([code, stderr]).toEqual([7, expect.stringContaining(`${p.name} was left alone: a is stopped, because bob has undone a change`)]);
+    const line = await lineOf(p, '0');
+    await p.ok(name === 'apply' ? line.replace('apply', 'plan').replace(' --yes', '') : `${line} --dry-run`);
+    expect([await p.r.ns.entries(), await stopsOf(p.r.ns)]).toEqual([['a=0@3'], ['a undone bob']]);
+    await p.ok(line + how);
+    expect([await p.r.ns.entries(), await stopsOf(p.r.ns)]).toEqual([['a=0@3', 'b=new@1'], []]);
+  });
+});
+
+test('commands that name a stopped key pass, and end no stop', async () => {
+  const p = await undone();
+  const { name } = await p.sibling({});
+  await p.ok(`put ${name} a promoted`);
+  for (const line of ['put NS a 1', 'set NS a=2', `promote ${name} NS a --yes`]) await p.ok(line);
+  expect([await p.r.ns.entries(), await stopsOf(p.r.ns)]).toEqual([['a=promoted@6'], ['a undone bob']]);
+});
+
+test('files agree with a deleted key only if they are pruned, and never with an entry that they refuse', async () => {
+  const p = await prepared();
+  const { change } = JSON.parse(await p.ok('set NS b=bad c=bad -o json')) as { change: string };
+  await p.ok(`revert NS ${change} --yes`, { user: 'bob' });
+  await p.ok('put NS c 1 --type number');
+  const files = (text: string): string => `${p.apply({ [p.name]: text }).replace(' --documents', `/${p.name}.yaml -n NS`)}`;
+  await p.ok(files('a: "0"'));
+  await p.run(`${files('a: "0"\nc: text').replace('apply', 'import')} --skip-refused`);
+  expect(await stopsOf(p.r.ns)).toEqual(['b undone bob', 'c undone bob']);
+  expect((await p.run(`${files('a: "0"')} --prune`)).code).toBe(7);
+  expect(await stopsOf(p.r.ns)).toEqual(['c undone bob']);
+});
+
+test('a saved plan ends only the stops that it has read, while their entries are those that it has read', async () => {
+  const p = await undone();
+  const save = async (file: string): Promise<string> =>
+    p.ok(
+      `${p
+        .apply({ [p.name]: 'a: "0"' })
+        .replace('apply', 'plan')
+        .replace(' --yes', '')} --out ${file}`,
+    );
+  await save('old.plan');
+  await p.ok('put NS a 7 --emergency outage', { user: 'ada' });
+  await p.ok('put NS a 0');
+  await p.ok('apply old.plan');
+  expect(await stopsOf(p.r.ns)).toEqual(['a overwritten ada']);
+  await save('new.plan');
+  await p.ok('apply new.plan');
+  expect(await stopsOf(p.r.ns)).toEqual([]);
+});
+
+test("a viewer's plan names the writes that it overwrites, unless an apply has made them", async () => {
+  const p = await prepared();
+  await p.ok(p.apply({ [p.name]: 'direct: "1"' }));
+  await p.r.ns.setPolicy({ review: { approvals: 1 } });
+  await p.ok(`${p.apply({ [p.name]: 'reviewed: "1"' })} --when-approved`);
+  await p.ok('requests approve NS 2', { user: 'bob' });
+  await p.until(2, 'published');
+  const plan = p
+    .apply({ [p.name]: 'a: "2"\ndirect: "2"\nreviewed: "2"' })
+    .replace('apply', 'plan')
+    .replace(' --yes', ' --read-only');
+  expect((await p.ok(plan, { user: 'vic' })).match(/this overwrites \w+/g)).toEqual(['this overwrites a']);
 });
 
 describe('in a cluster with no other namespace to prune', () => {

@@ -8,19 +8,19 @@ import { isConfmanError } from '../../../../lib/client/errors.ts';
 import type { ListRequestsOptions, RequestName } from '../../../../lib/client/resources/change-requests.ts';
 import type { ChangeRequest, RequestReceipt, RequestSummary } from '../../../../lib/contract/schemas/change-requests.ts';
 import type { BatchOperation } from '../../../../lib/contract/schemas/entries.ts';
-import { type WriteOrder, inWaves } from '../../../../lib/changes/write-order.ts';
+import { inWaves } from '../../../../lib/changes/write-order.ts';
 import { flagOption, textOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
-import { preview, printable } from '../../text-table.ts';
+import { preview } from '../../text-table.ts';
 import { mapConcurrently } from '../../../../lib/kernel/concurrently.ts';
-import type { Changes } from '../../plan/batches.ts';
 import type { Coverage } from '../../plan/coverage.ts';
 import type { Stop } from '../../../../lib/contract/schemas/stops.ts';
+import { isFailure } from '../../../../lib/contract/stops.ts';
 import { commonPrefix } from '../../../../lib/kernel/common-prefix.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { joinTruncated } from '../../../../lib/kernel/truncate.ts';
-import { NAMESPACES_AT_ONCE, planReads } from '../../plan/plan.ts';
+import { NAMESPACES_AT_ONCE, type Plan, planReads } from '../../plan/plan.ts';
 import { type Attempt, nameOf, nextAttempt } from '../rollouts/attempt.ts';
 import type { Note } from '../../plan/source.ts';
 import { type KeptRequest, batchToReuse } from './reuse.ts';
@@ -36,11 +36,9 @@ export interface OpenRequest {
   /** Whether this run closes it, unless it proposes the same. */
   readonly isReplaced: boolean;
   readonly attempt: Attempt;
-  /** What a user has done to its last rollout, such as "ann has rolled it back". Only a user may then start it again. */
-  readonly stop: string | undefined;
 }
 
-export interface ReusedRequest extends Pick<OpenRequest, 'request' | 'attempt' | 'stop'> {
+export interface ReusedRequest extends Pick<OpenRequest, 'request' | 'attempt'> {
   readonly receipt: RequestReceipt;
   /** Id of this run's change, which includes it. */
   readonly change: string | undefined;
@@ -86,11 +84,6 @@ function isFromOwnApply({ mine, origin, author, reverts }: RequestSummary): bool
   return mine === true && (origin === undefined ? author.kind !== 'person' && reverts === null : origin === 'apply');
 }
 
-function stopOf({ stopped }: ChangeRequest): string | undefined {
-  if (stopped?.byUser !== true) return undefined;
-  return `${stopped.by.name} has ${stopped.kind === 'cancelled' ? 'cancelled its rollout' : 'rolled it back'}`;
-}
-
 /** Reads the listed requests that concern a plan, oldest first. They may have been published or closed since. */
 export async function readOpenRequests(
   run: Run,
@@ -109,18 +102,19 @@ export async function readOpenRequests(
     const uncovered = keys.filter((key) => !coverage.covers(name.namespace, key));
     const isReplaced = covered.length > 0 && isFromOwnApply(request) && !flagOption(run, 'keepRequests');
     if (covered.length > 0 || isFromOwnApply(request))
-      requests.push({ request, changes, covered, uncovered, isReplaced, attempt: nextAttempt(data), stop: stopOf(data) });
+      requests.push({ request, changes, covered, uncovered, isReplaced, attempt: nextAttempt(data) });
   });
   return requests.toSorted(({ request: a }, { request: b }) => a.namespace.localeCompare(b.namespace) || a.number - b.number);
 }
 
-export function noteOf({ request, covered, uncovered, isReplaced, stop }: OpenRequest): Note {
+export function noteOf({ request, covered, uncovered, isReplaced }: OpenRequest, stops: readonly Stop[]): Note {
   const subject = `the request "${preview(request.title, 60)}" by ${request.author.name}`;
   const path = nameOf(request);
   if (covered.length === 0)
     return { path, text: `${subject} stays open: these files do not cover ${joinTruncated(uncovered, KEYS_NAMED_MAX)}` };
   const dropped = uncovered.length === 0 ? '' : `; its changes to ${joinTruncated(uncovered, KEYS_NAMED_MAX)} are then dropped`;
-  const stopped = stop === undefined ? '' : `. If it proposes the same, apply does not start it, because ${stop}`;
+  const hasFailed = stops.some((stop) => stop.namespace === request.namespace && stop.request === request.number && isFailure(stop.cause));
+  const stopped = hasFailed ? '. Its rollout has failed, so apply does not start it again' : '';
   const fate = isReplaced ? `apply supersedes it, unless it proposes the same${dropped}${stopped}` : 'it can still be published';
   const state = request.rollout?.state === 'rolled-back' ? 'was rolled back, and is open' : 'is open';
   return { path, text: `${subject} ${state} for ${joinTruncated(covered, KEYS_NAMED_MAX)}: ${fate}` };
@@ -129,16 +123,22 @@ export function noteOf({ request, covered, uncovered, isReplaced, stop }: OpenRe
 /** @returns null if the request was published or edited meanwhile */
 async function supersedeOne(
   run: Run,
-  { client, write }: Connection,
+  { client, write, capabilities }: Connection,
   request: RequestSummary,
   batch: readonly BatchOperation[] | undefined,
+  changedKeys: ReadonlySet<string>,
 ): Promise<Pick<ReusedRequest, 'receipt' | 'change'> | null> {
   const { iteration } = request;
   const message = preview(textOption(run, 'message')?.trim() ?? '', 200);
   const reason = `Superseded by a later run of apply${message === '' ? '' : `: ${message}`}`;
   try {
     const unless = batch === undefined ? undefined : [...batch];
-    const { data, meta } = await client.changeRequests.supersede(request, { iteration, reason, unless, keepsStopped: true }, write);
+    const continued = (await capabilities()).hasKeyStops === true ? request.keys?.filter((key) => changedKeys.has(key)) : undefined;
+    const { data, meta } = await client.changeRequests.supersede(
+      request,
+      { iteration, reason, unless, continued, keepsStopped: true },
+      write,
+    );
     return data.state === 'published' ? null : { receipt: data, change: meta.change };
   } catch (error) {
     if (isConfmanError(error, 'iteration-changed') || isConfmanError(error, 'request-state')) return null;
@@ -146,19 +146,21 @@ async function supersedeOne(
   }
 }
 
-/**
- * @param batches what the run is about to propose, by namespace
- * @param order which of them have to wait for others
- * @param skipped namespaces in which it proposes nothing. A request stays open there as long as the files have all its changes
- */
+interface LaterRun {
+  readonly plan: Plan;
+  /** What it is about to propose, by namespace. */
+  readonly batches: ReadonlyMap<string, readonly (readonly BatchOperation[])[]>;
+  /** Namespaces in which it proposes nothing. A request stays open there as long as the files have all its changes. */
+  readonly skipped: ReadonlySet<string>;
+}
+
 export async function supersede(
   run: Run,
   connection: Connection,
   openRequests: readonly OpenRequest[],
-  batches: ReadonlyMap<string, readonly (readonly BatchOperation[])[]>,
-  order: WriteOrder['after'] | undefined,
-  skipped: ReadonlySet<string>,
+  { plan: { changes, after: order }, batches, skipped }: LaterRun,
 ): Promise<SupersedeResult> {
+  const changesIn = groupBy(changes, ({ namespace }) => namespace);
   const replaced = openRequests.filter(({ isReplaced }) => isReplaced);
   const report = (connection.output ?? 'table') === 'table' ? run.io.stdout : run.io.stderr;
   const result = { superseded: [] as RequestReceipt[], kept: [] as ReusedRequest[], overtaken: undefined as RequestSummary | undefined };
@@ -171,16 +173,17 @@ export async function supersede(
       dependencies: new Map([...(order?.get(namespace) ?? [])].map((first) => [first, lastReused.get(first)])),
     };
     const reused: ReusedRequest[] = [];
-    for (const { request, attempt, stop } of requestsIn.get(namespace) ?? []) {
+    const changedKeys = new Set(changesIn.get(namespace)?.map(({ operation }) => operation.key));
+    for (const { request, attempt } of requestsIn.get(namespace) ?? []) {
       const kept = reused.map((one) => one.request);
       const keys = new Set(request.keys);
       const batch = skipped.has(namespace) ? series.batches.flat().filter(({ key }) => keys.has(key)) : batchToReuse(request, kept, series);
-      const response = await supersedeOne(run, connection, request, batch);
+      const response = await supersedeOne(run, connection, request, batch, changedKeys);
       if (response === null) {
         result.overtaken = request;
         return;
       }
-      if (response.receipt.state === 'open') reused.push({ ...response, request, attempt, stop });
+      if (response.receipt.state === 'open') reused.push({ ...response, request, attempt });
       else {
         result.superseded.push(response.receipt);
         await report.write(`${nameOf(request)}: superseded and closed\n`);
@@ -194,34 +197,4 @@ export async function supersede(
   for (const wave of inWaves([...requestsIn.keys()], order))
     if (result.overtaken === undefined) await mapConcurrently(wave, NAMESPACES_AT_ONCE, supersedeIn);
   return result;
-}
-
-/**
- * Warns of the changes that a user has stopped, and that a run makes again after it has superseded their request.
- *
- * @param uncompared the stops that the server has not compared
- */
-export async function warnOfRepeats(
-  { io }: Run,
-  superseded: readonly OpenRequest[],
-  planned: Changes,
-  uncompared: readonly Stop[],
-): Promise<void> {
-  for (const { request, changes, stop } of superseded) {
-    if (stop === undefined) continue;
-    const operations = new Map(planned.find(([namespace]) => namespace === request.namespace)?.[1].map((one) => [one.key, one]));
-    const repeated = changes.filter(({ key, op, value, restricted }) => {
-      const operation = operations.get(key);
-      if (!uncompared.some((one) => one.namespace === request.namespace && one.key === key)) return false;
-      return operation?.op === op && (operation.op !== 'put' || restricted === true || operation.value === value);
-    });
-    if (repeated.length === 0) continue;
-    const keys = joinTruncated(
-      repeated.map(({ key }) => key),
-      KEYS_NAMED_MAX,
-    );
-    const verb = repeated.every(({ restricted }) => restricted === true) ? 'may repeat' : 'repeats';
-    const text = `this run ${verb} the change of ${keys} from ${nameOf(request)}, although ${stop}. To drop it, revert its commit`;
-    await io.stderr.write(`confman: warning: ${printable(text)}\n`);
-  }
 }

@@ -6,7 +6,7 @@ import { countOf } from '../../../../lib/kernel/count-of.ts';
 import { readLayers, resolvedEntry } from '../../inherited.ts';
 import { maskedHints } from '../../../../lib/values/masked-hints.ts';
 import { hazardsOf } from '../../plan/hazards.ts';
-import { readStops, stopNotes } from '../../plan/stops.ts';
+import { type PlanStops, agree, readStops, rollsOut, skippedError, stopCondition, stopNotes } from '../../plan/stops.ts';
 import { readPreview } from '../../plan/preview.ts';
 import { previewText } from '../../plan/show-preview.ts';
 import { policyInForce } from '../../../../lib/contract/policy.ts';
@@ -75,7 +75,24 @@ export async function promote(run: Run, args: readonly string[]): Promise<undefi
       `${to} inherits ${printable(unpromotable.key)} from ${unpromotable.right?.origin}, so it can be deleted only there; nothing was changed`,
     );
   const chosen = rows.filter((row) => (hasKeys ? row.state !== 'same' : skipReason(row) === null));
-  await promoteRows(run, { ...comparison, rows: chosen });
+  await promoteRows(run, { ...comparison, rows: chosen }, hasKeys ? null : await stopsOfPromotion(run, comparison, chosen));
+}
+
+/** Without named keys, a promotion covers the own entries that it would copy if they differed. */
+async function stopsOfPromotion(run: Run, { connection, to, rows }: Comparison, chosen: readonly ComparedRow[]): Promise<PlanStops> {
+  const equal = rows.filter((row) => row.state === 'same' && skipReason({ ...row, state: 'value' }) === null);
+  const outcomes = new Map([
+    ...equal.map(({ key, right }) => [key, right?.revision] as const),
+    ...chosen.map(({ key }) => [key, 'changed'] as const),
+  ] as (readonly [string, number | 'changed' | undefined])[]);
+  const policyOf = await readPolicies(connection.client, connection.read);
+  const hasRollout = rollsOut(
+    run,
+    policyOf,
+    to,
+    chosen.map(({ key }) => key),
+  );
+  return readStops(connection, [to], { outcomeOf: (_, key) => outcomes.get(key), hasRollout: () => hasRollout });
 }
 
 /** @param purpose only with `create` may the second namespace be absent */
@@ -148,14 +165,17 @@ async function revealRow({ client, read }: Connection, from: string, row: Compar
   return typeof entry?.value === 'string' ? { ...row, left: { ...left, value: entry.value, restricted: false } } : row;
 }
 
-async function promoteRows(run: Run, { connection, from, to, rows, isNew }: Comparison): Promise<void> {
+/** @param stops null if the user has named the keys, which no stop binds */
+async function promoteRows(run: Run, { connection, from, to, rows, isNew }: Comparison, stops: PlanStops | null): Promise<void> {
   const { client, read, write, output, print } = connection;
   const revealed = await mapConcurrently(rows, READS_AT_ONCE, async (row) => revealRow(connection, from, row));
   const edits = promotionEdits(to, revealed);
   const operations = edits.map(operationOf);
   if (operations.length === 0) {
     await run.io.stderr.write(`confman: nothing to promote from ${from} to ${to}\n`);
-    return flagOption(run, 'dryRun') ? undefined : print({ change: null }, () => '');
+    if (flagOption(run, 'dryRun')) return;
+    if (stops !== null) await agree(run, connection, stops);
+    return print({ change: null }, () => '');
   }
   await requireOneBatch(connection, to, operations);
   const body = { operations, message: textOption(run, 'message') ?? `From ${from}` };
@@ -166,14 +186,9 @@ async function promoteRows(run: Run, { connection, from, to, rows, isNew }: Comp
   const resolved = await readPreview(client, read, await readPolicies(client, read), { namespace: to, operations: written });
   const refusals = (await hazardsOf(run, resolved.linked, edits)).flatMap(({ isAllowed, reason }) => (isAllowed ? [] : printable(reason)));
   if (refusals.length > 0) throw new CommandError(['nothing was changed', ...refusals].join('\n'));
-  const stops = await readStops(
-    connection,
-    operations.map((operation) => ({ namespace: to, operation })),
-  );
-  for (const note of stopNotes(stops, () => 'Promoting repeats it'))
-    await run.io.stderr.write(`confman: warning: ${to}: ${printable(note.text)}\n`);
   const text = revealed.map(hintLine).join('') + previewText(resolved);
   if (flagOption(run, 'dryRun')) {
+    for (const note of stops === null ? [] : stopNotes(stops.skipped)) await run.io.stderr.write(`confman: ${printable(note.text)}\n`);
     await print(rows.map(rowJson), () => tableOf(from, to, rows));
     await ((output ?? 'table') === 'table' ? run.io.stdout : run.io.stderr).write(text);
     await awaitDryRun(run, client.config.dryRunBatch(to, body, options));
@@ -187,14 +202,19 @@ async function promoteRows(run: Run, { connection, from, to, rows, isNew }: Comp
       )
       .join('') + text;
   const question = isNew ? `Create the namespace ${to} with these keys?` : `Change these keys of ${to}?`;
+  const stopped = stops && skippedError(stops.skipped);
+  if (stopped !== null && !flagOption(run, 'yes')) throw stopped;
   if (!flagOption(run, 'yes') && !(await confirm(run, `${question}\n${list}`)))
     throw new CommandError(run.io.stdin.isTerminal ? 'nothing was changed' : 'without a terminal, promoting needs --yes');
-  if (isProposing(run)) return propose(run, connection, to, operations, body.message);
+  if (stops !== null) await agree(run, connection, stops);
+  if (stopped !== null) throw stopped;
+  if (isProposing(run)) return propose(run, connection, to, operations, { title: body.message, skipped: stops?.skipped });
   const summary = `${to}: ${countOf(operations.length, 'key')} promoted from ${from}`;
   await new ChangeExecutor(client, 'cli', connection.capabilities).run(
     { namespaces: [{ namespace: to, operations, confirm: options.confirm }], message: body.message },
     {
       write,
+      unlessStopped: stops === null ? undefined : await stopCondition(connection),
       afterStep: async ({ response }) => {
         if (response?.data.namespaceCreated === true) await reportCreated(run, [to]);
         await print(

@@ -9,6 +9,7 @@ import { isProposing, propose } from '../change-requests/propose.ts';
 import { CommandError, EXIT } from '../../exit.ts';
 import { RESTRICTED } from '../../restricted.ts';
 import type { Revision } from '../../../../lib/contract/schemas/entries.ts';
+import { sayStopped } from '../../say-stopped.ts';
 import { connectToSupported } from '../../supported-cluster.ts';
 
 function valueCell({ deleted, purged, restricted, value, masked: isMasked }: Masked<Revision>): string {
@@ -48,7 +49,9 @@ export async function restore(run: Run, [namespaceText, keyText, revisionText]: 
     const { value, type } = (await client.config.getRevision(namespace, key, revision, { ...write, consistency: 'linearizable' })).data;
     if (value === null) throw new CommandError(`revision ${revision} deleted the entry: it has no value`, EXIT.notFound);
     const operation = { op: 'put', key, value, type, revertsTo: revision, ifMatch: versionOption(run, 'ifMatch') } as const;
-    return propose(run, connection, namespace, [operation], `Restore revision ${revision} of ${key}`);
+    await propose(run, connection, namespace, [operation], { title: `Restore revision ${revision} of ${key}` });
+    // An emergency names its own stops.
+    return textOption(run, 'emergency') === undefined ? sayStopped(run, connection, { proposed: [{ namespace, key }] }) : undefined;
   }
   const { data, meta } = await client.config.restore(
     namespace,
@@ -61,4 +64,5 @@ export async function restore(run: Run, [namespaceText, keyText, revisionText]: 
     { ...data, change: meta.change ?? null },
     () => `${namespace} ${key}: revision ${revision} restored as revision ${data.revision}, version ${data.version}\n`,
   );
+  await sayStopped(run, connection, { keys: [{ namespace, key }] });
 }

@@ -1,4 +1,5 @@
 /** A value that equals the published one is no reason to do nothing, while a request is about to replace it. */
+import { isUnderWay } from '../../../../lib/contract/life-cycle.ts';
 import { isConfmanError } from '../../../../lib/client/errors.ts';
 import { awaitsRollout } from '../../../../lib/contract/queue.ts';
 import { isActive } from '../../../../lib/contract/rollouts.ts';
@@ -18,7 +19,7 @@ const rollsOut = (request: RequestSummary): boolean => isActive(request.rollout?
 async function pendingFor({ client, write }: Connection, namespace: string, keys: ReadonlySet<string>): Promise<readonly RequestSummary[]> {
   try {
     const open = await client.changeRequests.list({ ...write, consistency: 'linearizable', namespace, state: 'open', limit: 1000 }).all();
-    const isPending = (one: RequestSummary): boolean => (one.whenApproved !== null || rollsOut(one)) && one.outOfDate.length === 0;
+    const isPending = (one: RequestSummary): boolean => isUnderWay(one) && one.outOfDate.length === 0;
     return open.filter((one) => isPending(one) && one.keys?.some((key) => keys.has(key)));
   } catch (error) {
     // A viewer sees no requests.

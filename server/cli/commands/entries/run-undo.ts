@@ -17,6 +17,7 @@ import { CommandError, EXIT, UsageError, exitCodeOf, explain, withHint } from '.
 import { type Plan, readLinked, readNamespace } from '../../plan/plan.ts';
 import { planData, planText, readSecrecy } from '../../plan/show-plan.ts';
 import { confirm } from '../../confirm.ts';
+import { sayStopped } from '../../say-stopped.ts';
 import { printable } from '../../text-table.ts';
 import { batchesOf, isProposing, proposeAll } from '../change-requests/propose.ts';
 import { operationsOf } from '../import-export/apply-plan.ts';
@@ -257,7 +258,7 @@ async function carryOut(run: Run, connection: Connection, undo: Undo, data: Undo
       say(run, [`instances may still return in batches: ${explain(error)}`]),
     );
   if (plan.changes.length === 0) return;
-  if (!isProposing(run)) return writePlan(run, connection, plan, true);
+  if (!isProposing(run)) return writePlan(run, connection, plan, { split: true });
   await proposeAll(run, connection, operationsOf(plan), { plan }).catch(async (error: unknown) => {
     // For example, a rollout is refused while no instance is up.
     if (exitCodeOf(error) !== EXIT.conflict) throw error;
@@ -276,8 +277,16 @@ export async function runUndo(given: Run, connection: Connection, found: Undo): 
   if (flagOption(run, 'dryRun'))
     return printPlan(connection, (await checkedPlan(run, connection, undo, data, NOTHING_WRITTEN)).plan, data, path);
   const requests = new UndoRequests(given, connection, data);
-  await carryOut(run, connection, undo, data, requests).catch((error: unknown) => {
+  const ended = {
+    requests: endedRequests(data),
+    keys: (data.stops ?? []).flatMap(({ namespace, values }) => values.map(({ key }) => ({ namespace, key }))),
+  };
+  await carryOut(run, connection, undo, data, requests).catch(async (error: unknown) => {
+    if (requests.hasEnded) await sayStopped(run, connection, ended);
     const { leftLines: lines } = requests;
     throw lines.length === 0 ? error : withHint(error, lines.join('\n  '));
   });
+  // An emergency names its own stops.
+  const undone = isEmergency(run) ? [] : data.edits.filter(({ revertsTo }) => revertsTo !== undefined);
+  await sayStopped(run, connection, isProposing(run) ? { ...ended, proposed: undone } : { ...ended, keys: [...ended.keys, ...undone] });
 }

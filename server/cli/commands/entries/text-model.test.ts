@@ -73,6 +73,8 @@ class Service {
       if (kind === 'put') command = ['put', `${name}/prod`, 'cache', '1', '--type', entries.includes('prod cache yaml') ? 'text' : 'yaml'];
       await this.#cli([...command, ...choose([[], ['--propose'], ['--propose']])]);
       await this.#publishAll();
+      for (const { namespace, key } of await this.#admin.stops.list({ prefix: `${name}/` }).all())
+        await this.#admin.stops.lift(namespace, { key });
 
       const [newRows, newEntries] = [await this.#admin.timeline(name, { limit: choose([2, 50]) }).all(), await this.#entries()];
       assert.strictEqual(newRows.length - rows.length, newEntries === entries ? 0 : 1, 'one run is one row');

@@ -111,7 +111,9 @@ test('a terminal offers the rollback alone if the rest is refused', async () => 
   await change.config.put('shop/eu', 'pool', { value: '0' });
   await admin.policies.put('shop/eu', { review: { approvals: 1 } }, { confirm: true });
   const bad = await schedule('shop/us', 'pool', 'running', change);
-  expect((await cli('revert shop', CONFIRMS)).stderr).toMatch(/is rolled back and closed\.\n.*the rest was not undone\n$/);
+  expect((await cli('revert shop', CONFIRMS)).stderr).toMatch(
+    /is rolled back and closed\.\n.*stopped for pipelines: pool.*\n.*the rest was not undone\n$/,
+  );
   expect(await phase(bad)).toBe('closed');
 });
 

@@ -1,7 +1,7 @@
-/** `revert` stops the values of the named change, wherever they have got to since. */
+/** `revert` stops the keys of the named change, wherever its values have got to since. */
 import { expect, test } from 'vitest';
 import { put } from '../../../features/change-requests/testing/review-fixture.ts';
-import { batch, compare, stopsOf } from '../../../features/stops/testing/stops.ts';
+import { batch, stopsOf } from '../../../features/stops/testing/stops.ts';
 import { type Publishing, publishingFixture } from '../change-requests/testing/publishing-fixture.ts';
 
 const { prepared } = publishingFixture();
@@ -20,14 +20,14 @@ const changeOf = async (p: Publishing, line: string): Promise<string> =>
   (JSON.parse(await p.ok(`${line} -o json`)) as { change: string }).change;
 const latestVersion = async (p: Publishing): Promise<string> => /^\d+:\d+/m.exec(await p.ok('history NS'))?.[0] ?? '';
 
-test("it ends the colleague's request that has superseded the change, and stops only the change's own value", async () => {
+test("it ends the colleague's request that has superseded the change, and stops only the change's own key", async () => {
   const p = await ready();
   await p.ok(commit(p, 'a: bad'));
   await p.until(2, 'running');
   const version = await latestVersion(p);
   await p.ok(commit(p, 'a: bad\nb: new'));
   const { code, stderr } = await p.run(`revert NS ${version} --yes`, { user: 'bob' });
-  expect([code, stderr]).toEqual([0, expect.stringContaining('and ends #3, which would publish it')]);
+  expect([code, stderr]).toEqual([0, expect.stringContaining('and ends #3, which would change it')]);
   expect(stderr).not.toContain('another change');
   expect([await p.phase(3), await stopsOf(p.r.ns)]).toEqual([expect.stringMatching(/cancelled|rolled-back/), ['a undone bob']]);
   expect(await p.ok(`revert NS ${version} --yes`)).toContain('Nothing is left to undo');
@@ -49,7 +49,7 @@ test('it only names a write by a user that has published the same value', async 
   await p.ok(commit(p, 'a: "0"'));
   await p.ok('put NS a fixed --emergency outage', { user: 'ada' });
   expect(await p.ok(`revert NS ${change} --yes`)).toContain(`confman revert ${p.name} ${await latestVersion(p)} undoes it`);
-  expect([await p.r.ns.entries(), await stopsOf(p.r.ns)]).toEqual([['a=fixed@2'], []]);
+  expect([await p.r.ns.entries(), await stopsOf(p.r.ns)]).toEqual([['a=fixed@2'], ['a overwritten ada']]);
 });
 
 test('it stops a value that a canary has rejected first', async () => {
@@ -72,20 +72,22 @@ test.each([
   expect([await codeOf(p, 'a: bad\nb: new'), await p.ok('get NS a')]).toEqual([7, value]);
 });
 
-test('it stops a change of type, and not the same value with its earlier type', async () => {
+test('files agree with the undo of a change of type only if they have the earlier type', async () => {
   const p = await ready({});
   await p.ok('put NS port 80 --type text');
   const retype = `${commit(p, 'a: "0"\nport: 80')} --retype-key port`;
   await p.ok(`revert NS ${await changeOf(p, retype)} --yes`, { user: 'bob' });
-  expect((await p.run(`${commit(p, 'port: 80\nb: new')} --retype-key port`)).code).toBe(7);
-  await p.ok('put NS port 90');
+  expect((await p.run(retype)).code).toBe(7);
   await p.ok(commit(p, 'port: "80"'));
-  expect([await p.ok('get NS port'), await stopsOf(p.r.ns)]).toEqual(['80', ['port undone bob']]);
+  expect(await stopsOf(p.r.ns)).toEqual([]);
 });
 
-test('its stops are lifted by the version of the change', async () => {
+test.each([
+  ['the CLI', async (p: Publishing) => p.ok('put NS a bad')],
+  ['a plain PUT', async (p: Publishing) => batch(p.r.ns, [put('a', 'bad')])],
+])('the stops of a write by %s are lifted by its version', async (_, write) => {
   const p = await ready({});
-  await p.ok('put NS a bad');
+  await write(p);
   const version = await latestVersion(p);
   await p.ok(`revert NS ${version} --yes`);
   await p.ok(`rollout lift NS ${version}`);
@@ -102,12 +104,21 @@ test('with --only, it ends the whole rollout and stops that key alone', async ()
   await p.until(3, 'running');
 });
 
-test('a run that has corrected one key is told to lift only the stop of the other', async () => {
+test('a run that has reverted one key ends its stop, and is told to lift that of the other', async () => {
   const p = await ready();
   await p.ok(`revert NS ${await changeOf(p, commit(p, 'a: bad\nb: new'))} --yes`, { user: 'bob' });
   const { stderr } = await p.run(commit(p, 'a: "0"\nb: new'));
-  await p.ok(/repeat it: \.\/confman (.+)/.exec(stderr)?.[1]?.replaceAll("'", '') ?? '');
-  expect([await codeOf(p, 'a: "0"\nb: new'), await stopsOf(p.r.ns)]).toEqual([0, ['a rolled-back bob']]);
+  expect(await stopsOf(p.r.ns)).toEqual(['b rolled-back bob']);
+  await p.ok(/to lift it: \.\/confman (.+)/.exec(stderr)?.[1] ?? '');
+  expect(await codeOf(p, 'a: "0"\nb: new')).toBe(0);
+});
+
+test('an undo that awaits its publication says what it will stop', async () => {
+  const p = await ready({});
+  const change = await changeOf(p, 'put NS a bad');
+  await p.r.ns.setPolicy({ review: { approvals: 1 } });
+  const { stderr } = await p.run(`revert NS ${change} --yes --when-approved`);
+  expect([stderr, await stopsOf(p.r.ns)]).toEqual([expect.stringContaining('once the undo is published: a.'), []]);
 });
 
 test('--key with the name of an entry points to --only', async () => {
@@ -119,7 +130,7 @@ test('the restore of a key through a request is an undo', async () => {
   const p = await ready({});
   await p.ok('put NS a bad');
   await p.ok('restore NS a 1 --emergency outage', { user: 'ada' });
-  expect(await compare(p.r.ns, 'a', 'bad')).toBe('repeated');
+  expect(await stopsOf(p.r.ns)).toEqual(['a undone ada']);
 });
 
 test.each(['requests close NS 2', 'rollout rollback NS', 'rollout pause NS'])('"%s" of a running undo stops nothing', async (line) => {
@@ -130,39 +141,4 @@ test.each(['requests close NS 2', 'rollout rollback NS', 'rollout pause NS'])('"
   await p.until(2, 'running');
   await p.ok(line, { user: 'bob' });
   expect(await stopsOf(p.r.ns)).toEqual([]);
-});
-
-test('a rollback does not stop a value that an undo has published meanwhile', async () => {
-  const p = await ready({});
-  await batch(p.r.ns, [put('a', 'bad')]);
-  await p.r.ns.propose('ann', [put('a', '0'), put('b', 'new')]);
-  await batch(p.r.ns, [put('a', '0', { revertsTo: 1 })]);
-  await p.r.ns.act('ann', '2/publish', { whenApproved: true, rollout: { bake: 'manual' } });
-  await p.ok('rollout rollback NS 2', { user: 'bob' });
-  expect([await compare(p.r.ns, 'a', '0'), await compare(p.r.ns, 'b', 'new')]).toEqual(['free', 'repeated']);
-});
-
-test('a run is no rerun, and fails, if it has a part of the stopped change, or the key was written since', async () => {
-  const p = await ready();
-  await p.ok(commit(p, 'a: bad\nb: new'));
-  await p.ok('rollout rollback NS', { user: 'bob' });
-  expect([await codeOf(p, 'a: bad\nb: new'), await codeOf(p, 'a: "0"\nb: new'), await codeOf(p, 'a: "0"\nb: new')]).toEqual([0, 7, 7]);
-  p.r.skip(1000);
-  await p.ok('put NS a 7 --emergency outage', { user: 'ada' });
-  expect(await codeOf(p, 'a: bad\nb: new')).toBe(7);
-});
-
-test("a restricted value is not compared with an editor's guesses", async () => {
-  const p = await ready({ ...REQUIRED, restricted: ['pin'] });
-  const { ns } = p.r;
-  const queue = { whenApproved: true, rollout: { stages: [100], bake: '1s' } };
-  await ns.propose('root', [put('pin', '2222')]);
-  await ns.act('root', '2/publish', { ...queue, unlessStopped: true });
-  for (const [at, guess] of ['1111', '2222'].entries()) {
-    await ns.propose('ann', [put('pin', guess)]);
-    for (const action of ['publish', 'close']) await ns.act('ann', `${at + 3}/${action}`, action === 'publish' ? queue : {});
-  }
-  expect([await compare(ns, 'pin', '1111'), await compare(ns, 'pin', '2222')]).toEqual(['uncompared', 'uncompared']);
-  expect(await ns.act('root', '2/publish', { emergency: 'now' })).toBe('published');
-  expect(await stopsOf(ns, 'ann')).toEqual(['pin cancelled ann', 'pin cancelled ann']);
 });

@@ -1,5 +1,5 @@
 /** Has a plan validated or written, and turns the refusals into errors at its files. */
-import { ChangeExecutor, type DoneStep } from '../../../../lib/changes/executor.ts';
+import { type APPLY_SOURCE, ChangeExecutor, type DoneStep } from '../../../../lib/changes/executor.ts';
 import { editId } from '../../../../lib/changes/edit.ts';
 import { type Refusal, errorsByKey, needsRequest, validateOperations } from '../../../../lib/changes/validate-batches.ts';
 import { inWaves } from '../../../../lib/changes/write-order.ts';
@@ -9,6 +9,8 @@ import { confirmOption, flagOption, textOption } from '../../arguments.ts';
 import { mapConcurrently } from '../../../../lib/kernel/concurrently.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { type Change, NAMESPACES_AT_ONCE, type Plan, isUncompared } from '../../plan/plan.ts';
+import type { Skipped } from '../../plan/skipped.ts';
+import { stopCondition, withoutSkipped } from '../../plan/stops.ts';
 import { checkNewNamespaces, reportCreated } from '../../new-namespace.ts';
 import { Progress } from '../../progress.ts';
 import { isProposing } from '../change-requests/propose.ts';
@@ -25,6 +27,9 @@ export interface ApplyMode {
   readonly atomic: boolean;
   /** Whether a batch may be halved if the cluster finds it too large. */
   readonly split: boolean;
+  /** Of a command that heeds stops: the namespaces that it leaves alone. */
+  readonly skipped?: Skipped | undefined;
+  readonly source?: typeof APPLY_SOURCE;
 }
 
 export interface AppliedPlan extends Plan {
@@ -86,7 +91,13 @@ export async function validatePlan(
  * Writes a plan, and returns it without the changes that were refused. If the cluster fails, the namespaces that were written are listed
  * on standard error; a second run continues from there.
  */
-export async function applyPlan(run: Run, connection: Connection, plan: Plan, { atomic, split }: ApplyMode): Promise<AppliedPlan> {
+export async function applyPlan(
+  run: Run,
+  connection: Connection,
+  whole: Plan,
+  { atomic, split, skipped, source }: ApplyMode,
+): Promise<AppliedPlan> {
+  const plan = skipped === undefined ? whole : withoutSkipped(whole, skipped);
   const progress = new Progress(run.io, 'writing', plan.changes.length);
   const namespaces = operationsOf(plan).map(([namespace, operations]) => ({
     namespace,
@@ -100,11 +111,12 @@ export async function applyPlan(run: Run, connection: Connection, plan: Plan, { 
   let changeId: string | null = null;
   const warnOfSplit = async (namespace: string): Promise<void> =>
     run.io.stderr.write(`confman: ${namespace}: the cluster takes only smaller batches, so this is not atomic\n`);
-  const { refusals } = await new ChangeExecutor(connection.client, 'cli', connection.capabilities)
+  const { refusals } = await new ChangeExecutor(connection.client, source ?? 'cli', connection.capabilities)
     .run(
       { namespaces, after: plan.after, message: textOption(run, 'message') },
       {
         write: connection.write,
+        unlessStopped: skipped && (await stopCondition(connection)),
         concurrency: NAMESPACES_AT_ONCE,
         skip: atomic ? 'namespace' : 'keys',
         beforeSplit: split ? warnOfSplit : undefined,

@@ -1,17 +1,17 @@
 /** `plan` and `apply`: make the cluster equal to files. */
 import { resolve } from 'node:path';
 import { editId } from '../../../../lib/changes/edit.ts';
+import { APPLY_SOURCE } from '../../../../lib/changes/executor.ts';
 import type { RequestName } from '../../../../lib/client/resources/change-requests.ts';
 import type { RequestReceipt } from '../../../../lib/contract/schemas/change-requests.ts';
-import type { FoundStops } from '../../../../lib/changes/stops.ts';
-import { readStops, stopNotes } from '../../plan/stops.ts';
-import { type Skipped, effectText, skippedFor } from '../change-requests/skipped.ts';
+import type { Skipped } from '../../plan/skipped.ts';
+import { type PlanStops, agree, skippedData, skippedError, stopNotes, stopsOfPlan } from '../../plan/stops.ts';
 import { excessesOf, warnOfSplits } from '../../plan/batches.ts';
 import { overwriteNotes } from '../../plan/overwrites.ts';
 import { flagOption, refuseOptions, textOption } from '../../arguments.ts';
 import { CommandError, EXIT, UsageError } from '../../exit.ts';
 import { confirm } from '../../confirm.ts';
-import { type AppliedPlan, applyPlan, operationsOf, warnOfNewNamespaces } from './apply-plan.ts';
+import { type AppliedPlan, type ApplyMode, applyPlan, operationsOf, warnOfNewNamespaces } from './apply-plan.ts';
 import { checkPlan } from './check-plan.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { openSource } from './open-source.ts';
@@ -40,7 +40,6 @@ import {
   noteOf,
   readOpenRequests,
   supersede,
-  warnOfRepeats,
 } from '../change-requests/supersede.ts';
 import { connectToSupported } from '../../supported-cluster.ts';
 
@@ -79,7 +78,7 @@ interface ValidatedPlan {
   readonly open: readonly OpenRequest[];
   /** Requests of earlier runs that are published by now. */
   readonly published: readonly OpenRequest[];
-  readonly stops: FoundStops;
+  readonly stops: PlanStops;
 }
 
 /** Makes and validates a plan, with a note for each open request and stop. @param knownRequests requests that were open when a saved plan was made */
@@ -100,8 +99,13 @@ async function makeValidatedPlan(
   const open = requests.filter(({ request }) => request.state === 'open');
   const published = requests.filter(({ request, isReplaced }) => isReplaced && request.state === 'published');
   if (saved !== null) plan.refused.push(...requests.flatMap((one) => newerRunConflicts(saved, one)), ...resolutionConflicts(saved, draft));
-  const stops = await readStops(connection, plan.changes);
-  const notes = [...plan.notes, ...(await overwriteNotes(connection, plan)), ...open.map(noteOf), ...stopNotes(stops, effectText)];
+  const stops = await stopsOfPlan(run, connection, { ...draft, ...plan }, saved === null ? undefined : (saved.stops ?? []));
+  const notes = [
+    ...plan.notes,
+    ...(await overwriteNotes(connection, plan)),
+    ...open.map((one) => noteOf(one, stops.all)),
+    ...stopNotes(stops.skipped),
+  ];
   return { plan: { ...draft, ...plan, notes }, open, published, stops };
 }
 
@@ -119,15 +123,16 @@ export async function showPlan(run: Run, [path = '']: readonly string[]): Promis
     keys: covered,
     supersedes: isReplaced,
   }));
-  await connection.print({ ...planData(plan, secrecy), openRequests, stops: plan.changes.length === 0 ? undefined : stops.repeated }, () =>
-    planText(plan, secrecy),
+  await connection.print(
+    { ...planData(plan, secrecy), openRequests, stops: plan.changes.length === 0 ? undefined : stops.skipped.stops },
+    () => planText(plan, secrecy),
   );
   await failOnErrors(run, plan, out === undefined ? 'the plan has errors' : 'the plan has errors, and was not saved');
   if (out !== undefined)
     await savePlan(
       connection,
       plan,
-      [...open, ...published].map(({ request }) => request),
+      { open: [...open, ...published].map(({ request }) => request), stops: stops.covered },
       resolve(run.io.cwd, out),
       planner.saved?.source ?? sourceToSave(run, path),
     );
@@ -145,16 +150,30 @@ export async function apply(run: Run, [path = '']: readonly string[]): Promise<v
   const connection = await connectToSupported(run);
   const { plan, skipped, ...earlier } = await prepare(run, connection, planner);
   if (isProposing(run)) return proposeAll(run, connection, operationsOf(plan), { earlier, plan, skipped });
-  return writePlan(run, connection, plan, flagOption(run, 'allowSplit'), earlier.superseded);
+  return writePlan(run, connection, plan, {
+    split: flagOption(run, 'allowSplit'),
+    skipped,
+    source: APPLY_SOURCE,
+    superseded: earlier.superseded,
+  });
 }
 
 /** Writes a confirmed plan, and prints the result. */
-export async function writePlan(run: Run, connection: Connection, plan: Plan, split: boolean, superseded?: unknown): Promise<void> {
+export async function writePlan(
+  run: Run,
+  connection: Connection,
+  plan: Plan,
+  { superseded, ...mode }: Omit<ApplyMode, 'atomic'> & { readonly superseded?: unknown },
+): Promise<void> {
   const secrecy = await readSecrecy(connection, plan);
-  const applied = await applyPlan(run, connection, plan, { atomic: true, split });
+  const applied = await applyPlan(run, connection, plan, { ...mode, atomic: true });
   const { token, change } = applied;
-  await connection.print({ ...planData(applied, secrecy), superseded, token, change }, () => resultText(plan, applied, token));
-  await failOnErrors(run, applied, 'not all changes were applied');
+  await connection.print({ ...planData(applied, secrecy), superseded, skipped: skippedData(mode.skipped), token, change }, () =>
+    resultText(plan, applied, token),
+  );
+  const stopped = mode.skipped && skippedError(mode.skipped);
+  await failOnErrors(run, applied, ['not all changes were applied', stopped?.message ?? []].flat().join('\n'));
+  if (stopped) throw stopped;
 }
 
 /** Returns a confirmed plan, once no request of an earlier run can overtake it any more. */
@@ -174,19 +193,15 @@ async function prepare(
       await failOnErrors(run, plan, 'nothing was applied');
       const batches = await batchesOf(run, connection, isProposing(run) ? operationsOf(plan) : []);
       await confirmPlan(run, connection, plan, saved === null && !flagOption(run, 'yes'), open);
-      const isEmergency = textOption(run, 'emergency') !== undefined;
-      const skipped = skippedFor(isProposing(run) ? stops : undefined, plan, isEmergency);
-      const result = await supersede(run, connection, open, batches, plan.after, skipped.namespaces);
+      const { skipped } = stops;
+      const result = await supersede(run, connection, open, { batches, plan, skipped: skipped.namespaces });
       superseded.push(...result.superseded);
-      const closed = new Set(result.superseded.map(nameOf));
-      await warnOfRepeats(
-        run,
-        open.filter(({ request }) => closed.has(nameOf(request)) && !skipped.namespaces.has(request.namespace)),
-        operationsOf(plan),
-        stops.uncompared,
-      );
       ({ overtaken } = result);
-      if (overtaken === undefined) return { plan, skipped, superseded, kept: result.kept };
+      if (overtaken === undefined) {
+        // Until the requests of earlier commits are closed, the stops hold them back.
+        await agree(run, connection, stops);
+        return { plan, skipped, superseded, kept: result.kept };
+      }
       if (saved !== null) knownRequests.push(...open.map(({ request }) => request));
     }
     await run.io.stderr.write(`confman: ${nameOf(overtaken)} was just published or edited: planning again\n`);

@@ -85,10 +85,11 @@ test.each(['this release', '0.6.0'])('a saved plan of %s keeps the origin of a t
   expect(typeOf('app', 'port')).toBe('text');
 });
 
-test('a plan names the writes that it overwrites, except those of its caller', async () => {
+test('a plan names the writes that it overwrites, except those of apply', async () => {
   await p.start({ 'prod.env': 'pool=0\nflag=on\nown=1' });
   await p.ok('root', 'put shop/prod pool 40 -m Repair --emergency outage');
   await p.ok('root', 'rm shop/prod flag --emergency outage');
+  for (const key of ['pool', 'flag']) await p.ok('root', `rollout lift shop/prod ${key}`);
   await p.job({ 'prod.env': 'pool=0\nflag=on\nown=2' });
   const notes = async (): Promise<unknown> => (await p.ok('ci', `plan ${p.SOURCE}`)).match(/this overwrites .*/g);
   expect(await notes()).toEqual([expect.stringMatching(/pool, last changed by \S.*: Repair/), expect.stringContaining('flag,')]);
@@ -96,7 +97,7 @@ test('a plan names the writes that it overwrites, except those of its caller', a
   p.commit({ 'prod.env': 'pool=1\nflag=on\nown=3' });
   expect(await notes()).toBeNull();
   const { secret } = JSON.parse(await p.ok('root', 'keys create planner --role viewer -o json')) as { secret: string };
-  expect(await p.ok('ci', `plan ${p.SOURCE} --read-only --key ${secret}`)).toMatch(/this overwrites pool, own, last changed by ci in /);
+  expect(await p.ok('ci', `plan ${p.SOURCE} --read-only --key ${secret}`)).not.toContain('this overwrites');
 });
 
 test.each([

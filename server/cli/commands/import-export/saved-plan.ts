@@ -35,6 +35,7 @@ import type { Session } from '../../../../lib/contract/schemas/access.ts';
 import type { Connection } from '../../connect.ts';
 import type { LinkedEntry } from '../../../../lib/contract/resolved-masking.ts';
 import { outcomesOf } from '../../plan/preview.ts';
+import type { CoveredStop } from '../../plan/skipped.ts';
 import type { Refused } from '../../plan/source.ts';
 
 const MAYBE_STALE_NOTE = 'it was deleted, perhaps after the plan was made: a plan of an earlier release cannot tell, and adds it again';
@@ -63,6 +64,8 @@ const SavedPlan = z.strictObject({
   coverage: SavedCoverage.optional(),
   /** The change requests that were open for these keys. */
   requests: z.array(z.strictObject({ namespace: NamespaceName, number: z.int() })).optional(),
+  /** The stops of its keys, each with the revision of the entry if the files agree with that. */
+  stops: z.array(z.strictObject({ namespace: NamespaceName, key: z.string(), id: z.int(), revision: z.int().optional() })).optional(),
   /** The planner saw the requests of `scope` (null: of all namespaces), and the newest of them was opened at `until` (empty: none). */
   seen: z.strictObject({ until: z.string(), scope: z.array(z.string()).nullable() }).optional(),
 });
@@ -102,7 +105,7 @@ async function seenRequests(connection: Connection): Promise<SavedPlan['seen']> 
 export async function savePlan(
   connection: Connection,
   plan: CoveringPlan,
-  open: readonly RequestName[],
+  { open, stops }: { readonly open: readonly RequestName[]; readonly stops: readonly CoveredStop[] },
   file: string,
   source: SavedSource | undefined,
 ): Promise<void> {
@@ -137,6 +140,7 @@ export async function savePlan(
     resolved: resolved.length === 0 ? undefined : resolved,
     coverage: plan.coverage.saved,
     requests,
+    stops: stops.length === 0 ? undefined : [...stops],
     seen: await seenRequests(connection),
   };
   replaceFile(file, `${JSON.stringify(saved, null, 2)}\n`);
@@ -211,9 +215,12 @@ export async function resumePlan(connection: Connection, saved: SavedPlan, secre
     const operations = savedOperations.map((operation) => operationToApply(namespace, operation, secrets));
     const current = await readNamespace(connection, namespace);
     const puts = operations.filter((operation) => operation.op === 'put');
+    const done = new Set(operations.flatMap((one) => (isDone(one, current.get(one.key) ?? null) ? one.key : [])));
     plan.namespaces.set(namespace, {
       current,
-      desired: new Map([...puts, ...(secretsIn.get(namespace) ?? [])].map((one) => [one.key, one])),
+      desired: new Map(
+        [...puts, ...(secretsIn.get(namespace) ?? [])].map((one) => [one.key, { ...one, isEqual: done.has(one.key) || undefined }]),
+      ),
       masked,
       hasSource: true,
       demands: () => false,
@@ -225,7 +232,7 @@ export async function resumePlan(connection: Connection, saved: SavedPlan, secre
     for (const operation of operations) {
       const [path, now] = [`${namespace} ${operation.key}`, current.get(operation.key) ?? null];
       const wasDeleted = deletedNow.has(operation.key) && deletedNow.get(operation.key) !== deletedThen.get(operation.key);
-      if (isDone(operation, now)) plan.equal += 1;
+      if (done.has(operation.key)) plan.equal += 1;
       else if (operation.ifMatch === now?.version && !wasDeleted)
         plan.changes.push({ path, namespace, operation: withTypeOrigin(operation, retypedBy === 'file'), now });
       else plan.refused.push({ path, reason: await staleReason(now), exitCode: EXIT.conflict });

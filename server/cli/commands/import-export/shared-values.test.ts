@@ -160,7 +160,9 @@ test.each(['closed', 'edited', 'superseded'])('deletions keep waiting if the add
   const seen = follow(API);
   const files = { ...MOVED, 'shared.env': 'CACHE=a\nDB=b' };
   await p.job(files);
-  if (fate === 'closed') await p.ok('bob', `requests close ${SHARED} 1`);
+  if (fate === 'closed')
+    for (const line of ['requests close NS 1', 'rollout lift NS CACHE', 'rollout lift NS DB'])
+      await p.ok('bob', line.replace('NS', SHARED));
   if (fate === 'edited') {
     await p.ok('cat', `requests edit ${SHARED} 1 CACHE --drop`);
     await p.approve(await requestIn(SHARED));

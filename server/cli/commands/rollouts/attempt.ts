@@ -2,7 +2,7 @@
 import { countOf } from '../../../../lib/kernel/count-of.ts';
 import type { RequestName } from '../../../../lib/client/resources/change-requests.ts';
 import { EXTRA_APPROVAL_TEXT, type StepKind } from '../../../../lib/contract/change-requests.ts';
-import { phaseOf } from '../../../../lib/contract/life-cycle.ts';
+import { isCancelledByUser, phaseOf } from '../../../../lib/contract/life-cycle.ts';
 import type { ChangeRequest, RequestSummary } from '../../../../lib/contract/schemas/change-requests.ts';
 import { hint, requestHint } from '../../hints.ts';
 
@@ -86,7 +86,7 @@ export function endingOf(request: ChangeRequest, { afterStep }: Pick<Attempt, 'a
   if (end?.kind === 'publish' || (end === undefined && phase === 'published')) return publishedEnding(request);
   if (request.state === 'open' && request.outOfDate.length > 0) return outOfDateEnding(request);
   if (end !== undefined)
-    return { outcome: 'cancelled', text: end.text === '' ? `cancelled by ${end.actor.name}` : `cancelled: ${end.text}` };
+    return { outcome: 'cancelled', text: isCancelledByUser(end) ? `cancelled by ${end.actor.name}` : `cancelled: ${end.text}` };
   if (phase === 'scheduled' || phase === 'waiting' || phase === 'running' || phase === 'paused') return null;
   const command = requestHint('requests publish', request, '--when-approved');
   return { outcome: 'cancelled', text: `not set to be published. To do so: ${command}` };

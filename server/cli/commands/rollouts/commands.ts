@@ -99,7 +99,8 @@ export const rolloutCommands: readonly Declaration[] = [
       },
       {
         usage: 'lift <namespace> <change-or-key>',
-        description: 'let pipelines repeat a stopped change, in a namespace or a whole service; "rollout status" lists the stops',
+        description:
+          'let pipelines change a stopped key, or the keys of a change, in a namespace or a whole service; "rollout status" lists the stops',
         kind: 'write',
         options: [repeatedOption('--only <key>', 'lift only the stop of this key of the change; may be given several times')],
         examples: ['rollout lift shop 2:39', 'rollout lift shop/prod 2:39 --only banner', 'rollout lift shop/prod db/pool'],

@@ -12,6 +12,7 @@ import type { Run } from '../../declaration.ts';
 import { preview as shortened } from '../../text-table.ts';
 import { nameOf, nextAttempt } from './attempt.ts';
 import { iterationOf, readRequest } from '../../read-request.ts';
+import { sayStopped } from '../../say-stopped.ts';
 import { printCoverage, linesText } from './coverage.ts';
 import { planOf } from './plan.ts';
 import { resumeLines, returnLines } from './progress.ts';
@@ -71,6 +72,7 @@ async function cancel(run: Run, connection: Connection, request: RequestSummary)
     if (rollout?.id === request.rollout?.id) throw error;
     return false;
   }
+  await sayStopped(run, connection, { requests: [request] });
   await printNotes(run, sourceLines(await restartsOf(connection, request.namespace).catch(() => null), 'rollback'));
   return true;
 }
@@ -103,6 +105,7 @@ async function controlStarted(
   await print(data, () =>
     linesText([`${nameOf(name)}: ${data.status}`, ...resumeLines(data), ...returnLines(data), ...holds, ...nextLines]),
   );
+  if (action === 'rollback' || action === 'pause') await sayStopped(run, connection, { requests: [name] });
 }
 
 /** Without a number, a command means the rollout that runs. If none does, a rollback cancels the only one that waits. */

@@ -1,7 +1,8 @@
-/** Shows the stopped values of a namespace or a service, and lifts their stops. */
-import { liftStops, stopGroups, stopText, stopsWithin } from '../../../../lib/changes/stops.ts';
-import type { LiftedStops, Stop, StopLift } from '../../../../lib/contract/schemas/stops.ts';
-import { isBlaming } from '../../../../lib/contract/stops.ts';
+/** Shows the stopped keys of a namespace or a service, and lifts their stops. */
+import { groupText, liftStops, stopGroups, stopsWithin } from '../../../../lib/changes/stops.ts';
+import type { Stop } from '../../../../lib/contract/schemas/stops.ts';
+import type { TimelineChange } from '../../../../lib/contract/schemas/timeline.ts';
+import { isFailure } from '../../../../lib/contract/stops.ts';
 import { joinTruncated } from '../../../../lib/kernel/truncate.ts';
 import { keyArgument, listOption, namespaceArgument } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
@@ -19,24 +20,37 @@ const VERSION = /\d:\d+$/;
 
 /** Users' stops come first, and of each kind the newest. */
 export function stopLines(stops: readonly Stop[], path: string): readonly string[] {
-  const groups = stopGroups(stops).toSorted(([a], [b]) => Number(isBlaming(a.cause)) - Number(isBlaming(b.cause)));
+  const groups = stopGroups(stops).toSorted(([a], [b]) => Number(isFailure(a.cause)) - Number(isFailure(b.cause)));
   const more = groups.length - GROUPS_SHOWN_MAX;
   return [
     ...groups.slice(0, GROUPS_SHOWN_MAX).flatMap((group) => {
       const [{ namespace, cause, time }] = group;
-      const who = isBlaming(cause) ? 'apply --emergency' : 'pipelines';
-      return [`${namespace}: ${stopText(group)} (${time})`, `  to let ${who} repeat it: ${liftCommand(group, path)}`];
+      const end = isFailure(cause) ? 'a rollout publishes it, or the files agree' : 'the files agree';
+      return [`${namespace}: ${groupText(group)} (${time})`, `  it ends when ${end}, or with: ${liftCommand(group, path)}`];
     }),
-    ...(more > 0 ? [`and ${more} more stopped changes, which --output json lists`] : []),
+    ...(more > 0 ? [`and ${more} more stops, which --output json lists`] : []),
   ];
 }
 
-/** @param wanted a key, or a change by its id or by its version in `history` */
-async function selectionOf(connection: Connection, path: string, stops: readonly Stop[], wanted: string): Promise<StopLift> {
-  if (stops.some(({ change }) => change === wanted)) return { change: wanted };
-  if (stops.some(({ key }) => key === wanted) || !VERSION.test(wanted)) return { key: wanted };
-  const change = (await changeOfVersion(connection, path, wanted))?.change.id ?? (await idOfFormerVersion(connection, path, wanted));
-  return change === undefined ? { key: wanted } : { change };
+/** The stops of a write without a change id belong to its undo, so they are found by their revisions. */
+function stopsOfWrite({ parts }: TimelineChange, stops: readonly Stop[]): readonly Stop[] {
+  const written = new Set(parts.flatMap(({ namespace, keys }) => keys.map(({ key, newRevision }) => `${namespace} ${newRevision} ${key}`)));
+  return stops.filter(({ namespace, revision, key }) => written.has(`${namespace} ${revision} ${key}`));
+}
+
+/** Finds a change by its id, or by its version in `history`. Returns its stops; null if `wanted` is a key. */
+async function stopsOfChange(
+  connection: Connection,
+  path: string,
+  stops: readonly Stop[],
+  wanted: string,
+): Promise<readonly Stop[] | null> {
+  const withId = (id: string | undefined): readonly Stop[] => stops.filter(({ change }) => change !== undefined && change === id);
+  if (withId(wanted).length > 0) return withId(wanted);
+  if (stops.some(({ key }) => key === wanted) || !VERSION.test(wanted)) return null;
+  const found = (await changeOfVersion(connection, path, wanted))?.change;
+  if (found !== undefined && found.id === undefined) return stopsOfWrite(found, stops);
+  return withId(found?.id ?? (await idOfFormerVersion(connection, path, wanted)));
 }
 
 export async function lift(run: Run, [pathText, wanted]: readonly string[]): Promise<void> {
@@ -44,18 +58,17 @@ export async function lift(run: Run, [pathText, wanted]: readonly string[]): Pro
   const connection = await connectToSupported(run);
   const { client, write, print } = connection;
   const stops = await stopsWithin(client, path, { ...write, consistency: 'linearizable' });
-  const selection = await selectionOf(connection, path, stops, wanted ?? '');
+  const ofChange = await stopsOfChange(connection, path, stops, wanted ?? '');
   const only = listOption(run, 'only').map((key) => keyArgument(key));
-  if (only.length > 0 && selection.key !== undefined)
+  if (only.length > 0 && ofChange === null)
     throw new CommandError(printable(`${path} has no stop of a change ${wanted}, and --only needs a change`), EXIT.notFound);
-  const lifted: LiftedStops[] = [];
-  for (const one of only.length === 0 ? [selection] : only.map((key) => ({ ...selection, key })))
-    lifted.push(...(await liftStops(client, stops, one, { ...write, idempotencyKey: undefined })));
+  const chosen = ofChange?.filter(({ key }) => only.length === 0 || only.includes(key)) ?? stops.filter(({ key }) => key === wanted);
+  const lifted = await liftStops(client, chosen, stops, { ...write, idempotencyKey: undefined });
   if (lifted.length === 0) {
     const lines =
       stops.length === 0 ? [`${path} has no stops`] : [`${path} has no stop of a change or key ${wanted}`, ...stopLines(stops, path)];
     throw new CommandError(lines.map(printable).join('\n'), EXIT.notFound);
   }
   const lines = lifted.map(({ namespace, keys }) => `${namespace}: lifted the stop of ${joinTruncated(keys, KEYS_NAMED_MAX)}`);
-  await print({ lifted }, () => linesText([...lines, 'Nothing was published. The next run of a pipeline may repeat the change.']));
+  await print({ lifted }, () => linesText([...lines, 'Nothing was published. The next run of a pipeline may change these keys.']));
 }

@@ -19,7 +19,7 @@ class PipelineFixture {
 
   /** Applies the first commit directly, and then requires review. */
   async start(files: Files, policy = 'review.approvals=1'): Promise<void> {
-    await this.#send('root', 'PUT', '/access-rules/editors', groupRule('editors', 'editor'));
+    await this.send('root', 'PUT', '/access-rules/editors', groupRule('editors', 'editor'));
     for (const name of ['bob', 'cat']) this.#keys.set(name, signInUser(this.cli.api.apis.cluster, name, ['editors']));
     await this.#createKey();
     this.commit(files);
@@ -28,7 +28,7 @@ class PipelineFixture {
   }
 
   async rotateKey(): Promise<void> {
-    const { items } = await this.#send<{ items: { id: string; name: string }[] }>('root', 'GET', '/keys');
+    const { items } = await this.send<{ items: { id: string; name: string }[] }>('root', 'GET', '/keys');
     await this.ok('root', `keys revoke ${items.find(({ name }) => name === 'ci')?.id} --yes`);
     await this.#createKey();
   }
@@ -55,7 +55,7 @@ class PipelineFixture {
   }
 
   async requests(query = ''): Promise<readonly RequestSummary[]> {
-    return (await this.#send<{ items: RequestSummary[] }>('root', 'GET', `/change-requests?limit=1000${query}`)).items;
+    return (await this.send<{ items: RequestSummary[] }>('root', 'GET', `/change-requests?limit=1000${query}`)).items;
   }
 
   async open(): Promise<readonly RequestSummary[]> {
@@ -63,13 +63,13 @@ class PipelineFixture {
   }
 
   async changesOf({ namespace, number }: RequestSummary): Promise<ChangeRequest['changes']> {
-    return (await this.#send<ChangeRequest>('root', 'GET', `/namespaces/${encodeURIComponent(namespace)}/change-requests/${number}`))
+    return (await this.send<ChangeRequest>('root', 'GET', `/namespaces/${encodeURIComponent(namespace)}/change-requests/${number}`))
       .changes;
   }
 
   /** Posts to the requests of a namespace, and returns the response even if it is an error. */
   async post(user: string, namespace: string, path: string, body: object): Promise<unknown> {
-    return this.#send(user, 'POST', `/namespaces/${encodeURIComponent(namespace)}/change-requests${path}`, body);
+    return this.send(user, 'POST', `/namespaces/${encodeURIComponent(namespace)}/change-requests${path}`, body);
   }
 
   async approve({ namespace, number, iteration }: RequestSummary): Promise<void> {
@@ -102,10 +102,10 @@ class PipelineFixture {
   }
 
   async #createKey(): Promise<void> {
-    this.#keys.set('ci', (await this.#send<{ secret: string }>('root', 'POST', '/keys', { name: 'ci', role: 'editor' })).secret);
+    this.#keys.set('ci', (await this.send<{ secret: string }>('root', 'POST', '/keys', { name: 'ci', role: 'editor' })).secret);
   }
 
-  async #send<T>(user: string, method: string, path: string, body?: object): Promise<T> {
+  async send<T>(user: string, method: string, path: string, body?: object): Promise<T> {
     const headers = { authorization: `Bearer ${this.#keys.get(user)}`, 'content-type': 'application/json' };
     const request = { method, headers, body: body === undefined ? null : JSON.stringify(body) };
     return (await (await fetch(`${this.cli.api.url}/api/v1${path}`, request)).json()) as T;

@@ -6,6 +6,7 @@ import { type Phase, phaseOf } from '../../../../../lib/contract/life-cycle.ts';
 import { until } from '../../../../../testing/harness/until.ts';
 import type { TestNamespace } from '../../../../features/change-requests/testing/review-fixture.ts';
 import { type RolloutFixture, rolloutFixture } from '../../../../features/rollouts/testing/rollout-fixture.ts';
+import type { TestApiOptions } from '../../../../features/testing/test-api.ts';
 import { uniqueName } from '../../../../http/testing/suite-api.ts';
 import { type CliResult, type TestProcess, TestWorkspace } from '../../../testing/test-io.ts';
 
@@ -87,8 +88,11 @@ export class Publishing {
 }
 
 /** Call at the top of a test file. */
-export function publishingFixture(): { readonly prepared: (policy?: object) => Promise<Publishing>; readonly workspace: TestWorkspace } {
-  const prepared = rolloutFixture();
+export function publishingFixture(options: TestApiOptions = {}): {
+  readonly prepared: (policy?: object) => Promise<Publishing>;
+  readonly workspace: TestWorkspace;
+} {
+  const prepared = rolloutFixture(options);
   const workspace = new TestWorkspace();
   afterAll(() => workspace.remove());
   return { prepared: async (policy) => new Publishing(await prepared(policy), workspace), workspace };
