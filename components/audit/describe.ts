@@ -90,7 +90,7 @@ const ACTION_LABELS: Readonly<Record<string, string>> = {
   'rollout.advanced': 'Rollout advanced',
   'rollout.rolled-back': 'Rollout rolled back',
   'rollout.published': 'Rollout published',
-  'stop.recorded': 'Values stopped',
+  'stop.recorded': 'Keys stopped',
   'stop.lifted': 'Stop lifted',
   'restart.held': 'Restarts held back',
   'restart.released': 'Restarts released',

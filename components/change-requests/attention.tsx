@@ -3,13 +3,13 @@
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { CircleAlert, CircleCheck } from 'lucide-react';
 import { type ReactElement, type ReactNode, useState } from 'react';
-import { type StopGroup, stopText } from '../../lib/changes/stops.ts';
-import { type Phase, phaseOf } from '../../lib/contract/life-cycle.ts';
+import { type StopGroup, groupText } from '../../lib/changes/stops.ts';
+import { type Phase, isCancelledByUser, phaseOf } from '../../lib/contract/life-cycle.ts';
 import { inQueueOrder } from '../../lib/contract/queue.ts';
 import type { RequestSummary } from '../../lib/contract/schemas/change-requests.ts';
 import { isProduction } from '../../lib/contract/stages.ts';
 import { joinTruncated } from '../../lib/kernel/truncate.ts';
-import { useAllStops, useTroubles } from '../rollouts/cluster-lists.ts';
+import { useRecentStops, useTroubles } from '../rollouts/cluster-lists.ts';
 import { useListed } from '../rollouts/listed-health.tsx';
 import { useConsole } from '../shell/console-provider.tsx';
 import { useStaleness } from '../shell/live/live-provider.tsx';
@@ -59,7 +59,7 @@ function concerns(userId: string, request: RequestSummary): boolean {
   const { mine, reviews, stopped } = request;
   const phase = phaseOf(request);
   if (phase === 'waiting' || phase === 'running' || phase === 'paused') return true;
-  const hasFailed = phase === 'rolled-back' || (phase === 'cancelled' && stopped?.text !== '');
+  const hasFailed = phase === 'rolled-back' || (phase === 'cancelled' && stopped !== undefined && !isCancelledByUser(stopped));
   return hasFailed && (mine === true || stopped?.by.id === userId || reviews.some(({ reviewer }) => reviewer.id === userId));
 }
 
@@ -74,7 +74,7 @@ function useRequests(): readonly RequestSummary[] {
 
 /** Returns sentences that say why problems may be missing; null while the lists are loading. */
 function useGaps(): readonly string[] | null {
-  const [troubles, stops] = [useTroubles(), useAllStops()];
+  const [troubles, stops] = [useTroubles(), useRecentStops()];
   const open = useInfiniteQuery(requestsQuery(useConsole().api, 'open'));
   const gaps = [
     troubles.state === 'failed' && 'The failures of instances could not be read.',
@@ -130,7 +130,7 @@ function stopRow([namespace, groups]: readonly [string, readonly StopGroup[]]): 
       <Link href={paths.namespace(namespace)} className={ROW}>
         <span className="min-w-0 font-medium break-words">{namespace}</span>
         <Badge tone="warn">{pluralize(groups.length, 'stop', 'stops')}</Badge>
-        <span className="min-w-0 text-xs wrap-anywhere text-ink-soft first-letter:uppercase sm:ml-auto">{latest && stopText(latest)}</span>
+        <span className="min-w-0 text-xs wrap-anywhere text-ink-soft sm:ml-auto">{latest && groupText(latest)}</span>
       </Link>
     </li>
   );
@@ -138,7 +138,7 @@ function stopRow([namespace, groups]: readonly [string, readonly StopGroup[]]): 
 
 /** Returns the rows that call for action, the worst first, and those that only inform. */
 function useRows(): Readonly<Record<'urgent' | 'others', readonly ReactElement[]>> {
-  const [instances, requests, stops] = [useInstanceRows(), useRequests(), useAllStops()];
+  const [instances, requests, stops] = [useInstanceRows(), useRequests(), useRecentStops()];
   const isOf = ([stop]: StopGroup, { namespace, number }: RequestSummary): boolean =>
     stop.namespace === namespace && stop.request === number;
   const isUrgent = (request: RequestSummary): boolean => {
@@ -155,10 +155,16 @@ function useRows(): Readonly<Record<'urgent' | 'others', readonly ReactElement[]
   const rowsOf = (some: readonly RequestSummary[]): readonly ReactElement[] =>
     some.map((request) => <RequestRow key={paths.request(request)} request={request} />);
   return {
-    // A stop stays until somebody lifts it, so old ones must not displace reviews.
+    // A stop may stay for its whole day, so it must not displace reviews.
     urgent: [...instances, ...rowsOf(urgent), ...stopRows],
     others: rowsOf(requests.filter((request) => !isUrgent(request))),
   };
+}
+
+/** Names the listed environments whose health is unknown; null if there are none. */
+function useDoubt(): string | null {
+  const doubtful = useListed('doubtful').toSorted((a, b) => Number(isProduction(b)) - Number(isProduction(a)));
+  return doubtful.length === 0 ? null : `Not known to be healthy: ${joinTruncated(doubtful, NAMED_MAX)}`;
 }
 
 /** The problems of all services that the user may read, and the requests that wait for them. All but the first few are folded. */
@@ -167,6 +173,7 @@ export function Attention(): ReactElement {
   const hasMoreRequests = useHasMoreOpenRequests();
   const gaps = useGaps();
   const isCurrent = useStaleness() === null;
+  const doubt = useDoubt();
   const [showsAll, setShowsAll] = useState(false);
   if (!useHydrated()) return <Summary isLoading isComplete={false} />;
   const foldedCount = Math.max(0, urgent.length - SHOWN_MAX) + others.length;
@@ -188,7 +195,7 @@ export function Attention(): ReactElement {
         <Panel title="Needs attention" flush className="mb-4" actions={isCalm ? undefined : toggle}>
           <ul aria-label="Needs attention" className="divide-y">
             {urgent.slice(0, SHOWN_MAX)}
-            {gaps?.map((gap) => (
+            {[...(gaps ?? []), ...(doubt === null || isCalm ? [] : [doubt])].map((gap) => (
               <li key={gap} className="bg-warn-wash px-4 py-2.5 text-sm">
                 {gap}
               </li>
@@ -212,21 +219,21 @@ type SummaryProps = Readonly<{ isLoading: boolean; isComplete: boolean; children
 
 /** Takes the place of an empty list. It is green only if every listed environment is well. */
 function Summary({ isLoading, isComplete, children }: SummaryProps): ReactElement {
-  const doubtful = useListed('doubtful').toSorted((a, b) => Number(isProduction(b)) - Number(isProduction(a)));
+  const doubt = useDoubt();
   const isChecking = useListed('loading').length > 0 || isLoading;
   return (
     <div className="mb-4 flex min-h-11 items-center gap-2 rounded-lg border bg-surface px-4 py-1 text-sm shadow-card">
       {isChecking || !isComplete ? (
         <p className="text-ink-soft">{isChecking ? 'Checking for problems' : 'Problems may be missing from this page.'}</p>
-      ) : doubtful.length > 0 ? (
+      ) : doubt !== null ? (
         <>
           <CircleAlert className="size-4 shrink-0 text-warn" aria-hidden />
-          <p className="min-w-0 wrap-anywhere">Not known to be healthy: {joinTruncated(doubtful, NAMED_MAX)}</p>
+          <p className="min-w-0 wrap-anywhere">{doubt}</p>
         </>
       ) : (
         <>
           <CircleCheck className="size-4 shrink-0 text-ok" aria-hidden />
-          <p>No failing instances or stops are reported.</p>
+          <p>No failing instances or new stops are reported.</p>
         </>
       )}
       {children}

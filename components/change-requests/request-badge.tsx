@@ -1,6 +1,6 @@
 import type { ReactElement } from 'react';
 import { phaseOf } from '../../lib/contract/life-cycle.ts';
-import type { RequestSummary } from '../../lib/contract/schemas/change-requests.ts';
+import type { ChangeRequest, RequestSummary } from '../../lib/contract/schemas/change-requests.ts';
 import { STATE_LOOKS, stateOf } from '../rollouts/state-tone.ts';
 import { Badge } from '../ui/badge.tsx';
 
@@ -12,7 +12,7 @@ export const STEP_LABELS = {
   'request-changes': 'requested changes',
   withdraw: 'withdrew their review',
   dismiss: 'dismissed a review',
-  'auto-publish': 'set it to publish when approved',
+  'auto-publish': 'set it to go ahead when approved',
   'cancel-auto-publish': 'cancelled the planned publication',
   publish: 'published',
   acknowledge: 'acknowledged the emergency',
@@ -31,7 +31,8 @@ export function hasCurrentRollout(request: RequestSummary): boolean {
 }
 
 /** The one state of a change request that matters most. */
-export function RequestBadge({ request }: { readonly request: RequestSummary }): ReactElement {
+export function RequestBadge({ request }: { readonly request: RequestSummary & Pick<ChangeRequest, 'reverted'> }): ReactElement {
+  if (request.reverted?.isPartial === false) return <Badge>Reverted</Badge>;
   const { label, tone } = STATE_LOOKS[stateOf(request)];
   return <Badge tone={tone}>{label}</Badge>;
 }

@@ -18,7 +18,7 @@ import { fieldText, TextField } from '../ui/form-fields.tsx';
 /** The reviews of a change request, and its clients once it is published or if some are behind. */
 export function RequestDetails(props: RequestProps): ReactElement {
   const { request, iteration } = props;
-  const { namespace, reviews, requirements, state } = request;
+  const { namespace, reviews, requirements, state, reverted } = request;
   const clients = useClients(namespace, undefined, request.publishedVersion ?? undefined).data?.data;
   const [reviewerToDismiss, setReviewerToDismiss] = useState<ChangeRequest['author'] | null>(null);
   return (
@@ -26,13 +26,18 @@ export function RequestDetails(props: RequestProps): ReactElement {
       {reviews.length === 0 && requirements.length < 2 ? null : (
         <Panel title="Reviews">
           <ul className="flex flex-col gap-2">
-            {reviews.map(({ reviewer, verdict, uncounted }) => (
+            {reviews.map(({ reviewer, verdict, uncounted, from }) => (
               <li key={reviewer.id} className="flex flex-wrap items-center gap-2">
                 <span className="mr-auto font-medium">{reviewer.name}</span>
                 {uncounted === true ? (
                   <Badge>approved, but does not count</Badge>
                 ) : (
                   <Badge tone={verdict === 'approve' ? 'ok' : 'warn'}>{STEP_LABELS[verdict]}</Badge>
+                )}
+                {from === undefined ? null : (
+                  <Link href={paths.request({ namespace, number: from })} className="underline underline-offset-2">
+                    in #{from}
+                  </Link>
                 )}
                 {verdict === 'request-changes' && request.allowed.includes('dismiss') ? (
                   <Button size="sm" aria-label={`Dismiss the review of ${reviewer.name}`} onClick={() => setReviewerToDismiss(reviewer)}>
@@ -49,7 +54,8 @@ export function RequestDetails(props: RequestProps): ReactElement {
           </ul>
         </Panel>
       )}
-      {clients?.readers.some((one) => state === 'published' || one.state === 'behind' || one.stalled) !== true ? null : (
+      {clients?.readers.some((one) => (state === 'published' && reverted === undefined) || one.state === 'behind' || one.stalled) !==
+      true ? null : (
         <Panel title="Clients">
           <Link href={paths.clients(namespace)} className="text-ink-soft hover:underline">
             <ReadersCount list={clients} />

@@ -1,6 +1,7 @@
 import type { ReactElement } from 'react';
 import type { StepKind } from '../../lib/contract/change-requests.ts';
 import type { ChangeRequest } from '../../lib/contract/schemas/change-requests.ts';
+import { isRollbackByUser } from '../../lib/contract/stops.ts';
 import { Ago } from '../ui/time.tsx';
 import { cx } from '../ui/cx.ts';
 import { LinkedText } from '../ui/linked-text.tsx';
@@ -17,11 +18,9 @@ const DOTS: Partial<Record<StepKind, string>> = {
   comment: 'bg-accent',
 };
 
-const USER_CAUSES: ReadonlySet<Step['cause']> = new Set(['manual', 'overwritten', 'edited', 'closed', 'changes-requested']);
-
 /** Whether a user has asked for a rollback, or caused it by an edit or a write. */
 export const isByUser = ({ cause, text, actor }: Step): boolean =>
-  cause === undefined ? isRollbackTextByUser(text, actor.name) : USER_CAUSES.has(cause);
+  cause === undefined ? isRollbackTextByUser(text, actor.name) : isRollbackByUser(cause);
 
 /** A comment below the change that it is about. */
 export function Comment({ step: { actor, time, text } }: { readonly step: Step }): ReactElement {
@@ -38,11 +37,7 @@ export function Comment({ step: { actor, time, text } }: { readonly step: Step }
 }
 
 /** Everything that has happened to a change request, oldest first. Comments on its present changes are shown next to those changes. */
-export function RequestTimeline({ request: { steps, changes, plan, iteration } }: { readonly request: ChangeRequest }): ReactElement {
-  const planStep = plan === undefined ? undefined : steps.findLast(({ kind }) => kind === 'auto-publish');
-  const startsRollout = ({ step }: Step): boolean =>
-    steps.find((later) => later.step > step && /^(?:edit|publish|close|(?:cancel-)?auto-publish|rollout-start)$/.test(later.kind))?.kind ===
-    'rollout-start';
+export function RequestTimeline({ request: { steps, changes, iteration } }: { readonly request: ChangeRequest }): ReactElement {
   const isInlineComment = ({ kind, subject }: Step): boolean => kind === 'comment' && changes.some(({ key }) => key === subject);
   return (
     <ol aria-label="Activity" className="flex flex-col gap-3 text-sm">
@@ -60,10 +55,7 @@ export function RequestTimeline({ request: { steps, changes, plan, iteration } }
                 step.text.replace(/^stage .*?:/, 'Reached')
               ) : (
                 <>
-                  <span className="font-medium text-ink">{step.actor.name}</span>{' '}
-                  {step === planStep || (step.kind === 'auto-publish' && startsRollout(step))
-                    ? 'set it to roll out after approval'
-                    : STEP_LABELS[step.kind]}
+                  <span className="font-medium text-ink">{step.actor.name}</span> {STEP_LABELS[step.kind]}
                 </>
               )}
               {step.kind === 'rollout-start' && iteration > 1 ? ` of iteration ${step.iteration}` : null}

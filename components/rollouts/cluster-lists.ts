@@ -16,27 +16,28 @@ import { restartsQuery } from './restarts-query.ts';
 
 /** An undo records its stop without an event of its own, so the list is also polled. */
 const STOPS_POLL_MS = 30_000;
+/** A team without a pipeline never ends a stop, so only a new one is a problem. */
+const RECENT_MS = 86_400_000;
 /** Steps that can record a stop. */
-const STOPPING_STEPS =
-  /^(?:stop\.recorded|rollout\.(?:paused|rolled-back)|request\.(?:closed|auto-publish-off|emergency|changes-requested))$/;
+const STOPPING_STEPS = /^(?:rollout\.(?:paused|rolled-back)|request\.(?:closed|auto-publish-off|emergency|changes-requested))$/;
 
 export type ListState = 'loading' | 'read' | 'failed';
 
 const stateOf = ({ isPending, isError, failureCount }: UseQueryResult): ListState =>
   isError || failureCount > 0 ? 'failed' : isPending ? 'loading' : 'read';
 
-function allStopsQuery(api: ConsoleApi): UseQueryOptions<Answer<readonly Stop[]>> {
+function recentStopsQuery(api: ConsoleApi): UseQueryOptions<Answer<readonly Stop[]>> {
   return {
     queryKey: keys.allStops(),
     staleTime: 0,
     refetchInterval: STOPS_POLL_MS,
     meta: dependsOn<Answer<readonly Stop[]>>((change, stops) => {
-      if (STOPPING_STEPS.test(change.action) || change.action === 'stop.lifted') return true;
+      if (STOPPING_STEPS.test(change.action) || change.action.startsWith('stop.')) return true;
       const stopped = stops?.data.map(({ namespace }) => namespace) ?? [];
       return changesEntries(change, stopped) || changesRequests(change, stopped) || changesPolicy(change, stopped);
     }),
     queryFn: async ({ signal }) => {
-      const options = { ...api.options(), limit: 1000, signal };
+      const options = { ...api.options(), from: new Date(Date.now() - RECENT_MS).toISOString(), limit: 1000, signal };
       const { data, meta } = await api.client.stops.list(options).page();
       const later = data.nextCursor === null ? [] : await api.client.stops.list({ ...options, cursor: data.nextCursor }).all();
       return { data: [...data.items, ...later], meta };
@@ -44,9 +45,9 @@ function allStopsQuery(api: ConsoleApi): UseQueryOptions<Answer<readonly Stop[]>
   };
 }
 
-/** Returns the stops by namespace, the newest first. */
-export function useAllStops(): { readonly state: ListState; readonly byNamespace: ReadonlyMap<string, readonly StopGroup[]> } {
-  const query = useQuery(allStopsQuery(useConsole().api));
+/** Returns the stops of the last day by namespace, the newest first. */
+export function useRecentStops(): { readonly state: ListState; readonly byNamespace: ReadonlyMap<string, readonly StopGroup[]> } {
+  const query = useQuery(recentStopsQuery(useConsole().api));
   const stops = query.data?.data;
   const byNamespace = useMemo(() => groupBy(stopGroups(stops ?? []), ([{ namespace }]) => namespace), [stops]);
   return { state: stateOf(query), byNamespace };

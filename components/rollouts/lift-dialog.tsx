@@ -3,7 +3,7 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { type StopGroup, liftStops, stoppedKeys, stopsWithin } from '../../lib/changes/stops.ts';
-import type { LiftedStops, Stop } from '../../lib/contract/schemas/stops.ts';
+import type { Stop } from '../../lib/contract/schemas/stops.ts';
 import { groupBy } from '../../lib/kernel/group-by.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { useRoleCheck } from '../shell/permissions.ts';
@@ -34,14 +34,13 @@ export function LiftDialog({ group, service, onClose }: LiftDialogProps): ReactE
   const names = [...new Set(group.map(({ key }) => key))];
   const isSelected = (stop: Stop): boolean =>
     change === undefined ? stop.namespace === namespace && names.includes(stop.key) : stop.change === change;
-  const { data: stops = [], notice } = useSnapshot(async () => (await stopsWithin(client, service, LATEST)).filter(isSelected));
+  const { data: all = [], notice } = useSnapshot(async () => stopsWithin(client, service, LATEST));
+  const stops = all.filter(isSelected);
   const allowed = stops.filter((stop) => may('editor', stop.namespace));
   const staying = stops.filter((stop) => !allowed.includes(stop));
   const { mutate, isPending, error } = useMutation({
     mutationFn: async () => {
-      const lifted: LiftedStops[] = [];
-      for (const selection of change === undefined ? names.map((key) => ({ key })) : [{ change }])
-        lifted.push(...(await liftStops(client, allowed, selection, {})));
+      const lifted = await liftStops(client, allowed, all, {});
       const changed = [...new Set(lifted.flatMap((one) => (one.keys.length > 0 ? one.namespace : [])))];
       toast({
         title: changed.length === 0 ? 'These stops had already ended' : `Stops lifted in ${changed.join(', ')}`,
@@ -68,7 +67,7 @@ export function LiftDialog({ group, service, onClose }: LiftDialogProps): ReactE
           {stops.length === 0 ? <li>These stops have already ended.</li> : linesOf(allowed).map((line) => <li key={line}>{line}</li>)}
         </ul>
       )}
-      <p>Nothing is published. The next run of a pipeline may repeat the change.</p>
+      <p>Nothing is published. The next run of a pipeline may change these keys.</p>
       {staying.length === 0 ? null : (
         <p className="wrap-anywhere">These stay, because you are no editor there: {linesOf(staying).join('; ')}</p>
       )}

@@ -1,3 +1,4 @@
+import { isUnderWay } from '../../lib/contract/life-cycle.ts';
 import { awaitsRollout } from '../../lib/contract/queue.ts';
 import { isActive } from '../../lib/contract/rollouts.ts';
 import type { RequestSummary } from '../../lib/contract/schemas/change-requests.ts';
@@ -10,7 +11,7 @@ export function pendingFor(open: readonly RequestSummary[], changes: readonly Ch
   const overlaps = ({ namespace, keys = [] }: RequestSummary): boolean =>
     changes.some((change) => change.namespace === namespace && change.edits.some(({ key }) => keys.includes(key)));
   return open
-    .filter((one) => (isRolling(one) || one.whenApproved !== null) && one.outOfDate.length === 0 && overlaps(one))
+    .filter((one) => isUnderWay(one) && one.outOfDate.length === 0 && overlaps(one))
     .toSorted((a, b) => Number(isRolling(b)) - Number(isRolling(a)) || a.number - b.number);
 }
 

@@ -2,10 +2,10 @@
 
 import { OctagonX } from 'lucide-react';
 import { type ReactElement, Suspense, useState } from 'react';
-import { type StopGroup, stopGroups, stopText, stoppedKeys } from '../../lib/changes/stops.ts';
+import { type StopGroup, stopGroups, groupText, stoppedKeys } from '../../lib/changes/stops.ts';
 import type { Stop } from '../../lib/contract/schemas/stops.ts';
 import { leafOf } from '../../lib/contract/stages.ts';
-import { isBlaming } from '../../lib/contract/stops.ts';
+import { isFailure } from '../../lib/contract/stops.ts';
 import { paths } from '../shell/paths.ts';
 import { useHasRole } from '../shell/permissions.ts';
 import { useOpenRequests } from '../shell/queries/use-open-requests.ts';
@@ -25,13 +25,13 @@ interface StopListProps {
   readonly service: string;
 }
 
-/** The stopped values of a page's namespaces. Users' stops come first, and of each kind the newest. */
+/** The stopped keys of a page's namespaces. Users' stops come first, and of each kind the newest. */
 export function StopList({ stops, service }: StopListProps): ReactElement {
   const [showsAll, setShowsAll] = useState(false);
   const [lifted, setLifted] = useState<StopGroup | null>(null);
-  const groups = stopGroups(stops).toSorted(([a], [b]) => Number(isBlaming(a.cause)) - Number(isBlaming(b.cause)));
+  const groups = stopGroups(stops).toSorted(([a], [b]) => Number(isFailure(a.cause)) - Number(isFailure(b.cause)));
   return (
-    <section aria-label="Stopped values" className="scroll-thin max-h-[25dvh] shrink-0 overflow-y-auto border-t bg-ground px-4 text-sm">
+    <section aria-label="Stopped keys" className="scroll-thin max-h-[25dvh] shrink-0 overflow-y-auto border-t bg-ground px-4 text-sm">
       <ul>
         {(showsAll ? groups : groups.slice(0, SHOWN_MAX)).map((group) => (
           <StopRow key={JSON.stringify(group[0])} group={group} onLift={() => setLifted(group)} />
@@ -58,12 +58,12 @@ function StopRow({ group, onLift }: { readonly group: StopGroup; readonly onLift
       : ['Show request', seesRequest ? paths.request({ namespace, number: request }) : undefined];
   return (
     <li className="flex min-h-8 items-center gap-2 py-1">
-      <OctagonX className={cx('size-3.5 shrink-0', isBlaming(cause) ? 'text-ink-soft' : 'text-warn')} aria-hidden />
+      <OctagonX className={cx('size-3.5 shrink-0', isFailure(cause) ? 'text-ink-soft' : 'text-warn')} aria-hidden />
       <p className="min-w-0 grow wrap-anywhere">
-        <span className="font-medium">{leafOf(namespace)}</span>: {stopText(group)}{' '}
+        <span className="font-medium">{leafOf(namespace)}</span>: {groupText(group)}{' '}
         <span className="text-ink-soft">
           (<Ago time={time} />
-          ). {isBlaming(cause) ? 'A pipeline may roll it out again, but not publish it as an emergency.' : 'Pipelines do not repeat it.'}
+          ). {isFailure(cause) ? 'Pipelines need a rollout for it.' : 'Pipelines leave it as it is.'}
         </span>{' '}
         {href === undefined ? null : (
           <Link href={href} className="whitespace-nowrap underline underline-offset-2">

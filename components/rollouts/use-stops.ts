@@ -1,9 +1,9 @@
 'use client';
 
 import { type UseQueryOptions, useQuery } from '@tanstack/react-query';
+import { stopsIn } from '../../lib/changes/stops.ts';
 import type { Answer } from '../../lib/client/types.ts';
 import type { Stop } from '../../lib/contract/schemas/stops.ts';
-import { commonPrefix } from '../../lib/kernel/common-prefix.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import type { ConsoleApi } from '../shell/queries/console-api.ts';
 import { changesEntries, changesPolicy, dependsOn } from '../shell/queries/depends-on.ts';
@@ -22,12 +22,7 @@ function stopsQuery(api: ConsoleApi, namespaces: readonly string[]): UseQueryOpt
         changesEntries(change, namespaces) ||
         changesPolicy(change, namespaces),
     ),
-    queryFn: async ({ signal }) => {
-      const options = { ...api.options(), prefix: commonPrefix(namespaces) || undefined, limit: 1000, signal };
-      const { data, meta } = await api.client.stops.list(options).page();
-      const later = data.nextCursor === null ? [] : await api.client.stops.list({ ...options, cursor: data.nextCursor }).all();
-      return { data: [...data.items, ...later].filter(({ namespace }) => namespaces.includes(namespace)), meta };
-    },
+    queryFn: async ({ signal }) => stopsIn(api.client, namespaces, { ...api.options(), signal }),
   };
 }
 

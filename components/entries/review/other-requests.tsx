@@ -2,10 +2,12 @@
 
 import { type ReactElement, use } from 'react';
 import { type Edit, editId } from '../../../lib/changes/edit.ts';
+import { groupText, stopGroups } from '../../../lib/changes/stops.ts';
 import type { RequestName } from '../../../lib/client/resources/change-requests.ts';
 import { type Phase, phaseOf } from '../../../lib/contract/life-cycle.ts';
 import { QueueNotice, RequestLinks } from '../../rollouts/queue-notice.tsx';
 import { RolloutNotices, type RolloutPreviews } from '../../rollouts/rollout-notice.tsx';
+import { useStops } from '../../rollouts/use-stops.ts';
 import { paths } from '../../shell/paths.ts';
 import { useOpenRequests } from '../../shell/queries/use-open-requests.ts';
 import { Notice } from '../../ui/notice.tsx';
@@ -38,6 +40,24 @@ export function OverlapNotice({
   return (
     <Notice variant="warn" title="Open change requests change the same keys. Whichever is published second has to be merged.">
       <RequestLinks requests={requests} />
+    </Notice>
+  );
+}
+
+/** Names the stops of the edited keys. They bind only pipelines, and a save ends none. */
+export function StopsNotice({ edits }: { readonly edits: readonly Edit[] }): ReactElement | null {
+  const ids = new Set(edits.map(editId));
+  const stops = useStops([...new Set(edits.map(({ namespace }) => namespace))])?.filter((stop) => ids.has(editId(stop))) ?? [];
+  if (stops.length === 0) return null;
+  return (
+    <Notice variant="warn" title="This changes stopped keys. Pipelines still leave them alone afterwards.">
+      <ul className="break-words">
+        {stopGroups(stops).map((group) => (
+          <li key={JSON.stringify(group[0])}>
+            {group[0].namespace}: {groupText(group)}
+          </li>
+        ))}
+      </ul>
     </Notice>
   );
 }

@@ -14,7 +14,7 @@ import { type Edit, type EditBatch, editId } from '../../../lib/changes/edit.ts'
 import type { ReviewChoices } from '../../../lib/changes/delivery.ts';
 import { byNamespace, countBatches } from '../../../lib/changes/edit-batches.ts';
 import type { ReviewedChange } from './delivery.ts';
-import { OverlapNotice } from './other-requests.tsx';
+import { OverlapNotice, StopsNotice } from './other-requests.tsx';
 import { OutageNotice } from '../../shell/writes/outage-notice.tsx';
 import type { ShownEdit } from '../../inheritance/resolve-edits.ts';
 import { ReachNotice } from '../../inheritance/reach.tsx';
@@ -118,6 +118,7 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
         <ReviewBody {...props} onTrim={trim} groups={groups} source={children}>
           {fields}
           {locked ? null : <OverlapNotice edits={edits} named={delivery.named} />}
+          {locked ? null : <StopsNotice edits={edits} />}
           {groups.map((group) => (
             <ReachNotice key={group.namespace} namespace={group.namespace} changes={group.edits} outcomes={resolution.outcomes} />
           ))}

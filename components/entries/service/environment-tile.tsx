@@ -7,7 +7,7 @@ import { isActive } from '../../../lib/contract/rollouts.ts';
 import type { RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
 import { isProduction, leafOf } from '../../../lib/contract/stages.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
-import { useAllStops, useTroubles } from '../../rollouts/cluster-lists.ts';
+import { useRecentStops, useTroubles } from '../../rollouts/cluster-lists.ts';
 import { useReportHealth } from '../../rollouts/listed-health.tsx';
 import { rolloutQuery } from '../../rollouts/queries.ts';
 import { BUSY_POLL_MS } from '../../rollouts/restarts-query.ts';
@@ -57,7 +57,7 @@ export function useEnvironmentStatus(namespaces: readonly string[], isFinal: boo
   const results = useQueries({ queries: batches.map((batch) => ({ ...readerTotalsQuery(api, batch), enabled: isFinal })) });
   const places = new Map(batches.flatMap((batch, at) => batch.map((namespace, index) => [namespace, { result: results[at], index }])));
   const troubles = useTroubles();
-  const stops = useAllStops();
+  const stops = useRecentStops();
   const requests = groupBy(useOpenRequests(), ({ namespace }) => namespace);
   const isInDoubt = useStaleness() !== null || troubles.state === 'failed' || troubles.isTruncated || troubles.missing.length > 0;
   return (namespace) => {
