@@ -142,7 +142,7 @@ export class LogNode implements NodeServices {
       waitReason: () => this.#finder.detail,
     });
     this.#maintenance = new Maintenance({
-      name: options.name,
+      name,
       groups: this.#group,
       runtime,
       group: DEFAULT_GROUP,
@@ -190,13 +190,12 @@ export class LogNode implements NodeServices {
     const identity = await pendingIdentity;
     if (identity === null || state !== null) return;
     completeness.mark(false);
-    const dependencies = {
+    const firstState = await makeFirstState(identity, {
       ...this.#options,
       store: this.#finder.store,
       signal: this.#stopController.signal,
-      pause: (ms: number) => this.#pause(ms),
-    };
-    const firstState = await makeFirstState(identity, dependencies);
+      pause: (ms) => this.#pause(ms),
+    });
     if (firstState === null) return;
     checkSetAsideState(storage, firstState.machine, logger);
     this.#serve(firstState);

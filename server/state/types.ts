@@ -27,6 +27,7 @@ import type { PurgeCommandBody, PurgeQueries } from './purge/types.ts';
 import type { EntryCommandBody, EntryQueries, EntryResult } from './entries/types.ts';
 import type { KeyCommandBody, KeyQueries, Scope } from './identity/key-types.ts';
 
+export type * from './change-requests/authorship.ts';
 export type * from './change-requests/types.ts';
 export type * from './encryption/types.ts';
 export type * from './holds/types.ts';

@@ -10,11 +10,11 @@ import type { Services } from '../../services/context.ts';
 import { canReveal, withRestricted } from '../../services/reveal-permission.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import type { Compatible, PublishBody, StepBody, Terms } from '../../state/types.ts';
-import { ownEmergenciesOf, requireNoRepeat, requireUnbound, stopsOfRequest } from '../stops/enforce.ts';
+import { requestsUnderWay } from '../stops/under-way.ts';
+import { checkStops } from './check-stops.ts';
 import { conflictsOf, settledOf } from './conflicts.ts';
 import type { FoundRequest } from './read.ts';
 import { contentOf } from './same-changes.ts';
-import { requestsUnderWay } from './under-way.ts';
 
 /** Marks the command of a pipeline, which stops bind. */
 export function withStopCondition<B extends StepBody | PublishBody>(
@@ -48,16 +48,6 @@ async function compatibleOf(services: Services, call: Call, request: FoundReques
       return isHarmless || !differs ? { number: rival.number, key: theirs.key } : [];
     });
   });
-}
-
-/** @returns the emergencies whose stops do not bind the request @throws ServiceError `value-stopped` */
-async function checkStops(services: Services, call: Call, body: StepBody | PublishBody, request: FoundRequest): Promise<readonly number[]> {
-  const stops = await stopsOfRequest(services, call, request);
-  const isStart = body.type === 'step-change' && 'plan' in body.step && body.step.plan !== undefined;
-  const isRollingOut = body.type === 'step-change' ? body.step.kind === 'rollout-stage' : body.rollout !== undefined;
-  requireUnbound(stops, isStart || isRollingOut);
-  if (isStart) await requireNoRepeat(services, call, request, stops);
-  return ownEmergenciesOf(stops);
 }
 
 /** Returns the command with the results. @throws ServiceError `value-stopped` */

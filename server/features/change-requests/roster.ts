@@ -5,7 +5,8 @@ import { type Claims, matchesRule } from '../../auth/access-rules.ts';
 import type { Services } from '../../services/context.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { PersonRow, RequestRow } from '../../state/types.ts';
-import { Approvals, type Membership, isApprover } from './approvals.ts';
+import type { Membership } from '../../services/accounts.ts';
+import { Approvals, isApprover } from './approvals.ts';
 import { USERS_MAX } from './read.ts';
 
 /** More users than a cluster keeps. */

@@ -68,6 +68,7 @@ test('replaces a canary that says that it has accepted, although the node with i
   env.disconnect(canary);
   await env.connect('vic', of('a'));
   await env.until({ state: 'running', counts: { accepted: 1, left: 1 } }, 'accepted');
+  expect(await audited(env, 'rollout.paused')).toEqual([]);
 });
 
 test('a client that declares nothing rejects if it leaves after a skipped report', async () => {

@@ -66,7 +66,7 @@ test.each([
   const r = await undoOf(...REDO, { ...CHECKS, bake: 'manual' });
   await start(r);
   Object.assign(world, failure);
-  await r.until({ state: 'rolled-back', cause }, 'accepted');
+  expect((await r.until({ state: 'rolled-back' }, 'accepted')).cause).toBe(cause);
 });
 
 const unused = async (r: RolloutFixture, state: string): Promise<ChangeRequest> => {

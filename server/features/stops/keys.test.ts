@@ -209,11 +209,11 @@ test('the list pages through the namespaces of all groups that the caller may re
   await ns.fixture.routed('shop/b', 'other');
   for (const name of ['a', 'b', 'c']) for (const key of ['x', 'y']) await writeAndUndo(ns.below(name), key, ['good', 'bad']);
   const key = String((await api.post('/api/v1/keys', { name: 'few', role: 'viewer', scope: ['shop/b', 'shop/c'] })).json['secret']);
-  const listed: string[] = [];
+  const names: string[] = [];
   for (let cursor: string | null = ''; cursor !== null;) {
     const { json } = await api.get(`/api/v1/stops?limit=3${cursor && `&cursor=${cursor}`}`, { key });
-    listed.push(...(json['items'] as readonly Stop[]).map((stop) => `${stop.namespace} ${stop.key}`));
+    names.push(...(json['items'] as readonly Stop[]).map((stop) => `${stop.namespace} ${stop.key}`));
     cursor = json['nextCursor'] as string | null;
   }
-  expect(listed).toEqual(['shop/b x', 'shop/b y', 'shop/c x', 'shop/c y']);
+  expect(names).toEqual(['shop/b x', 'shop/b y', 'shop/c x', 'shop/c y']);
 });

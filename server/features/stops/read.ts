@@ -1,11 +1,11 @@
 /** Reads the stops of keys, and describes them to a caller. */
 import { actorKind } from '../../../lib/contract/names.ts';
 import type { Stop } from '../../../lib/contract/schemas/stops.ts';
+import { Accounts, type Author } from '../../services/accounts.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { timeOf } from '../../services/rows.ts';
 import type { QueryResult, StopRow, StopSortKey } from '../../state/types.ts';
-import { Approvals, type Author } from '../change-requests/approvals.ts';
 
 const PAGE_ROWS = 1000;
 
@@ -31,9 +31,9 @@ export async function stopsOfKeys(
 }
 
 /** @param authorOf whose `apply --emergency` counts as their own */
-export function describeStops(services: Services, rows: readonly StopRow[], authorOf: (approvals: Approvals) => Author): readonly Stop[] {
-  const approvals = rows.some(({ appliedBy }) => appliedBy !== undefined) ? new Approvals(services) : undefined;
-  const author = approvals && authorOf(approvals);
+export function describeStops(services: Services, rows: readonly StopRow[], authorOf: (accounts: Accounts) => Author): readonly Stop[] {
+  const accounts = rows.some(({ appliedBy }) => appliedBy !== undefined) ? new Accounts(services) : undefined;
+  const author = accounts && authorOf(accounts);
   return rows.map(({ id, namespace, key, cause, actorId, actor, timeMs, number, revision, change, appliedBy }) => ({
     id,
     namespace,
@@ -45,6 +45,6 @@ export function describeStops(services: Services, rows: readonly StopRow[], auth
     request: number || undefined,
     revision: revision || undefined,
     change: change ?? undefined,
-    own: (author && appliedBy && approvals.hasAuthor(appliedBy, author)) || undefined,
+    own: (author && appliedBy && accounts.hasAuthor(appliedBy, author)) || undefined,
   }));
 }

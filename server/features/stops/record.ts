@@ -11,7 +11,7 @@ import { withRestricted } from '../../services/reveal-permission.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import { writeOrThrow } from '../../services/write/refusals.ts';
 import type { StopBody } from '../../state/types.ts';
-import { requestsUnderWay } from '../change-requests/under-way.ts';
+import { requestsUnderWay } from './under-way.ts';
 
 const CONCURRENT_READS = 8;
 

@@ -38,7 +38,7 @@ export async function listStops(
   const rows = all.slice(0, limit);
   const last = all.length > limit || parts.some(({ data }) => data.more) ? rows.at(-1) : undefined;
   const nextCursor = last === undefined ? null : encodeVectorCursor(services.engine, listKey, parts, sortKeyOf(last));
-  const items = describeStops(services, rows, (approvals) => approvals.asAuthor(call.principal));
+  const items = describeStops(services, rows, (accounts) => accounts.asAuthor(call.principal));
   return { ...mergeReadFacts(parts), data: { items, nextCursor } };
 }
 
@@ -56,7 +56,7 @@ export async function compareStops(
     namespace,
     operations.map(({ key }) => key),
   );
-  const stops = describeStops(services, data, (approvals) => approvals.asAuthor(call.principal));
+  const stops = describeStops(services, data, (accounts) => accounts.asAuthor(call.principal));
   return { ...read, data: { repeated: stops.filter(({ own }) => own === undefined), uncompared: [] } };
 }
 

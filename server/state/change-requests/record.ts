@@ -5,7 +5,8 @@ import type { ApplyContext } from '../apply/context.ts';
 import { CHANGES_LEVEL, IDENTITY_LEVEL } from '../levels.ts';
 import { changeRequests, requestSteps } from './schema.ts';
 import type { prepareRequestStore } from './store.ts';
-import type { Participant, RequestHead, RequestRefusal, RequestResult, Target } from './types.ts';
+import type { Participant } from './authorship.ts';
+import type { RequestHead, RequestRefusal, RequestResult, Target } from './types.ts';
 import type { RolloutCause } from '../../../lib/contract/rollouts.ts';
 
 type RequestStore = ReturnType<typeof prepareRequestStore>;

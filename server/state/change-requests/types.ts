@@ -28,6 +28,7 @@ import {
   union,
   value,
 } from '../commands/fields.ts';
+import type { Authorship, Participant } from './authorship.ts';
 import { ENDS_STOPS, OWN_EMERGENCIES, TERMS, type Terms, UNDOES } from '../stops/types.ts';
 import { BASIS, COMPATIBLE, PLAN, ROLLOUT_STEPS, type RolloutHead, SETTLED, UNTESTED, WAIT, WAIT_STEP } from '../rollouts/types.ts';
 import type { Plan, RolloutCause, Wait } from '../../../lib/contract/rollouts.ts';
@@ -219,31 +220,19 @@ export type RequestResult =
     }
   | RequestRefusal;
 
-export interface Participant {
-  readonly id: string;
-  readonly name: string;
-  /** From command level 6 on, the epoch of the rules by which they acted. It shows whether that was before a removal of the user. */
-  readonly epoch?: number | undefined;
-}
-
 /** What the steps of a request add up to. */
-export interface RequestHead {
-  readonly namespace: string;
+export interface RequestHead extends Authorship {
   readonly number: number;
   readonly state: RequestState;
   /** Whether the request was never opened for review. A draft that is closed stays private. */
   readonly isPrivate: boolean;
   readonly title: string;
   readonly description: string;
-  readonly author: Participant;
-  readonly createdMs: number;
   readonly updatedMs: number;
   readonly iteration: number;
   readonly stepCount: number;
   readonly changeCount: number;
   readonly commentCount: number;
-  /** Everybody who wrote an iteration. */
-  readonly writers: readonly { readonly id: string; readonly aliases: readonly string[] }[];
   /** Reviews of the current iteration, one per user. `from` is the number of the superseded request in which a block was given. */
   readonly reviews: readonly (Participant & { readonly verdict: 'approve' | 'request-changes'; readonly from?: number | undefined })[];
   readonly whenApproved: Participant | null;

@@ -2,7 +2,7 @@
 import { STOPS_LEVEL } from '../levels.ts';
 import { KEY_STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { StopCause } from '../../../lib/contract/stops.ts';
-import type { RequestHead } from '../change-requests/types.ts';
+import type { Authorship } from '../change-requests/authorship.ts';
 import { type Infer, type InferShape, addedAtLevel, count, flag, list, nullable, object, setFlag, text } from '../commands/fields.ts';
 
 const STOP_NAME = object({ key: text, number: count, iteration: count, revision: count });
@@ -66,7 +66,7 @@ export interface StopRow extends StopName {
   readonly timeMs: number;
   readonly change: string | null;
   /** Of the stop of an `apply --emergency`: who has opened its request. */
-  readonly appliedBy?: Pick<RequestHead, 'namespace' | 'author' | 'writers' | 'createdMs'> | undefined;
+  readonly appliedBy?: Authorship | undefined;
 }
 
 /** Lists of stops are in ascending order of this key. */

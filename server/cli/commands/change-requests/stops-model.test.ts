@@ -177,7 +177,7 @@ class Team {
     expect(await this.#run(this.#random.pick(['apply', 'saved plan']))).toBe(0);
   }
 
-  async step(): Promise<void> {
+  async expectStep(): Promise<void> {
     const random = this.#random;
     const commit = async (): Promise<unknown> => {
       for (const id of [random.pick(IDS), random.pick(IDS)]) {
@@ -203,7 +203,7 @@ class Team {
 test.each(modelSeeds(4, 12))('no pipeline changes a stopped key, and files that follow unblock it, seed %i', async (seed) => {
   const team = new Team(seed);
   await team.start();
-  for (let step = 0; step < STEPS; step++) await team.step();
+  for (let step = 0; step < STEPS; step++) await team.expectStep();
 });
 
 test('every kind of run, and every kind of value, has met a stop in these seeds', () => {

@@ -182,7 +182,7 @@ test('files agree with a deleted key only if they are pruned, and never with an 
   const { change } = JSON.parse(await p.ok('set NS b=bad c=bad -o json')) as { change: string };
   await p.ok(`revert NS ${change} --yes`, { user: 'bob' });
   await p.ok('put NS c 1 --type number');
-  const files = (text: string): string => `${p.apply({ [p.name]: text }).replace(' --documents', `/${p.name}.yaml -n NS`)}`;
+  const files = (text: string): string => p.apply({ [p.name]: text }).replace(' --documents', `/${p.name}.yaml -n NS`);
   await p.ok(files('a: "0"'));
   await p.run(`${files('a: "0"\nc: text').replace('apply', 'import')} --skip-refused`);
   expect(await stopsOf(p.r.ns)).toEqual(['b undone bob', 'c undone bob']);
