@@ -25,7 +25,7 @@ import { chooseAction, expectOf, replaceCode, strip, submitDialog, way } from '.
 
 const test = consoleTest({ runsJobs: true });
 
-const list = the('region', 'Stopped values');
+const list = the('region', 'Stopped keys');
 const STOPS = /\/api\/v1\/stops/;
 
 async function serve(api: Backend, namespace: string): Promise<void> {
@@ -69,12 +69,12 @@ test('a viewer follows the stops of a service, and another service causes no rea
   const tab = await as('viewer', paths.service(namespace));
   await expectText(strip, 'live');
   await expect.poll(() => tab.sent(STOPS).length).toBeGreaterThan(0);
-  expect(all('region', 'Stopped values')).toEqual([]);
+  expect(all('region', 'Stopped keys')).toEqual([]);
   await control(api, request, 'pause');
-  await expectText(list, /prod: the change of pool is stopped, because admin has paused #1.*(just now|ago)/);
+  await expectText(list, /prod: pool is stopped, because admin has paused #1.*(just now|ago)/);
   expect([...all('button', undefined, list), ...all('link', undefined, list)]).toEqual([]);
   await control(api, request, 'resume');
-  await expectNo('region', 'Stopped values');
+  await expectNo('region', 'Stopped keys');
   await control(api, request, 'rollback');
   await expectText(list, 'admin has rolled back #1');
 
@@ -82,12 +82,14 @@ test('a viewer follows the stops of a service, and another service causes no rea
   await api.fill(`${namespace}x/prod`, { pool: 5 });
   await writeAndUndo(api, [`${namespace}x/prod`]);
   await api.client.stops.lift(prod, { key: 'pool' });
-  await expectNo('region', 'Stopped values');
+  await expectNo('region', 'Stopped keys');
   expect(tab.sent(STOPS)).toHaveLength(reads + 1);
   await writeAndUndo(api, [prod]);
-  await expectText(list, 'admin has undone it');
-  await api.fill(prod, { pool: 0 });
-  await expectNo('region', 'Stopped values');
+  await expectText(list, 'admin has undone a change');
+  const stops = await api.client.stops.list({ prefix: prod }).all();
+  const { revision } = (await api.client.config.get(prod, 'pool')).data;
+  await api.client.stops.agree(prod, { stops: stops.map(({ key, id = 0 }) => ({ key, id, revision })) });
+  await expectNo('region', 'Stopped keys');
 });
 
 test('an editor lifts the stops of one change in all environments, and publishes nothing', async ({ as, api, namespace }) => {
@@ -101,15 +103,15 @@ test('an editor lifts the stops of one change in all environments, and publishes
   await expectText(the('region', 'Change'), '5 → 0');
   await tab.visit(paths.namespace(prod));
   await press(/^Lift/, list);
-  await expectText(dialog, new RegExp(`${dev}: pool.*${prod}: pool.*Nothing is published.*pipeline may repeat`));
+  await expectText(dialog, new RegExp(`${dev}: pool.*${prod}: pool.*Nothing is published.*pipeline may change these keys`));
   await press('Lift stops');
   await expectNoDialog();
-  await expectNo('region', 'Stopped values');
+  await expectNo('region', 'Stopped keys');
   expect(await stopsIn(api, namespace)).toEqual(['ttl undone']);
   expect(await api.values(prod)).toEqual({ pool: '5', ttl: '60' });
 });
 
-test('a failed rollout is listed after the stops of users, and binds only an emergency', async ({ as, api, namespace }) => {
+test('a failed rollout is listed after the stops of users, and binds only runs without a rollout', async ({ as, api, namespace }) => {
   await api.fill(namespace, { pool: 5, ttl: 60 });
   await writeAndUndo(api, [namespace]);
   await runInstances(api, namespace, ['web-1'], {
@@ -120,14 +122,11 @@ test('a failed rollout is listed after the stops of users, and binds only an eme
   const request = await rollOut(api, namespace, 'ttl', '0');
   await expectPhase(api, request, 'rolled-back');
   await as('editor', paths.namespace(namespace));
-  await expectText(
-    list,
-    /has undone it.*an instance has rejected it in the rollout of #1.*may roll it out again, but not publish it as an emergency/,
-  );
+  await expectText(list, /has undone a change.*an instance has rejected the rollout of #1.*Pipelines need a rollout/);
   expect(await find(the('link', 'Show request', list))).toHaveAttribute('href', paths.request(request));
 });
 
-test('Revert stops the value that it undoes, unless the user alters the earlier one', async ({ as, api, namespace }) => {
+test('Revert stops the keys that it undoes, unless the user alters the earlier one', async ({ as, api, namespace }) => {
   await api.fill(namespace, { pool: 5, host: 'a ' });
   await api.fill(namespace, { pool: 0, host: 'b', added: 1 });
   await as('editor', paths.changes(namespace));
@@ -161,7 +160,7 @@ test('the restore of a revision is an undo as a draft too, and stays one when it
   const { iteration, isUndo } = (await changeRequests.get(request)).data;
   expect(isUndo).toBe(true);
   await changeRequests.publish(request, { iteration, emergency: 'outage' });
-  expect(await stopsIn(api, namespace)).toEqual(['pool undone', 'pool undone']);
+  expect(await stopsIn(api, namespace)).toEqual(['pool undone']);
 });
 
 test('the copy of a proposed revert is an undo too, and an edited value is none', async ({ as, api, namespace }) => {
@@ -238,15 +237,43 @@ test('the editor names a waiting request instead of saying only that nothing has
   expect(the('link', '#2', main)()).toHaveAttribute('href', paths.request(request));
 });
 
-test('a request says that its values are stopped only while they are', async ({ as, api, namespace }) => {
+test('a request says that its keys are stopped only while they are', async ({ as, api, namespace }) => {
   await serve(api, namespace);
   const request = await rollOut(api, namespace, 'pool', '0', 'apply');
   await as('editor', paths.request(request));
   await press('Roll back and close');
-  await expectText(dialog, /pipelines do not repeat.*skips this namespace/);
+  await expectText(dialog, /pipelines leave them.*skips this namespace/);
   await submitDialog();
-  await expectText(main, /the change of pool is stopped, because editor-\d+ has rolled back #1.*skips this namespace/);
+  await expectText(main, /pool is stopped, because editor-\d+ has rolled back #1.*skips this namespace/);
   await api.client.stops.lift(namespace, { key: 'pool' });
   await expectText(main, 'next run proposes it again');
   expect(main()).not.toHaveTextContent('is stopped');
+});
+
+test('the review names the stop of an edited key, and the save leaves it in force', async ({ as, api, namespace }) => {
+  const prod = `${namespace}/prod`;
+  await api.fill(prod, { pool: 5, ttl: 60 });
+  await writeAndUndo(api, [prod]);
+  await api.fill(prod, { ttl: 1 });
+  await api.client.config.restore(prod, 'ttl', { revision: 1 });
+  await as('editor', paths.service(namespace));
+  await editCell('pool in prod', '7');
+  await press(/^Review/);
+  await expectText(dialog, `${prod}: pool is stopped, because admin has undone a change`);
+  expect(dialog()).not.toHaveTextContent('ttl');
+  await submitDialog();
+  expect(await api.values(prod)).toEqual({ pool: '7', ttl: '60' });
+  expect(await stopsIn(api, namespace)).toEqual(['pool undone', 'ttl undone']);
+});
+
+test('a published request says who has reverted it, although no request did', async ({ as, api, namespace }) => {
+  const { changeRequests, config } = api.client;
+  await api.fill(namespace, { pool: 5 });
+  const { data } = await changeRequests.create(namespace, { title: 'Tune', operations: [{ op: 'put', key: 'pool', value: '0' }] });
+  await changeRequests.publish(data, { iteration: 1 });
+  await as('editor', paths.request(data));
+  await find(the('button', 'Revert'));
+  await config.restore(namespace, 'pool', { revision: 1 });
+  await expectText(main, 'Reverted by admin');
+  await expectNo('button', 'Revert');
 });

@@ -14,7 +14,7 @@ const test = consoleTest({ ...THREE_NODES, runsJobs: true });
 
 const attention = the('list', 'Needs attention');
 const tile = (namespace: string) => first(`a[href="${paths.namespace(namespace)}"]`, the('list', 'Services'));
-const ALL_CLEAR = 'No failing instances or stops are reported';
+const ALL_CLEAR = 'No failing instances or new stops are reported';
 
 /** A key that reads only these paths, so that the services of other tests stay out of sight. */
 async function keyFor(api: Backend, role: 'viewer' | 'editor', ...scope: readonly string[]): Promise<{ key: string }> {
@@ -52,7 +52,7 @@ test('an environment follows its health, its rollout and its stop, and the queue
   await expectText(attention, /Set first.*Set second.*Set third/);
   for (const request of requests.toReversed()) await api.client.changeRequests.close(request);
   await expectText(tile(prod), /^prod3 healthy3 stops$/);
-  await expectText(attention, `${prod}3 stopsthe change of first is stopped`);
+  await expectText(attention, `${prod}3 stopsfirst is stopped`);
   await expectText(the('list', 'Latest changes'), new RegExp(`^${namespace}/dev.*pool.*${prod}.*pool`));
   for (const key of ['first', 'second', 'third']) await api.client.stops.lift(prod, { key });
   await expectText(tile(prod), /^prod3 healthy$/);
@@ -77,6 +77,7 @@ test('problems beyond the listed services are on top, for those who may read the
 
   const tab = await as(await keyFor(api, 'viewer', namespace), paths.home);
   await expectText(attention, new RegExp(`^${failing}1 failing instance${stopped}1 stop`));
+  await expectText(attention, `Not known to be healthy: ${namespace}/svc0/prod`);
   await expectText(tile(`${namespace}/svc11/prod`), 'No instances');
   expect(tab.sent(/readers.*svc(?:12|13|400)|(?:restarts|stops).*svc/)).toEqual([]);
 
@@ -85,6 +86,23 @@ test('problems beyond the listed services are on top, for those who may read the
   expect(main()).not.toHaveTextContent(ALL_CLEAR);
   expect(tile(`${namespace}/svc0/prod`)()).toHaveClass('before:bg-warn-mark');
   expect(all('list', 'Needs attention')).toEqual([]);
+});
+
+test('a stop is a problem only on its first day', async ({ as, api, namespace }) => {
+  const prod = await serve(api, namespace);
+  await api.fill(prod, { pool: 0 });
+  await api.client.config.restore(prod, 'pool', { revision: 1 });
+  const key = await keyFor(api, 'viewer', namespace);
+  await as(key, paths.home);
+  await expectText(attention, `${prod}1 stop`);
+
+  const now = Date.now.bind(Date);
+  const tomorrow = vi.spyOn(Date, 'now').mockImplementation(() => now() + 86_400_000);
+  onTestFinished(() => tomorrow.mockRestore());
+  const tab = await as(key, paths.home);
+  await expectText(main, ALL_CLEAR);
+  await tab.visit(paths.namespace(prod));
+  await expectText(the('region', 'Stopped keys'), 'pool is stopped');
 });
 
 test('writes in a service that is not listed cause no read of the stops', async ({ as, api, namespace }) => {

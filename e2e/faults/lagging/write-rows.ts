@@ -1,5 +1,6 @@
 /** For each route that writes, its preparation at the leader and the request that has to succeed. */
 import { randomBytes } from 'node:crypto';
+import type { Stop } from '../../../lib/contract/schemas/stops.ts';
 import { joinKey, recoveryProof } from '../../../server/auth/join-proof.ts';
 import { idOfKey } from '../../../server/libraries/encryption/keyring.ts';
 import { freePorts } from '../../../testing/harness/ports.ts';
@@ -91,6 +92,11 @@ export const NAMESPACE_WRITE_ROWS: Readonly<Record<string, Row>> = {
   releaseRestarts: row((s) => ({ path: `${s.at}/restarts/release`, body: {} })),
   recordStops: row(async (s) => s.stop().then(() => ({ path: `${s.at}/stops`, body: { values: [{ key: 'k', revision: 2 }] } }))),
   liftStops: row(async (s) => s.stop().then(() => ({ path: `${s.at}/stops/lift`, body: { key: 'k' } }))),
+  agreeWithStops: row(async (s) => {
+    await s.stop();
+    const { items } = (await s.callLeader('GET', `/stops?prefix=${s.namespace}`)).json as { items: readonly Stop[] };
+    return { path: `${s.at}/stops/agree`, body: { stops: items.map(({ key, id }) => ({ key, id, revision: 3 })) } };
+  }),
   cancelAutoPublish: step('cancel-auto-publish', {}, async (s) => s.request(REVIEW, ['publish', { whenApproved: true }])),
   acknowledgeEmergency: step('acknowledge', {}, async (s) => s.request(REVIEW, ['publish', { emergency: 'An outage' }]), 'user'),
   closeChangeRequest: step('close'),
