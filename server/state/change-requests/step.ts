@@ -292,6 +292,8 @@ export function applyStep(context: ApplyContext, body: StepBody): RequestResult 
       return acknowledge(context, head, step);
     case 'close':
       stopQueued(context, head);
+      // A run closes the request that it could not start. Its author must not shed a block in this way.
+      if (context.actor.keyId === head.author.id) leaveBlocks(context, head);
       return recordStep(context, { ...head, state: 'closed', whenApproved: null }, { ...step, action: 'request.closed' });
     case 'supersede':
       return supersede(context, head, step);

@@ -252,7 +252,26 @@ test.each(['put NS a 0', 'set NS a=0'])('"%s" names the rollout that will change
   expect(await p.run(`${line} --when-approved`)).toMatchObject({ code: 4, stderr: expect.stringContaining('key-queued') as string });
   expect(await p.ok(`${line} --emergency outage`, { user: 'ada' })).toContain(`${p.name} #2: ended by the emergency write #4`);
   expect(await p.phase(2)).toBe('rolled-back');
-  expect(await p.ok(`${line} --emergency outage`, { user: 'ada' })).toContain('unchanged');
+});
+
+test.each(['put NS a 0', 'set NS a=0'])('"%s" in an emergency stops its key, although that has the value already', async (line) => {
+  const p = await prepared({});
+  await p.ok('requests close NS 1');
+  await p.ok(`${line} --emergency outage`, { user: 'ada' });
+  expect([(await p.run(p.apply({ [p.name]: 'a: bad' }))).code, await p.r.ns.entries()]).toEqual([7, ['a=0@2']]);
+});
+
+test("a reviewer's block outlasts a later run whose request is refused and closed", async () => {
+  const p = await prepared({ review: { approvals: 1 } });
+  await p.ok('requests close NS 1');
+  await p.ok(`${p.apply({ [p.name]: 'a: bad' })} --propose`);
+  await p.r.ns.act('bob', '2/reviews', { verdict: 'request-changes' });
+  await p.r.ns.propose('cat', [{ op: 'put', key: 'b', value: 'queued' }]);
+  await p.r.ns.act('cat', '3/publish', { whenApproved: true, rollout: {} });
+  const next = p.apply({ [p.name]: 'a: bad\nb: "1"' });
+  expect([(await p.run(`${next} --rollout`)).code, await openNumbers(p)]).toEqual([4, [3]]);
+  await p.ok(`${next} --propose`);
+  expect((await p.r.ns.show('ann', 5)).reviews).toMatchObject([{ verdict: 'request-changes', from: 2 }]);
 });
 
 test('a correction of a queued value is refused, leaves no request, and passes after the printed command', async () => {

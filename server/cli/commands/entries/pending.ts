@@ -30,12 +30,13 @@ async function pendingFor({ client, write }: Connection, namespace: string, keys
 
 /**
  * Whether a command that names the published values of some keys has nothing to do. It warns of the requests that will change them. An
- * emergency has to end those instead, and a value for the queue has to be compared with theirs.
+ * emergency has to end those instead, and to stop its keys. A value for the queue has to be compared with theirs.
  */
 export async function mayStayUnchanged(run: Run, connection: Connection, namespace: string, names: readonly string[]): Promise<boolean> {
   const keys = new Set(names);
   const pending = await pendingFor(connection, namespace, keys);
-  if (pending.length > 0 && textOption(run, 'emergency') !== undefined) return false;
+  const isEmergency = textOption(run, 'emergency') !== undefined;
+  if (isEmergency && (pending.length > 0 || (await connection.capabilities()).hasKeyStops === true)) return false;
   const isScheduling = flagOption(run, 'whenApproved') || flagOption(run, 'rollout');
   if (isScheduling && pending.some(rollsOut)) return false;
   for (const request of pending) {
