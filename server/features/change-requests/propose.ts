@@ -96,7 +96,7 @@ async function changesOf(
           keepResolvedAt: oldChange?.keepResolvedAt,
           ifRestricted: oldChange?.ifRestricted,
           ifChanged: oldChange?.ifChanged,
-          undoes: undone.get(key),
+          ...undone.get(key),
         }),
       );
   }
@@ -261,7 +261,7 @@ export async function revertRequest(services: Services, call: WriteCall, name: R
   const aliases = approvals.aliasesOf(call.principal);
   const undos = changes.map((change, at) => ({ ...change, revertsTo: change.op === 'describe' ? undefined : reverted[at]?.revertsTo }));
   const undone = await verifyUndos(services, call, namespace, undos);
-  const marked = changes.map((change) => ({ ...change, undoes: undone.get(change.key) }));
+  const marked = changes.map((change) => ({ ...change, undoes: undone.get(change.key)?.undoes }));
   const content = { title, description: `Reverts #${number}.`, dependsOn: [], changes: marked };
   const step = { kind: 'create', ...content, draft: false, reverts: number, aliases } as const;
   // A retry has to reach its stored response even if the revert is published by now. Any other command without changes is refused.

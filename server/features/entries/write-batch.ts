@@ -31,7 +31,9 @@ async function operationInputsOf(services: Services, call: WriteCall, { namespac
   const undone = await verifyUndos(services, call, namespace, body.operations);
   for (const [at, operation] of body.operations.entries()) {
     const input = await toOperationInput(services, call, operation, at);
-    inputs.push(input.op === 'put' || input.op === 'delete' ? { ...input, undoes: undone.get(input.key) } : input);
+    const undo = undone.get(input.key);
+    if (input.op === 'put') inputs.push({ ...input, type: undo?.type ?? input.type, undoes: undo?.undoes });
+    else inputs.push(input.op === 'delete' ? { ...input, undoes: undo?.undoes } : input);
   }
   return inputs;
 }

@@ -30,7 +30,7 @@ export function clusterIdOf({ engine }: Pick<Services, 'engine'>): string | null
   return engine.identity(CLUSTER_GROUP)?.clusterId ?? null;
 }
 
-/** The credential `groups` of a user; undefined for other callers. */
+/** The claim `groups` of a user; undefined for other callers. */
 export function groupsOf({ engine }: Services, { by, keyId }: Principal): string[] | undefined {
   const person = by === undefined ? null : engine.read(CLUSTER_GROUP, { type: 'person', id: keyId }).data;
   if (person === null) return undefined;

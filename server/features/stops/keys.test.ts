@@ -39,6 +39,25 @@ test('a later undo or emergency takes the place of the stop of its key', async (
   expect(await stopsOf(ns)).toEqual(['a undone bob']);
   await emergency(ns, 'ada', [put('a', 'off')]);
   expect(await stopsOf(ns)).toEqual(['a overwritten ada']);
+  // An undo that writes nothing leaves the emergency's value, and so its stop.
+  await ns.fixture.api.post(`${ns.path}/stops`, { values: [{ key: 'a', revision: 2 }] }, ns.as('bob'));
+  expect(await stopsOf(ns)).toEqual(['a undone bob', 'a overwritten ada']);
+});
+
+test('an undo that names no type restores that of its revision', async () => {
+  const ns = await make({});
+  await batch(
+    ns,
+    ['a', 'b'].map((key) => put(key, '1', { type: 'text' })),
+  );
+  await batch(
+    ns,
+    ['a', 'b'].map((key) => put(key, '2', { type: 'number' })),
+  );
+  await batch(ns, [put('a', '1', { revertsTo: 1 })]);
+  await ns.propose('ann', [put('b', '1', { revertsTo: 1 })]);
+  await ns.act('ann', '1/publish');
+  expect((await ns.fixture.api.get(`${ns.path}/config`)).json['items']).toMatchObject([{ type: 'text' }, { type: 'text' }]);
 });
 
 test('an emergency stops the keys that it names, without any policy', async () => {

@@ -1,5 +1,6 @@
 /** Verifies that operations which claim to be an undo restore an earlier revision, and finds the first revision that they take back. */
 import { type Content, compareValues } from '../../../lib/contract/compare-values.ts';
+import type { EntryType } from '../../../lib/contract/model.ts';
 import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
 import type { Call, WriteCall } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
@@ -15,6 +16,12 @@ const PAGE_ROWS = 100;
 interface Operation extends Content {
   readonly key: string;
   readonly revertsTo?: number | undefined;
+}
+
+export interface VerifiedUndo {
+  readonly undoes: readonly number[];
+  /** Of the restored revision. An operation that names no type gets it. */
+  readonly type?: EntryType;
 }
 
 /** The revision that has created an entry, or else the oldest one that is kept; none if there is no entry. */
@@ -42,28 +49,28 @@ export async function undoneByRestore(
 }
 
 /** @throws ServiceError unless the operation has the content that it claims to restore */
-async function undoneBy(services: Services, call: Call, namespace: string, operation: Operation, at: number): Promise<readonly number[]> {
+async function undoneBy(services: Services, call: Call, namespace: string, operation: Operation, at: number): Promise<VerifiedUndo> {
   const { op, key, revertsTo: revision = 0 } = operation;
   const pointer = `/operations/${at}/revertsTo`;
   if ((op === 'delete') !== (revision === 0))
     throw invalidField(pointer, 'a deletion reverts to 0, and a put to the revision of its value');
-  if (revision === 0) return creationOf(services, call, namespace, key);
+  if (revision === 0) return { undoes: await creationOf(services, call, namespace, key) };
   const { data } = await services.reads.read(namespace, { type: 'revision', namespace, key, revision }, withRestricted(call, 'compare'));
   if (data?.restricted === true) throw services.readAudit.refuse(call, 'reverting', namespace, key);
   if (data?.purged === true) throw new ServiceError('revision-purged', `the value of revision ${revision} of ${key} was purged`);
   if (data === null) throw new ServiceError('revision-not-found', `${key} has no revision ${revision} that is kept`);
   if (compareValues({ ...operation, type: operation.type ?? data.type }, { ...data, op: 'put' }) !== 'equal')
     throw invalidField(pointer, `revision ${revision} of ${key} has another value or type`);
-  return undoneByRestore(services, call, namespace, key, revision);
+  return { undoes: await undoneByRestore(services, call, namespace, key, revision), type: data.type };
 }
 
-/** Returns, by key, the field `undoes` of the operations with `revertsTo`. */
+/** Verifies the operations with `revertsTo`, and returns them by key. */
 export async function verifyUndos(
   services: Services,
   caller: WriteCall,
   namespace: string,
   operations: readonly Operation[],
-): Promise<ReadonlyMap<string, readonly number[]>> {
+): Promise<ReadonlyMap<string, VerifiedUndo>> {
   const undos = [...operations.entries()].filter(([, { revertsTo }]) => revertsTo !== undefined);
   if (undos.length === 0) return new Map();
   const call = withMinVersion(caller, await services.reads.read(namespace, { type: 'namespace', namespace }, linearizable(caller)));

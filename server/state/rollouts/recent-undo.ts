@@ -15,7 +15,9 @@ export function undoesRecentChange(context: ApplyContext, head: RequestHead): bo
     const undone = JSON.parse(undoes ?? '[]') as number[];
     if (undone.length === 0) return true;
     const revision = Math.min(...undone);
-    const isRecent = timeMs - (statements.revision.get({ namespace, key, revision })?.timeMs ?? 0) < RECENT_MS;
-    return isRecent && statements.stops.undosOfKey.all({ namespace, key }).every(({ live }) => live < revision);
+    const publishedMs = statements.revision.get({ namespace, key, revision })?.timeMs ?? 0;
+    const undos = statements.stops.undosOfKey.all({ namespace, key });
+    // A row of level 12 does not name the revision that its undo wrote.
+    return timeMs - publishedMs < RECENT_MS && undos.every((one) => (one.live === 0 ? one.timeMs < publishedMs : one.live < revision));
   });
 }

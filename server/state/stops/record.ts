@@ -38,9 +38,9 @@ export function end(context: ApplyContext, stop: StoredStop | undefined): void {
 }
 
 /** An undo or an emergency takes the place of the earlier ones of its key, so that they do not pile up where no pipeline ends them. */
-function endReplaced(context: ApplyContext, namespace: string, key: string): void {
+function endReplaced(context: ApplyContext, namespace: string, key: string, isWritten = true): void {
   for (const stop of context.statements.stops.ofKey.all({ namespace, key }))
-    if (stop.revision !== 0 || stop.cause === 'overwritten') end(context, stop);
+    if (stop.revision !== 0 || (isWritten && stop.cause === 'overwritten')) end(context, stop);
 }
 
 /** Stops the keys that a request changes. @param keys by default all of them */
@@ -88,7 +88,7 @@ export function stopRevisions(
     const change = (id === null ? null : statements.stops.changeOfEvent.get({ id })?.change) ?? context.change;
     const name = { namespace, key, number: 0, iteration: 0, revision };
     const live = isOfKey && isWritten ? findHead(context, namespace, key)?.revision : statements.stops.named.get(name)?.live;
-    if (isOfKey) endReplaced(context, namespace, key);
+    if (isOfKey) endReplaced(context, namespace, key, isWritten);
     record(context, { ...name, live: live ?? 0, reveals: 1, change, ...stopperOf(context, 'undone') });
   }
 }

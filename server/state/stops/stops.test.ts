@@ -156,3 +156,16 @@ test.each([
   expect(h.query('changeRequest', { namespace: 'pay', number: 1, detail: 'head' })?.rollout).toMatchObject({ state: 'running' });
   expect(h.query('changeRequest', { namespace: 'pay', number: 1, detail: 'head' })?.rollout?.skipsBake).toBe(skipsBake);
 });
+
+test('the undo of a recent undo of level 12 keeps its bake', () => {
+  const h = finalized();
+  for (const value of ['good', 'bad']) h.run(write('pay', [put('k', value)]));
+  h.run(write('pay', [{ ...put('k', 'good'), undoes: [2] } as ReturnType<typeof put>]));
+  h.run({ type: 'raise-level', level: KEY_STOPS_LEVEL });
+  h.log.level = KEY_STOPS_LEVEL;
+  const inPay = (number: number, one: Step): CommandBody => ({ ...step(number, one), namespace: 'pay' }) as CommandBody;
+  h.run(inPay(0, { ...CREATE, changes: [{ ...changeOf('k', 3), undoes: [3] }] }));
+  h.run(inPay(1, { kind: 'rollout-start', plan: PLAN, history: 'c.l', approvals: [] }));
+  const rollout = h.query('changeRequest', { namespace: 'pay', number: 1, detail: 'head' })?.rollout;
+  expect([rollout?.state, rollout?.skipsBake]).toEqual(['running', undefined]);
+});
