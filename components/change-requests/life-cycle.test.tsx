@@ -200,8 +200,8 @@ test('a pause says whether it ends by itself, and Pause makes it stay', async ({
   const request = await rollOut(api, namespace, 'pool', {});
   await as(BEN, paths.request(request));
   await expectText(main, '1 of 1 accepted');
-  // The next stage needs the plan that is required by then.
-  await api.client.policies.put(namespace, { rollout: REQUIRED }, { confirm: true });
+  // The next stage has to pass the schema that applies by then.
+  await api.client.policies.put(namespace, { schemas: [{ keys: 'pool', schema: { const: '1' } }] }, { confirm: true });
   const view = await subscribe();
   try {
     await press('Advance');
@@ -211,7 +211,7 @@ test('a pause says whether it ends by itself, and Pause makes it stay', async ({
     await expectNo('button', 'Pause');
     await press('Resume');
     await expectText(main, 'It resumes by itself once the cause has ended');
-    await api.client.policies.put(namespace, { rollout: MANUAL }, { confirm: true });
+    await api.client.policies.put(namespace, {}, { confirm: true });
     await expectText(activity, /ben resumed the rollout.*Resumed automatically/);
   } finally {
     view.close();
