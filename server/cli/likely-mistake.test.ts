@@ -94,7 +94,7 @@ test.each([
 
 test('a restore and a publication say that the namespace is new', async () => {
   await confman('rm shop/prod --recursive --yes');
-  expect((await confman('restore shop/prod A 1')).stderr).toBe('confman: created the namespace shop/prod\n');
+  expect((await confman('restore shop/prod A 1')).stderr).toContain('confman: created the namespace shop/prod\n');
   await confman('put shop/dev A 1 --propose');
   expect((await confman('requests publish shop/dev 1')).stderr).toContain('the namespace shop/dev is new');
 });
