@@ -88,7 +88,8 @@ export async function finalize(cluster: RealCluster): Promise<void> {
     return written.status < 300 && written.token;
   });
   for (const node of cluster.nodes) await cluster.getAt(token, node, 'marker', 'finalized');
-  expect((await cluster.status(n1)).cluster.level).toBe(COMMAND_LEVEL_MAX);
+  // A node caches its status for a moment.
+  await untilLevel(cluster, COMMAND_LEVEL_MAX);
 }
 
 /** Waits for the next comparison in which all nodes have the same state hash. */

@@ -91,8 +91,10 @@ test('the cluster ends up with the last commit, directly and under review', asyn
   await runUnapproved(last);
   expect(await open()).toMatchObject([{ number: 6 }]);
 
-  // Friday: an emergency change makes the request out of date, and a rerun replaces it. That job renews its token while it waits.
+  // Friday: an emergency change stops a key of the request. After a lift, a rerun replaces it, and renews its token while it waits.
   await admin('confman put shop/prod pool 1 --emergency outage');
+  await expect(workflow.run(last)).rejects.toMatchObject({ code: 7 });
+  await admin('confman rollout lift shop/prod pool');
   workflow.wait = '30m';
   const waiting = workflow.run(last);
   await until('the request is replaced', async () => (await open()).some(({ number }) => number === 8));

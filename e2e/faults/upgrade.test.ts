@@ -110,9 +110,12 @@ async function expectCliToWork(cli: string, prefix: string): Promise<void> {
 
   await apply(0, { prod: 'pool=0\n' }, '--message', 'No connections');
   expect((await run(0, 'history', prefix)).out).toMatch(/pool 20 → 0 +No connections/);
-  await run(0, 'revert', prod, await latestVersion(), '--yes');
-  expect(await apply(7, { prod: 'pool=0\nport=80\n' }, '--when-approved')).toContain('the change of pool is stopped');
+  const bad = await latestVersion();
+  await run(0, 'revert', prod, bad, '--yes');
+  expect(await apply(7, { prod: 'pool=0\nport=80\n' }, '--when-approved')).toContain('pool is stopped');
   expect(await values()).toEqual({ region: 'eu', host: 'db1', pool: '20' });
+  await apply(7, { prod: 'pool=30\nport=80\n' }, '--when-approved');
+  await run(0, 'rollout', 'lift', prod, bad);
   await apply(0, { prod: 'pool=30\nport=80\n' }, '--when-approved');
   expect((await run(0, 'run', '-n', prod, '--', 'printenv', 'HOST', 'POOL')).out).toBe('db1\n30\n');
   await run(0, 'restore', prod, '--to', good, '--yes');

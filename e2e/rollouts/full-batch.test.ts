@@ -126,6 +126,8 @@ for (const log of logsOf(RAFT))
     await allGet('candidate');
     await fleet.control('rollback');
     await allGet('direct');
+    // The file agrees with the undo and the rollback, which ends their stops.
+    await importAll(fleet, 'direct');
 
     const written = await writeLargest(fixture, fleet);
     expect(written.status, written.text.slice(0, 500)).toBe(200);

@@ -12,6 +12,8 @@ export function comparable(path: string, now: Json, frozen: unknown, isRestored:
   const then = JSON.parse(JSON.stringify(frozen, (field, value: unknown) => (isVolatile(field, value) ? undefined : value))) as Json;
   // The rest is about connected instances.
   if (path.startsWith('/restarts')) return [now, { holds: then['holds'] }];
+  // A stop covers its key, whatever the operation was.
+  if (path.startsWith('/stops')) return [now, { ...then, items: (then['items'] as readonly Json[]).map(({ op: _, ...stop }) => stop) }];
   // Newer events come first.
   if (path.startsWith('/audit')) {
     const events = then['items'] as readonly unknown[];

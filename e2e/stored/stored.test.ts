@@ -4,7 +4,7 @@ import { cpSync, readFileSync, readdirSync, renameSync, writeFileSync } from 'no
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { entryPath, namespacePath } from '../../lib/contract/api-paths.ts';
-import { COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
+import { COMMAND_LEVEL_FLOOR, COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
 import { hasEtcd } from '../../server/external-log/testing/etcd-server.ts';
 import { hasPostgres } from '../../server/external-log/testing/postgres-server.ts';
 import { Database } from '../../server/libraries/sqlite/driver.ts';
@@ -191,6 +191,10 @@ test.each(['folder', 'backup'] as const)('without auto-finalize, an old %s keeps
   expect((await cluster.status(node)).cluster.level).toBe(manifest.level);
 
   const env = { HOME: cluster.folder, CONFMAN_ENDPOINT: node.url, CONFMAN_KEY: cluster.adminKey };
-  expect(await confman(['finalize-upgrade', '--yes'], env)).toMatchObject({ code: 0 });
+  // The first step is the one that members of the previous release can take too.
+  for (const level of new Set([COMMAND_LEVEL_FLOOR, COMMAND_LEVEL_MAX])) {
+    expect((await confman(['finalize-upgrade', '--yes'], env)).out).toContain(`has command level ${level}`);
+    await cluster.ready();
+  }
   await thawed.expectWhole();
 });

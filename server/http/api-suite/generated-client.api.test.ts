@@ -79,6 +79,7 @@ export async function callAll(baseUrl: string, key: string, namespace: string, c
   await api.listStops({ prefix: namespace });
   await api.compareStops(namespace, { operations: [{ op: 'delete', key: 'k' }] });
   await refused(api.recordStops(namespace, { values: [{ key: 'k', revision: 999 }] }));
+  await api.agreeWithStops(namespace, { stops: [{ key: 'k', id: 1, revision: 1 }] });
   await api.liftStops(namespace, { key: 'k' });
   await refused(api.requestPermit({ sequence: 1, status: 'requested', values: 'v', namespaces: [{ namespace }] }));
   await refused(api.getRollout(namespace, request));
