@@ -13,7 +13,7 @@ export function comparable(path: string, now: Json, frozen: unknown, isRestored:
   // The rest is about connected instances.
   if (path.startsWith('/restarts')) return [now, { holds: then['holds'] }];
   // A stop covers its key, whatever the operation was.
-  if (path.startsWith('/stops')) return [now, { ...then, items: (then['items'] as readonly Json[]).map(({ op: _, ...stop }) => stop) }];
+  if (path.startsWith('/stops')) for (const stop of then['items'] as readonly Record<string, unknown>[]) delete stop['op'];
   // Newer events come first.
   if (path.startsWith('/audit')) {
     const events = then['items'] as readonly unknown[];
