@@ -5,6 +5,7 @@ import { type ReactElement, useEffect, useRef, useState } from 'react';
 import { scopeError } from '../../lib/contract/names.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { namespacesQuery } from '../shell/queries/namespace-lists.ts';
+import type { TextControl } from '../shell/writes/use-form.ts';
 import { parseNames } from './key-state.ts';
 import { Field, TextArea } from '../ui/form-fields.tsx';
 
@@ -12,6 +13,9 @@ const HINT = 'One per line, including all namespaces below. */prod covers prod i
 
 export interface ScopeFieldProps {
   readonly initial?: readonly string[] | undefined;
+  /** The text of a controlled field, in place of `initial`. */
+  readonly value?: string | undefined;
+  readonly onChange?: TextControl['onChange'] | undefined;
   /** Replaces the hint while the field is not empty. */
   readonly limitedHint?: string | undefined;
   readonly error?: string | null | undefined;
@@ -19,8 +23,9 @@ export interface ScopeFieldProps {
 }
 
 /** The form field `scope`. A pattern that matches no namespace gets a warning, but is valid: the namespace may be created later. */
-export function ScopeField({ initial = [], limitedHint = HINT, error, disabled = false }: ScopeFieldProps): ReactElement {
-  const [scope, setScope] = useState(initial);
+export function ScopeField({ initial = [], value, onChange, limitedHint = HINT, error, disabled = false }: ScopeFieldProps): ReactElement {
+  const [typed, setTyped] = useState(initial.join('\n'));
+  const scope = parseNames(value ?? typed);
   const { api } = useConsole();
   const patterns = [...new Set(scope)].filter((pattern) => scopeError(pattern) === null);
   const matches = useQueries({ queries: patterns.map((within) => namespacesQuery(api, { within, count: 1 })) });
@@ -43,8 +48,8 @@ export function ScopeField({ initial = [], limitedHint = HINT, error, disabled =
             className="font-mono"
             spellCheck={false}
             disabled={disabled}
-            defaultValue={initial.join('\n')}
-            onChange={(event) => setScope(parseNames(event.target.value))}
+            value={value ?? typed}
+            onChange={onChange ?? ((event) => setTyped(event.target.value))}
           />
           <p ref={warning} aria-live="polite" className="text-xs break-words text-warn">
             {!hasWarning ? null : `No namespace matches ${unmatched.join(', ')} yet. Check the spelling.`}

@@ -33,12 +33,29 @@ export function Field({ label, hint, error, className, children }: FieldProps): 
         {label}
       </label>
       {children({ id, 'aria-describedby': note === undefined ? undefined : `${id}-note`, 'aria-invalid': isInvalid ? true : undefined })}
-      {note === undefined ? null : (
-        <p id={`${id}-note`} className={cx('text-xs', isInvalid ? 'text-bad' : 'text-ink-faint')} role={isInvalid ? 'alert' : undefined}>
-          {note}
+      {isInvalid ? (
+        <FieldError id={`${id}-note`} error={error} />
+      ) : hint === undefined ? null : (
+        <p id={`${id}-note`} className="text-xs text-ink-faint">
+          {hint}
         </p>
       )}
     </div>
+  );
+}
+
+/** Only the first error of a form scrolls. */
+function scrollToError(note: HTMLElement | null): void {
+  const form = note?.closest('form');
+  if (form?.querySelector('[data-field-error]') === note) note?.parentElement?.scrollIntoView({ block: 'nearest' });
+}
+
+/** The error of a field or a group of fields. It scrolls into view when it appears. */
+export function FieldError({ id, error }: { readonly id?: string; readonly error: string | null }): ReactElement | null {
+  return error === null ? null : (
+    <p ref={scrollToError} id={id} data-field-error role="alert" className="col-span-full text-xs text-bad">
+      {error}
+    </p>
   );
 }
 

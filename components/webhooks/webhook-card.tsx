@@ -25,6 +25,8 @@ export const TOPIC_LABELS: Readonly<Record<string, string>> = {
   secrets: 'Reveals and refusals',
 };
 
+export const eventsText = (events: readonly string[]): string => events.map((event) => TOPIC_LABELS[event] ?? event).join(', ');
+
 const STATE_LABELS = {
   active: 'Active',
   failing: 'Failing',
@@ -58,7 +60,7 @@ export function WebhookCard({ hook, onOpen, onChanged }: WebhookCardProps): Reac
   const pause = useMutation({ mutationFn: (to: boolean) => webhooks.put(name, { paused: to }), onSuccess: onChanged, onError });
   const facts = [
     FORMAT_LABELS[format],
-    events.map((event) => TOPIC_LABELS[event] ?? event).join(', '),
+    eventsText(events),
     namespaces.join(', ') || 'All namespaces',
     ...(hook.batch ? ['One event per batch'] : []),
   ];

@@ -1,66 +1,102 @@
 'use client';
 
-import { type ReactElement, useState } from 'react';
-import type { PutWebhookRequest, Webhook } from '../../lib/contract/schemas/webhooks.ts';
+import type { ReactElement } from 'react';
+import { fullClient } from '../../lib/client/create-client.ts';
+import type { Webhook, WebhookChange } from '../../lib/contract/schemas/webhooks.ts';
 import { DEFAULT_TOPICS, WEBHOOK_FORMATS, WEBHOOK_TOPICS } from '../../lib/contract/webhooks.ts';
-import { FormDialog, type FormStateProps } from '../shell/writes/form-dialog.tsx';
-import { CheckField, fieldText, TextField, SelectField, Options } from '../ui/form-fields.tsx';
+import { useConsole } from '../shell/console-provider.tsx';
+import { LATEST } from '../shell/queries/console-api.ts';
+import { FormDialog } from '../shell/writes/form-dialog.tsx';
+import type { FieldSpecs, Stored } from '../shell/writes/form-draft.ts';
+import { useForm } from '../shell/writes/use-form.ts';
+import { CheckField, FieldError, TextField, SelectField, Options } from '../ui/form-fields.tsx';
 import { parseNames } from '../identity/key-state.ts';
 import { ScopeField } from '../identity/scope-field.tsx';
-import { TOPIC_LABELS, FORMAT_LABELS } from './webhook-card.tsx';
+import { TOPIC_LABELS, FORMAT_LABELS, eventsText } from './webhook-card.tsx';
 
-export interface WebhookDialogProps extends FormStateProps {
-  /** Null for a new webhook. */
-  readonly hook: Webhook | null;
-  readonly onSubmit: (name: string, body: PutWebhookRequest) => void;
+interface Values extends Pick<Webhook, 'name' | 'host' | 'format' | 'events' | 'batch'> {
+  readonly url: string;
+  readonly namespaces: string;
 }
 
-export function WebhookDialog({ hook, onSubmit, ...state }: WebhookDialogProps): ReactElement {
-  const [events, setEvents] = useState<string[]>(hook?.events ?? [...DEFAULT_TOPICS]);
-  const [batch, setBatch] = useState(hook?.batch ?? false);
-  const submit = (form: FormData): void => {
-    const url = fieldText(form, 'url');
-    const namespaces = [...parseNames(fieldText(form, 'scope'))];
-    const format = fieldText(form, 'format') as Webhook['format'];
-    onSubmit(hook?.name ?? fieldText(form, 'name'), { ...(url === '' ? {} : { url }), namespaces, events, format, batch });
-  };
+const FIELDS: FieldSpecs<Values> = {
+  name: { label: 'Name', isName: true },
+  url: { label: 'URL', isWriteOnly: true },
+  host: { label: 'Host' },
+  format: { label: 'Format', text: (format) => FORMAT_LABELS[format] },
+  events: { label: 'Events', text: eventsText },
+  batch: { label: 'One event per batch' },
+  namespaces: { label: 'Namespaces' },
+};
+
+const NEW_WEBHOOK: Stored<Values> = {
+  values: { name: '', url: '', host: '', format: 'json', events: [...DEFAULT_TOPICS], batch: false, namespaces: '' },
+  version: null,
+};
+
+function storedOf({ name, host, format, events, batch, namespaces, revision }: Webhook): Stored<Values> {
+  return { values: { name, url: '', host, format, events, batch, namespaces: namespaces.join('\n') }, version: revision };
+}
+
+export interface WebhookDialogProps {
+  /** Null for a new webhook. */
+  readonly hook: Webhook | null;
+  readonly onSaved: (change: WebhookChange) => void;
+  /** Also called after a save. */
+  readonly onClose: () => void;
+}
+
+export function WebhookDialog({ hook, onSaved, onClose }: WebhookDialogProps): ReactElement {
+  const { webhooks } = fullClient(useConsole().api.client);
+  const form = useForm({
+    fields: FIELDS,
+    stored: hook === null ? NEW_WEBHOOK : storedOf(hook),
+    read: async () => hook && storedOf((await webhooks.get(hook.name, LATEST)).data),
+    write: async ({ changes: { url, format, events, batch, namespaces }, values, options }) => {
+      const scope = namespaces === undefined ? undefined : [...parseNames(namespaces)];
+      const body = { url: url?.trim(), format, events, batch, namespaces: scope };
+      onSaved((await webhooks.put(values.name.trim(), body, options)).data);
+    },
+    onDone: onClose,
+  });
+  const { host, events, batch } = form.values;
   return (
     <FormDialog
       title={hook === null ? 'New webhook' : `Edit ${hook.name}`}
       submit="Save"
       submitting="Working…"
-      {...state}
-      onSubmit={submit}
+      {...form.state}
+      onClose={onClose}
     >
-      {hook === null ? <TextField label="Name" name="name" required maxLength={63} spellCheck={false} autoCapitalize="none" /> : null}
+      {hook === null ? <TextField {...form.field('name')} required maxLength={63} spellCheck={false} autoCapitalize="none" /> : null}
       <TextField
-        label="URL"
-        hint={hook === null ? 'Treated as a secret: after saving, only its host is shown.' : `Leave empty to keep the URL at ${hook.host}.`}
-        name="url"
+        {...form.field('url')}
+        hint={hook === null ? 'Treated as a secret: after saving, only its host is shown.' : `Leave empty to keep the URL at ${host}.`}
         type="url"
         required={hook === null}
         autoComplete="off"
         className="font-mono"
       />
-      <SelectField label="Format" name="format" defaultValue={hook?.format}>
+      <SelectField {...form.field('format')}>
         <Options values={WEBHOOK_FORMATS} labels={FORMAT_LABELS} />
       </SelectField>
       <fieldset className="grid grid-cols-2 gap-1">
         <legend className="mb-1 text-sm font-medium">Events</legend>
-        {[...new Set([...WEBHOOK_TOPICS, ...(hook?.events ?? [])])].map((topic) => (
+        {[...new Set([...WEBHOOK_TOPICS, ...(hook?.events ?? []), ...events])].map((topic) => (
           <CheckField
             key={topic}
             checked={events.includes(topic)}
-            onChange={(on) => setEvents(on ? [...events, topic] : events.filter((one) => one !== topic))}
+            onChange={(on) => form.set('events', on ? [...events, topic] : events.filter((one) => one !== topic))}
           >
             {TOPIC_LABELS[topic] ?? topic}
           </CheckField>
         ))}
+        <FieldError error={form.errorOf('events')} />
       </fieldset>
-      <CheckField checked={batch} onChange={setBatch}>
+      <CheckField checked={batch} onChange={(on) => form.set('batch', on)}>
         One event per batch, instead of one per key
       </CheckField>
-      <ScopeField initial={hook?.namespaces} />
+      <ScopeField {...form.field('namespaces')} />
     </FormDialog>
   );
 }

@@ -13,9 +13,11 @@ import {
   field,
   fill,
   find,
+  isDisabled,
   main,
   press,
   select,
+  submitButton,
   the,
   user,
 } from '../testing/page.ts';
@@ -24,9 +26,14 @@ const test = consoleTest({ runsJobs: true, settings: { webhookAllow: ['127.0.0.1
 
 const INVALID_URL = 'ftp://127.0.0.1/hook';
 
-test('creates a webhook, tests it, shows a failed delivery, and edits, pauses and deletes it', async ({ as, api }) => {
+async function startReceiver(): Promise<WebhookReceiver> {
   const receiver = await WebhookReceiver.start();
   onTestFinished(() => receiver.stop());
+  return receiver;
+}
+
+test('creates a webhook, tests it, shows a failed delivery, and edits, pauses and deletes it', async ({ as, api }) => {
+  const receiver = await startReceiver();
   await as('admin', paths.webhooks);
   await press('New webhook');
   await fill('Name', 'deploys');
@@ -88,4 +95,56 @@ test('keeps the dialog open while saving, sends once, and keeps the input after 
   expect(await find(the('button', 'Save'))).toHaveFocus();
   expect(field('Name')()).toHaveValue('held');
   expect(tab.sent(/\/webhooks\/held/)).toHaveLength(1);
+});
+
+test('shows what somebody else has saved meanwhile, and sends only what the user keeps', async ({ as, api }) => {
+  const { webhooks } = api.client;
+  const { url } = await startReceiver();
+  await webhooks.put('shared', { url, paused: true });
+  const tab = await as('admin', paths.webhooks);
+  await choose('Actions for shared', /^Edit/);
+  await fill('Only in these namespaces', 'mine');
+  await click(field(/One event per batch/));
+  await webhooks.put('shared', { namespaces: ['theirs'], format: 'slack' });
+  await press('Save');
+  await expectText(dialog, /Format is now: Slack.*Namespaces is now: theirs/);
+  expect(field('Format')()).toHaveValue('slack');
+  expect(isDisabled(submitButton)).toBe(true);
+  expect((await webhooks.get('shared')).data).toMatchObject({ namespaces: ['theirs'], batch: false });
+
+  await press('Use theirs: Namespaces');
+  // A version that changes no field of the form does not stop the save.
+  await webhooks.rotate('shared');
+  await press('Save');
+  await expectNoDialog();
+  expect((await webhooks.get('shared')).data).toMatchObject({ namespaces: ['theirs'], format: 'slack', batch: true });
+  expect(tab.sent(/^PUT .*webhooks/).at(-1)?.body).toBe('{"batch":true}');
+
+  await choose('Actions for shared', /^Edit/);
+  await fill('URL', `${url}?mine`);
+  await webhooks.put('shared', { url: `${url}?theirs` });
+  await press('Save');
+  await press('Keep mine: URL');
+  await webhooks.delete('shared');
+  await press('Save');
+  await expectText(dialog, 'somebody else has deleted it');
+  await expect(webhooks.get('shared')).rejects.toMatchObject({ status: 404 });
+});
+
+test('puts errors at their fields', async ({ as, api }) => {
+  const { url } = await startReceiver();
+  await api.client.webhooks.put('taken', { url, paused: true });
+  await as('admin', paths.webhooks);
+  await press('New webhook');
+  await fill('Name', 'taken');
+  await fill('URL', `${url}?other`);
+  for (const box of all('checkbox')) if ((box as HTMLInputElement).checked) await click(box);
+  await press('Save');
+  await expectText(the('group', 'Events'), 'choose at least one event');
+  expect(dialog()).not.toHaveTextContent('/events');
+  await click(field('Values'));
+  await expectNo('alert');
+  await press('Save');
+  await expectText(dialog, 'Not saved. Check: Name');
+  expect(field('Name')()).toHaveAccessibleDescription('This name is already in use.');
 });

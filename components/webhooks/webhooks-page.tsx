@@ -42,10 +42,7 @@ const ConfirmDialog = lazyPart(async () => (await import('../shell/writes/confir
 const QUERY_KEY = keys.webhooks();
 const REFRESH_MS = 2_500;
 
-type OpenDialog =
-  | { readonly kind: 'edit'; readonly hook: Webhook | null }
-  | { readonly kind: 'rotate' | 'delete'; readonly hook: Webhook }
-  | { readonly kind: 'secret'; readonly change: WebhookChange };
+type OpenDialog = { readonly kind: 'edit'; readonly hook: Webhook | null } | { readonly kind: 'rotate' | 'delete'; readonly hook: Webhook };
 
 export function WebhooksPage(): ReactElement {
   const { webhooks } = fullClient(useConsole().api.client);
@@ -54,12 +51,17 @@ export function WebhooksPage(): ReactElement {
   const queries = useQueryClient();
   const idempotent = useIdempotent();
   const onChanged = async (): Promise<void> => showAcknowledged(queries, QUERY_KEY);
+  const [created, setCreated] = useState<WebhookChange | null>(null);
+  const onSaved = (saved: WebhookChange): void => {
+    if (saved.secret !== null) setCreated(saved);
+    void onChanged();
+  };
   const change = useMutation({
     mutationFn: async ([input, send]: [unknown, (options: WriteOptions) => Promise<{ readonly data: WebhookChange }>]) =>
       idempotent(input, send),
     onSuccess: ({ data }) => {
-      setOpen(data.secret === null ? null : { kind: 'secret', change: data });
-      void onChanged();
+      setOpen(null);
+      onSaved(data);
     },
   });
   const show = (next: OpenDialog | null): void => {
@@ -94,24 +96,7 @@ export function WebhooksPage(): ReactElement {
         )}
       </MatchingRows>
       <Suspense>
-        {open?.kind === 'edit' ? (
-          <WebhookDialog
-            hook={open.hook}
-            pending={change.isPending}
-            error={writeFailure(change.error)}
-            onSubmit={(name, body) =>
-              change.mutate([
-                [name, body, open.hook?.revision],
-                async (options) =>
-                  webhooks.put(name, body, {
-                    ...options,
-                    ...(open.hook === null ? { ifNoneMatch: '*' } : { ifMatch: String(open.hook.revision) }),
-                  }),
-              ])
-            }
-            onClose={() => show(null)}
-          />
-        ) : null}
+        {open?.kind === 'edit' ? <WebhookDialog hook={open.hook} onSaved={onSaved} onClose={() => setOpen(null)} /> : null}
         {open?.kind === 'rotate' || open?.kind === 'delete' ? (
           <ConfirmDialog
             title={CONFIRMATIONS[open.kind].title(open.hook.name)}
@@ -131,14 +116,14 @@ export function WebhooksPage(): ReactElement {
             <p>{CONFIRMATIONS[open.kind].body}</p>
           </ConfirmDialog>
         ) : null}
-        {open?.kind === 'secret' ? (
+        {created === null || open !== null ? null : (
           <SecretDialog
-            title={`Signing secret of ${open.change.name}`}
-            name={open.change.name}
-            secret={open.change.secret}
-            onDone={() => show(null)}
+            title={`Signing secret of ${created.name}`}
+            name={created.name}
+            secret={created.secret}
+            onDone={() => setCreated(null)}
           />
-        ) : null}
+        )}
       </Suspense>
     </ConsolePage>
   );

@@ -3,6 +3,7 @@
 import { type ReactElement, type ReactNode, type RefObject, type SubmitEvent, useRef } from 'react';
 import { Button } from '../../ui/button.tsx';
 import { Dialog, DialogBody, DialogFooter, DialogNotices, type DialogProps } from '../../ui/dialog.tsx';
+import { type Conflict, ConflictNotice, needsChoice } from './conflict-notice.tsx';
 import { OutageNotice } from './outage-notice.tsx';
 import { Notice } from '../../ui/notice.tsx';
 
@@ -37,6 +38,8 @@ export interface FormDialogProps extends Pick<DialogProps, 'title' | 'descriptio
   readonly pending: boolean;
   /** Error of the last attempt; null if there was none. */
   readonly error: FormError | string | null;
+  /** What somebody else has saved meanwhile. */
+  readonly conflict?: Conflict | null | undefined;
   readonly onChange?: ((form: FormData) => void) | undefined;
   readonly onSubmit: (form: FormData) => void;
   readonly onClose: () => void;
@@ -52,7 +55,7 @@ export function FormDialog(props: FormDialogProps): ReactElement {
   const cancelButton = useRef<HTMLButtonElement>(null);
   const firstControl = (): HTMLElement | null =>
     form.current?.querySelector('input:not([type=radio]), input:checked, textarea, .cm-content, button') ?? null;
-  const blocked = pending || props.disabled === true;
+  const blocked = pending || props.disabled === true || needsChoice(props.conflict);
   const onSubmit = (event: SubmitEvent<HTMLFormElement>): void => {
     event.preventDefault();
     if (!blocked) props.onSubmit(new FormData(event.currentTarget));
@@ -79,6 +82,7 @@ export function FormDialog(props: FormDialogProps): ReactElement {
         <DialogBody className={layout}>{props.children}</DialogBody>
         <DialogNotices>
           {error === null ? null : <ErrorNotice error={typeof error === 'string' ? { title: error } : error} />}
+          <ConflictNotice conflict={props.conflict} />
           {props.notices}
           {props.writesTo === null ? null : <OutageNotice namespaces={props.writesTo} />}
         </DialogNotices>

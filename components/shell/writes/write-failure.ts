@@ -1,5 +1,6 @@
 import { isConfmanError } from '../../../lib/client/errors.ts';
 import { UNKNOWN_OUTCOME } from '../../../lib/contract/problem-types.ts';
+import { errorText } from '../field-errors.ts';
 import type { FormError } from './form-dialog.tsx';
 
 /** Whether a request had no effect because no leader was available. */
@@ -21,5 +22,5 @@ export function writeFailure(error: Error | null): FormError | null {
         title: 'No response in time',
         body: `The change ${UNKNOWN_OUTCOME}.${refusalBeside(error)}`,
       }
-    : { title: 'The request failed', body: error.message };
+    : { title: 'The request failed', body: errorText(error) };
 }
