@@ -60,7 +60,7 @@ test.each(['--when-approved', '--propose'])('apply %s does not advise a request'
 });
 
 test.each(['rm app K', 'rm app OWN K', 'history app K'])('%s names the source of an inherited key', async (line) => {
-  for (const step of ['put shared K 1', 'put app OWN 1', 'policy set shared sharedWith=app', 'policy set app inherits=shared'])
+  for (const step of ['put shared K 1', 'put app OWN 1', 'policy set shared sharedWith=app --yes', 'policy set app inherits=shared'])
     await outputOf(step);
   expect(await cli.confman(line)).toMatchObject({ code: 3, stderr: expect.stringContaining('app inherits K from shared') as string });
   expect(await outputOf(line.replace('K', 'L'))).not.toContain('inherits');

@@ -20,7 +20,9 @@ export async function runCli(argv: readonly string[], io: Io): Promise<number> {
     commands: COMMANDS,
     given: () => ({ flags: flagsOf(program), kind: outcome.kind }),
     options: (name) => {
-      const target = program.commands.find((command) => command.name() === name);
+      const target = name
+        .split(' ')
+        .reduce<Command | undefined>((parent, word) => parent?.commands.find((one) => one.name() === word), program);
       return outcome.command === undefined || target === undefined ? new Map() : optionWords(outcome.command, target);
     },
   };

@@ -174,6 +174,7 @@ const setPlan = async (path: string, metrics: readonly Metric[], fields: readonl
       'policy',
       'set',
       path,
+      '--yes',
       ...['stages=100', 'bake=20s', 'timeout=1m', `metrics=${JSON.stringify(metrics)}`, ...fields].map((field) => `rollout.${field}`),
     ],
     site,
@@ -187,7 +188,7 @@ async function startService(namespace: string, value = 'good', site = main): Pro
 /** `cart` and `pay` inherit from `shared`, and all three require the metrics. */
 async function startConsumers(root: string, metrics: readonly Metric[]): Promise<void> {
   await cli(['put', `${root}/shared`, 'v', 'good']);
-  await cli(['policy', 'set', `${root}/shared`, `sharedWith=${root}`]);
+  await cli(['policy', 'set', `${root}/shared`, `sharedWith=${root}`, '--yes']);
   for (const consumer of [`${root}/cart`, `${root}/pay`]) {
     await cli(['put', consumer, 'region', 'eu']);
     await cli(['policy', 'set', consumer, `inherits=${root}/shared`]);
@@ -219,7 +220,8 @@ describe.runIf(hasPrometheus && VICTORIA !== null).concurrent('the evidence of m
   test("the guide's commands work as printed, with the default scrape interval", async () => {
     await Promise.all([startService('shop/prod'), startService('shop/eu')]);
     expect(GUIDE_COMMANDS).toHaveLength(3);
-    for (const command of GUIDE_COMMANDS) expect(await cli(command)).not.toMatch(/no effect|proves nothing|no range|instead of/);
+    for (const command of GUIDE_COMMANDS)
+      expect(await cli([...command, '--yes'])).not.toMatch(/no effect|proves nothing|no range|instead of/);
     const [bad, good] = await Promise.all([rollOut('shop/prod', 'errors'), rollOut('shop/eu', 'better')]);
     expect(bad).toContain('stage 1: rolled back: the metric error-rate is 0.');
     expect(good).toContain('stage 2: ');

@@ -150,7 +150,7 @@ async function startAll(): Promise<void> {
   await until('all are scraped', async () => (await read('sum(up)')).value === instances.length + ODD_NAMES.length + 1);
   const plan = ['required=true', 'stages=1,100', 'bake=100s', 'timeout=1m', 'maxUnavailable=50%', 'minInstances=6'];
   await outputOf(admin('policy', 'set', PROD, ...plan.map((field) => `rollout.${field}`)));
-  await outputOf(admin('policy', 'set', PROD, `rollout.metrics=${JSON.stringify(QUICK_METRICS)}`));
+  await outputOf(admin('policy', 'set', PROD, `rollout.metrics=${JSON.stringify(QUICK_METRICS)}`, '--yes'));
 }
 
 interface Attempt {
@@ -287,7 +287,7 @@ describe.runIf(hasPrometheus)('rollouts under the real Prometheus', () => {
 
   test('a stopped Prometheus pauses, although the leader dies', async () => {
     await stopProcess(prometheus, 'SIGKILL');
-    expect(await outputOf(admin('policy', 'set', PROD, 'rollout.bake=10s'))).toContain('the request to Prometheus failed');
+    expect(await outputOf(admin('policy', 'set', PROD, 'rollout.bake=10s', '--yes'))).toContain('the request to Prometheus failed');
     const unseen = await bake(EU, 'unseen');
     await killLeader();
     await expectStop(unseen, 'paused', 'no-data', /error-rate \(limit 0\.01\) has no data: the request to Prometheus failed/);

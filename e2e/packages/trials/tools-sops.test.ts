@@ -237,7 +237,7 @@ replicas:
     await service.run('confman policy set shop required=db/pool review.approvals=1 --yes && rm config/qa.*');
     const withoutSecrets = (command: string): string => `${command.replace(/--secrets \S+/, '')} --flatten`;
     await expect(service.run(withoutSecrets(PLAN), keys.viewer)).rejects.toThrow('required-key');
-    await service.run(EXEMPT);
+    await service.run(`${EXEMPT} --yes`);
     expect(await service.run(withoutSecrets(PLAN), keys.viewer)).toContain('2 to delete');
     expect(await service.job(withoutSecrets(APPLY))).toContain('shop/qa');
     expect(await service.run(withoutSecrets(PLAN), keys.viewer)).toContain('No changes');

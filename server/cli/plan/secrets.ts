@@ -2,6 +2,7 @@
 import { isCommonValue } from '../../../lib/changes/hazards.ts';
 import { type PolicyOf, isRestrictedKey, policyPaths } from '../../../lib/contract/policy.ts';
 import { PATTERNS_MAX } from '../../../lib/contract/schemas/policies.ts';
+import { restrictionFor } from '../../../lib/contract/shallow-patterns.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { shellWord } from '../../../lib/kernel/shell-word.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
@@ -9,6 +10,7 @@ import { leavesOf } from '../../../lib/values/leaves.ts';
 import type { DesiredEntry, Plan, PlannedNamespace } from './plan.ts';
 import type { Refused } from './source.ts';
 import { hint } from '../hints.ts';
+import { listAssignment } from '../list-assignment.ts';
 
 const KEYS_NAMED_MAX = 5;
 
@@ -27,13 +29,12 @@ function listOwner(namespace: string, policyOf: PolicyOf): string {
 
 /** `restricted=` replaces a policy's list, so the command repeats the existing patterns. */
 function restrictAdvice(namespace: string, keys: readonly string[], policyOf: PolicyOf): string {
-  // No pattern may begin with "!".
-  const wanted = [...(policyOf(namespace)?.restricted ?? []), ...keys.map((key) => key.replace(/^!/, '*!'))];
+  const wanted = [...(policyOf(namespace)?.restricted ?? []), ...keys.map(restrictionFor)];
   const fits = wanted.length <= PATTERNS_MAX;
   const patterns = fits ? wanted : [...wanted.slice(0, Math.min(wanted.length - keys.length, PATTERNS_MAX - 1)), '**'];
-  const list = patterns.every((pattern) => /^[\w*./-]+$/.test(pattern)) ? patterns.join(',') : JSON.stringify(patterns);
+  const assignment = listAssignment('restricted', patterns);
   const caveat = fits ? '' : ` (for all keys, because a policy has at most ${PATTERNS_MAX} patterns)`;
-  return `have an administrator run${caveat}: ${hint(`policy set ${namespace} ${shellWord(`restricted=${list}`)}`)}`;
+  return `have an administrator run${caveat}: ${hint(`policy set ${namespace} ${shellWord(assignment)}`)}`;
 }
 
 /** Refuses the secrets whose keys are not restricted, even those that are already stored there. */

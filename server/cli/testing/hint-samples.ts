@@ -1,12 +1,15 @@
 /** Values for the variables and placeholders in hints. A list has the alternatives of a variable. */
+import { restrictionFor } from '../../../lib/contract/shallow-patterns.ts';
 import { shellWord } from '../../../lib/kernel/shell-word.ts';
 import { GUESSES, revertWords } from '../guesses.ts';
+import { listAssignment } from '../list-assignment.ts';
 
 type Samples = Readonly<Record<string, readonly unknown[]>>;
 
 export const NAMESPACE = 'shop/prod';
 /** Keys are the only names that may have spaces, quotes and a leading dash. */
 export const KEYS = ['k', `it's "a" $HOME; *`, '--help', '-x y'];
+const ASSIGNMENTS = [['k', 'db/*'], KEYS.map(restrictionFor)].map((patterns) => listAssignment('restricted', patterns));
 const CHANGE = 'ab'.repeat(16);
 const REQUESTS = [1, 2].map((iteration) => ({ namespace: NAMESPACE, number: 1, iteration }));
 const REVERTS = ['1:3', '1', ...KEYS].map((word) => revertWords(NAMESPACE, word));
@@ -61,6 +64,7 @@ const IN_FILE: Readonly<Record<string, Samples>> = {
   'identity/login-to-context.ts': { name: ['staging'], inUse: ['staging'], username: ['ann'], endpoints: [['URL']], ca: [null] },
   'identity/users.ts': { username: ['ann'], saved: [' --context staging --endpoint URL'], ca: [null] },
   'import-export/export.ts': { isAlone: [true, false], run: [{ explicit: () => false }], options: [[]] },
+  'policies/consent.ts': { words: ASSIGNMENTS.map((one) => [one]), flags: [[], ['--yes']] },
   'rollouts/progress.ts': { action: ['advance', 'resume'] },
   'rollouts/restarts.ts': { service: ['web', '-n'], action: ['status', 'rollback'] },
   'rollouts/rollouts.ts': each('only data', REQUESTS),
@@ -71,7 +75,7 @@ const IN_FILE: Readonly<Record<string, Samples>> = {
   'cli/find-change.ts': { change: [{ version: '1:3' }] },
   'cli/guesses.ts': { revert: REVERTS, line: GUESSES.flatMap(([, ...lines]) => lines) },
   'plan/plan.ts': { source: [{ prefix: 'shop' }], format: ['json'] },
-  'plan/secrets.ts': { list: ['k,db/*', JSON.stringify(KEYS)] },
+  'plan/secrets.ts': { assignment: ASSIGNMENTS },
   'target/refused-credential.ts': { user: [[], ['ann']], context: ['staging'], options: [['--context', 'staging']] },
   'target/saved-contexts.ts': { name: ['staging'], NO_CONTEXT: ['none'] },
 };

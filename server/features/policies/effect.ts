@@ -88,11 +88,6 @@ function requestWarnings({ principal }: Call, rows: readonly RequestRow[]): read
   return [`automatic publication is turned off for requests that lack approvals: ${joinTruncated(names, NAMED_MAX)}`];
 }
 
-function ownKeysWarnings({ before, after }: PolicyEdit): readonly string[] {
-  const removed = (before.own ?? []).filter((pattern) => after.own?.includes(pattern) !== true);
-  return removed.length === 0 ? [] : [`this policy no longer keeps promotions from overwriting ${removed.join(', ')}`];
-}
-
 function pacingWarnings(services: Services, edit: PolicyEdit): readonly string[] {
   const { path, before, after } = edit;
   const wasOnlyPaced = before.rollout?.paceWrites === true && before.rollout.required !== true;
@@ -140,7 +135,6 @@ export async function effectOf(
       ...linkWarnings(services, edit),
       ...delegations.warnings,
       ...pacingWarnings(services, edit),
-      ...ownKeysWarnings(edit),
       ...timeoutWarnings,
     ],
     matches: patterns.length === 0 ? undefined : { patterns, complete: matches.complete },

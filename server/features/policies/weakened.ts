@@ -27,6 +27,8 @@ export function weakeningsOf(path: string, before: PolicyContent, after: PolicyC
   if (before.protected === true && after.protected !== true) weaker.push(`deleting in ${where} needs no confirmation any more`);
   weaker.push(...restrictedOnlyBy(before, after).map((pattern) => `${pattern} is no longer restricted by the policy of ${where}`));
   weaker.push(...unmaskedPatterns(before, after).map((pattern) => `${pattern} is no longer masked by the policy of ${where}`));
+  const promotable = (before.own ?? []).filter((pattern) => after.own?.includes(pattern) !== true);
+  weaker.push(...promotable.map((pattern) => `the policy of ${where} no longer keeps promotions from overwriting ${pattern}`));
   const optionalKeys = (before.required ?? []).filter((key) => after.required?.includes(key) !== true);
   weaker.push(...optionalKeys.map((key) => `${key} is no longer required by the policy of ${where}`));
   const sharedPatterns = newlyShared(before, after);

@@ -5,6 +5,7 @@ import type { PolicyContent } from '../../../lib/contract/policy.ts';
 import { grantsReveal } from '../../../lib/contract/restricted.ts';
 import { AccessRule } from '../../../lib/contract/schemas/people.ts';
 import { overlap } from '../../../lib/contract/scope.ts';
+import { nestedForms } from '../../../lib/contract/shallow-patterns.ts';
 import { grantOf } from '../../auth/access-rules.ts';
 import type { Grant } from '../../auth/principal.ts';
 import type { Call } from '../../services/call.ts';
@@ -14,9 +15,10 @@ import { canReveal } from '../../services/reveal-permission.ts';
 
 const KEYS_MAX = 10_000;
 
-/** Patterns that only the first policy restricts. */
+/** Patterns that only the first policy restricts. The other one may have a pattern in its nested forms. */
 export function restrictedOnlyBy({ restricted = [] }: PolicyContent, other: PolicyContent): readonly string[] {
-  return restricted.filter((pattern) => other.restricted?.includes(pattern) !== true);
+  const isInOther = (pattern: string): boolean => other.restricted?.includes(pattern) === true;
+  return restricted.filter((pattern) => !isInOther(pattern) && !nestedForms(pattern).every(isInOther));
 }
 
 /** @throws ServiceError `reveal-required` */

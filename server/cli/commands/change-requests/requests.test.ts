@@ -54,7 +54,7 @@ test('plans and dry runs pass under review, and open nothing', async () => {
 
 test('two users review, publish and revert a request', async () => {
   const n = await reviewed({});
-  await ok(n, 'ada', 'policy set NS review.approvals=1 review.approvers=editors');
+  await ok(n, 'ada', 'policy set NS review.approvals=1 review.approvers=editors --yes');
   await ok(n, 'ann', 'put NS password hunter2 --when-approved -m Rotate');
   expect(await ok(n, 'bob', 'requests list NS --waiting')).toMatch(/1 +Rotate +ann +Needs 1 approval/);
   await ok(n, 'bob', 'requests comment NS 1 Why?');

@@ -22,7 +22,7 @@ beforeEach(async () => {
     await ok(`put shared/${stage} QUEUE ${queue}`);
     await ok(`put shared/${stage} RETRIES 3 --type number`);
     await ok(`put app/${stage} PORT 80`);
-    await ok(`policy set shared/${stage} sharedWith=app`);
+    await ok(`policy set shared/${stage} sharedWith=app --yes`);
     await ok(`policy set app/${stage} inherits=shared/${stage}`);
   }
 });
@@ -60,7 +60,7 @@ test('promote masks what a source masks, and copies a restricted value when it i
   await ok('put shared/staging PIN Marker-1');
   await ok('put shared/prod PIN other');
   for (const field of ['secret', 'restricted']) {
-    await ok(`policy set shared/staging secret= ${field}=PIN`);
+    await ok(`policy set shared/staging secret= ${field}=PIN --yes`);
     const shown =
       (await ok('diff-env app/staging app/prod')) + (await ok('promote app/staging app/prod PIN --dry-run --allow-unrestricted'));
     expect(shown).not.toContain('Marker');
@@ -108,19 +108,16 @@ test('a policy file that drops a link needs a confirmation, and names the keys t
   await ok(`${line} --yes --confirm app/prod`);
 });
 
-test.each(['policy set shared/prod sharedWith=', 'policy rm shared/prod --yes'])(
-  '"%s" takes values away only with --unlink',
-  async (line) => {
-    expect((await cli.confman(line)).stderr).toContain('--unlink');
-    expect(await ok(`${line} --unlink`)).toContain('shared/prod no longer gives QUEUE, RETRIES to app/prod');
-    expect(await ok('ls app/prod')).not.toContain('QUEUE');
-  },
-);
+test.each(['policy set shared/prod sharedWith=', 'policy rm shared/prod'])('"%s" takes values away only with --unlink', async (line) => {
+  expect((await cli.confman(line)).stderr).toContain('--unlink');
+  expect(await ok(`${line} --unlink --yes`)).toContain('shared/prod no longer gives QUEUE, RETRIES to app/prod');
+  expect(await ok('ls app/prod')).not.toContain('QUEUE');
+});
 
 test('the dry run of a withdrawal names the options that it needs', async () => {
   for (let at = 0; at < 11; at += 1) await ok(`put shared/prod K${at} v`);
   for (const path of ['shared/prod', 'app/prod']) await ok(`policy set ${path} review.approvals=1 protected=true --yes`);
-  const line = 'policy set shared/prod sharedWith= --unlink';
+  const line = 'policy set shared/prod sharedWith= --unlink --yes';
   expect(await ok(`${line} --dry-run`)).toContain('needs:\n  - --confirm shared/prod\n  - --emergency REASON\n');
   expect((await cli.confman(`${line} --emergency leak`)).stderr).toContain('--confirm shared/prod');
   await ok(`${line} --emergency leak --confirm shared/prod`);

@@ -45,7 +45,7 @@ test.each([
   write({ '.git/HEAD': '' });
   chmodSync(cli.path(file), 0o644);
   expect([(await confman(`export ${line} --force`)).stderr, modeOf(file)]).toEqual([expect.stringContaining('git work tree'), 0o600]);
-  await confman('policy set shop secret=other');
+  await confman('policy set shop secret=other --yes');
   chmodSync(cli.path(file), 0o644);
   expect([(await confman(`export ${line} --force`)).stderr, modeOf(file)]).toEqual(['', 0o644]);
 });
@@ -53,7 +53,7 @@ test.each([
 test('a resolved variable has the value of the nearest namespace, as in run', async () => {
   for (const key of ['DB_HOST', 'LOG_LEVEL', 'REGION']) cli.api.put('shop/shared', key, 'shared');
   for (const key of ['db/host', 'log_level']) cli.api.put('shop/api', key, 'own');
-  await confman('policy set shop/shared sharedWith=shop');
+  await confman('policy set shop/shared sharedWith=shop --yes');
   await confman('policy set shop/api inherits=shop/shared');
   const line = 'export -n shop/api --format env --resolved';
   const { stdout } = await confman(line);

@@ -105,7 +105,7 @@ test.each([
   ['its value is edited and restored', ['CACHE b', 'CACHE a'], 2],
 ])('the next run keeps the approved requests that a source can still release: %s', async (_, edits, number) => {
   await p.start({ 'api.env': 'CACHE=a', 'shared.env': '# nothing' });
-  await p.ok('root', 'policy set shop/shared sharedWith=shop');
+  await p.ok('root', 'policy set shop/shared sharedWith=shop --yes');
   await p.ok('root', 'policy set shop/api inherits=shop/shared --emergency start');
   await p.job({ 'api.env': '# nothing', 'shared.env': 'CACHE=a' });
   const dependent = async () => (await p.open()).find(({ namespace }) => namespace === 'shop/api')!;

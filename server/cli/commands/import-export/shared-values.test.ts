@@ -17,7 +17,7 @@ async function start(files: Files, reviewed: readonly string[] = []): Promise<vo
     files,
     `review.approvals=1 review.except=${[API, SHARED, WEB].filter((one) => !reviewed.includes(one)).join() || 'shop/x'}`,
   );
-  await p.ok('root', `policy set ${SHARED} sharedWith=shop`);
+  await p.ok('root', `policy set ${SHARED} sharedWith=shop --yes`);
   for (const consumer of [API, WEB]) await p.ok('root', `policy set ${consumer} inherits=${SHARED} --emergency start`);
 }
 
@@ -225,7 +225,7 @@ test('a key keeps its type when it is overridden or moves', async () => {
   expect(types).toEqual(['number', 'boolean', 'boolean']);
 });
 
-test.each([`put ${SHARED} CACHE b`, `rm ${SHARED} CACHE`, `policy set ${API} inherits=`])(
+test.each([`put ${SHARED} CACHE b`, `rm ${SHARED} CACHE`, `policy set ${API} inherits= --yes`])(
   'a saved plan is stale after %s',
   async (line) => {
     await start({ ...HELD, 'shared.env': 'CACHE=a' });

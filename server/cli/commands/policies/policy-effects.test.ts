@@ -25,9 +25,9 @@ describe.each(['', '--dry-run'])('policy set %s', (flag) => {
 
   test('warns of a pattern that matches nothing, and claims no lost access', async () => {
     await confman('keys create app --role viewer');
-    const { warnings } = await change(`policy set shop/prod 'restricted=["*password*","db/password, pool"]' ${flag}`);
+    const { warnings } = await change(`policy set shop/prod 'restricted=["password","db/password, pool"]' ${flag}`);
     expect(warnings).toEqual([
-      expect.stringMatching(/^restricted \*password\* matches no entry.*\*\*password\*\* would match db\/password/),
+      expect.stringMatching(/^restricted password matches no entry.*\*\*\/password would match db\/password/),
       expect.stringMatching(/^restricted db\/password, pool matches no entry.*comma/),
       expect.stringMatching(/cannot read keys that match later: API key app/),
     ]);
@@ -37,7 +37,7 @@ describe.each(['', '--dry-run'])('policy set %s', (flag) => {
   test('counts the entries of every kind of pattern', async () => {
     const schemas = '[{"keys":"pool","schema":true},{"keys":"poll","schema":true}]';
     const { matches, warnings } = await change(
-      `policy set shop own=pool,x secret=!db/*,y except=shop/dev,shop/deev 'schemas=${schemas}' ${flag}`,
+      `policy set shop own=pool,x secret=!db/*,y except=shop/dev,shop/deev 'schemas=${schemas}' ${flag} --yes`,
     );
     expect(matches?.patterns.map(({ field, pattern, count }) => `${field} ${pattern} ${count}`)).toEqual([
       'schemas pool 1',
@@ -79,13 +79,6 @@ describe.each(['policy set shop/prod restricted=tls/key', 'policy rm shop/prod']
   });
 });
 
-test('a script is warned before a weaker policy is saved, and goes on', async () => {
-  await confman('policy set shop/prod restricted=**password**');
-  const { code, stderr } = await confman('policy set shop/prod restricted=tls/key');
-  expect([code, stderr]).toEqual([0, expect.stringMatching(/^warning: [^]*no longer restricted/)]);
-  expect((await confman('policy set shop/prod label=live', { terminal: true })).code).toBe(0);
-});
-
 describe('under review, with a schema', () => {
   beforeEach(async () => {
     await confman(`policy set shop review.approvals=1 protected=true 'schemas=[{"keys":"pool","schema":{"maximum":1000}}]' --yes`);
@@ -97,7 +90,7 @@ describe('under review, with a schema', () => {
   });
 
   test('review.except drops review alone', async () => {
-    expect((await change('policy set shop review.except=shop/dev')).weaker).toEqual(['changes in shop/dev no longer need review']);
+    expect((await change('policy set shop review.except=shop/dev --yes')).weaker).toEqual(['changes in shop/dev no longer need review']);
     expect((await confman('put shop/dev pool 6')).code).toBe(0);
     expect((await confman('put shop dev/size 6')).code).toBe(0);
     expect((await confman('put shop/dev pool 6000')).stderr).toContain('must be at most 1000');
@@ -121,7 +114,7 @@ describe('under review, with a schema', () => {
 
   test('a request that still needs its approvals stays automatic', async () => {
     await confman('put shop/prod pool 99 --when-approved -m Grow');
-    expect((await change('policy set shop except=shop/dev')).warnings?.join()).not.toContain('automatic');
+    expect((await change('policy set shop except=shop/dev --yes')).warnings?.join()).not.toContain('automatic');
     expect(JSON.parse((await confman('requests show shop/prod 1 -o json')).stdout)).toMatchObject({
       whenApproved: { name: expect.any(String) as string },
     });
@@ -134,13 +127,14 @@ test('lifting a restriction warns of history, also if only deleted keys match', 
   expect(stderr).toMatch(/earlier revisions and deleted keys that match gone become readable[^\n]*rotate[^\n]*purge/);
 });
 
-test('a script is warned of a stricter plan that it replaces, and may repeat or tighten a plan from a file', async () => {
+test('a script has to consent to replacing a stricter plan, and may repeat or tighten a plan from a file', async () => {
   const fromFile = async (path: string, rollout: object) => confman(`policy set ${path} --file -`, { stdin: JSON.stringify({ rollout }) });
   await confman('policy set shop/prod rollout.bake=5m');
   expect(await fromFile('shop', { bake: '30s' })).toMatchObject({ code: 0 });
   expect(await fromFile('shop/dev', { bake: '1s' })).toMatchObject({ code: 0 });
   const required = await confman('policy set shop rollout.required=true');
-  expect(required).toMatchObject({ code: 0, stderr: expect.stringContaining('bake 30s instead of 5m') as unknown });
+  expect(required).toMatchObject({ code: 1, stderr: expect.stringContaining('bake 30s instead of 5m') as unknown });
+  await confman('policy set shop rollout.required=true --yes');
   expect(await fromFile('shop', { bake: '30s', required: true })).toMatchObject({ code: 0 });
   await confman('policy rm shop --yes');
   expect(await fromFile('shop', { bake: '9m', required: true })).toMatchObject({ code: 0 });

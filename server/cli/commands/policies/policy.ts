@@ -1,26 +1,21 @@
 /** Commands for policies. The server validates the policy, so that the fields of a newer one can be set too. */
-import { matchLines } from '../../../../lib/contract/policy-text.ts';
-import { linkChangeText } from '../../../../lib/contract/reach-text.ts';
-import { Policy, type PolicyChange, PutPolicyRequest } from '../../../../lib/contract/schemas/policies.ts';
+import { Policy, PutPolicyRequest } from '../../../../lib/contract/schemas/policies.ts';
 import { yamlData } from '../../../../lib/values/yaml-entries.ts';
 import { yamlViolation } from '../../../../lib/values/yaml.ts';
 import { confirmOption, flagOption, namespaceArgument, readValueFile, textOption } from '../../arguments.ts';
 import { isConfmanError } from '../../../../lib/client/errors.ts';
-import { CommandError, UsageError, withHint } from '../../exit.ts';
-import { confirm } from '../../confirm.ts';
-import { preview, printable } from '../../text-table.ts';
+import { UsageError, withHint } from '../../exit.ts';
+import { preview } from '../../text-table.ts';
 import { stringify } from '../../yaml.ts';
-import { truncateList } from '../../../../lib/kernel/truncate.ts';
 import { askOrWarn } from '../../likely-mistake.ts';
+import { changeText } from './change-text.ts';
+import { type Fields, confirmDeletion, confirmWeaker, requireNestedRestrictions } from './consent.ts';
 import { coverageText, readCoverage } from './coverage.ts';
 import { fieldAdvice } from './fields.ts';
 import { inForceLines } from './in-force.ts';
 import type { Run } from '../../declaration.ts';
 import { jsonData } from '../../../../lib/values/json-data.ts';
-import { nodeText } from '../../hints.ts';
 import { connectToSupported } from '../../supported-cluster.ts';
-
-type Fields = Readonly<Record<string, unknown>>;
 
 /** The API names the whole cluster by the empty path. */
 function pathArgument(text: string | undefined): string {
@@ -56,6 +51,8 @@ export async function setPolicy(run: Run, [pathText, ...assignments]: readonly s
   const { own } = (await client.policies.get(path, { ...write, consistency: 'linearizable' })).data;
   let policy: Fields = filePolicy ?? own?.policy ?? {};
   for (const assignment of assignments) policy = await assign(run, policy, assignment);
+  const edit = { path: path || '/', assignments, before: own?.policy ?? {}, after: policy };
+  await requireNestedRestrictions(run, connection, edit);
   const condition = own === null ? { ifNoneMatch: '*' as const } : { ifMatch: String(own.revision) };
   const options = {
     ...write,
@@ -79,12 +76,12 @@ export async function setPolicy(run: Run, [pathText, ...assignments]: readonly s
     const warning = `the policy would cover no namespace: there is no ${path} yet${before.alternative}`;
     await askOrWarn(run, { warning, question: hasReadInput ? null : 'Save it anyway?' });
   }
-  const shownLines = new Set(effect === null ? [] : await confirmWeaker(run, effect, filePolicy !== undefined));
+  const shown = effect !== null && (await confirmWeaker(run, edit, effect)) ? effect : null;
   const { data } = await put({ confirm: confirmOption(run, path) ?? options.confirm });
   // A link creates the namespaces that it joins.
   const isOutdated = data.links !== undefined && !data.dryRun && (output ?? 'table') === 'table';
   const covers = coverageText(isOutdated ? await readCoverage(connection, path) : before, policy);
-  await print(data, () => changeText(data, 'saved', `covers: ${covers}\n`, shownLines));
+  await print(data, () => changeText(data, 'saved', `covers: ${covers}\n`, shown));
 }
 
 /** Adds the right fields to the server's refusal of wrong ones. With `--output json`, the problem stays as it is. */
@@ -96,103 +93,21 @@ function withFieldAdvice(run: Run, error: unknown, body: Fields): unknown {
   return names.length === 0 ? error : withHint(error, [...new Set(names.flatMap(fieldAdvice))].join('\n  '));
 }
 
-const indent = (lines: readonly string[]): string => lines.map((line) => `  ${line}\n`).join('');
-
-const effectLines = ({ weaker, links }: PolicyChange): readonly string[] => [
-  ...weaker,
-  ...((links?.count ?? 0) === 0 ? [] : linkLines(links)),
-];
-
-/** Lists what gets weaker. Warnings have their own heading, because some are about rules that get stricter. */
-const effectText = ({ warnings = [], ...change }: PolicyChange): string =>
-  indent(effectLines(change)) + (warnings.length === 0 ? '' : `warnings:\n${indent(warnings)}`);
-
-/** Asks on a terminal, and otherwise warns. A file is refused instead, because it drops every field that it omits. Returns the lines shown. */
-async function confirmWeaker(run: Run, change: PolicyChange, isFile: boolean): Promise<readonly string[]> {
-  const { io } = run;
-  const isWeaker = change.weaker.length > 0;
-  if (!isWeaker && (change.links?.lost ?? 0) === 0) return [];
-  const consequence = isWeaker ? (isFile ? 'weakens it' : 'weakens the policy') : 'takes inherited values away';
-  const warning = `${isFile ? 'the file replaces the whole policy, and' : 'this'} ${consequence}:\n${effectText(change)}`;
-  const canPrompt = io.stdin.isTerminal && io.stderr.isTerminal;
-  if (!canPrompt && !isFile) await io.stderr.write(`warning: ${warning}`);
-  else if (!(await confirm(run, `${warning}Save it?`)))
-    throw new CommandError(
-      canPrompt ? 'nothing was saved' : `${warning}nothing was saved: add --yes, or change single fields with FIELD=@FILE`,
-    );
-  return [...effectLines(change), ...(change.warnings ?? [])];
-}
-
 export async function deletePolicy(run: Run, [pathText]: readonly string[]): Promise<undefined> {
   const [path, dryRun, unlink] = [pathArgument(pathText), flagOption(run, 'dryRun'), flagOption(run, 'unlink') || undefined];
-  const shouldPrompt = !dryRun && !flagOption(run, 'yes');
-  if (shouldPrompt && !run.io.stdin.isTerminal) throw new CommandError('without a terminal, deleting a policy needs --yes');
   const { client, write, print } = await run.connect();
-  if (shouldPrompt) {
-    const effect = effectText((await client.policies.delete(path, { ...write, unlink, dryRun: true })).data);
-    if (!(await confirm(run, `${effect}Delete the policy of ${pathText}?`))) throw new CommandError('nothing was deleted');
-  }
+  const effect = dryRun || flagOption(run, 'yes') ? null : (await client.policies.delete(path, { ...write, unlink, dryRun: true })).data;
+  if (effect !== null) await confirmDeletion(run, path || '/', effect);
   const { data } = await client.policies.delete(path, {
     ...write,
+    // The consent holds for the revision that was shown.
+    ...(effect !== null && { ifMatch: String(effect.revision - 1) }),
     dryRun,
     unlink,
     confirm: confirmOption(run, path),
     emergency: textOption(run, 'emergency'),
   });
   await print(data, () => changeText(data, 'deleted'));
-}
-
-/** Formats a change, followed by whatever else the server reports, such as what gets weaker, except for lines `shownLines` before. */
-function changeText(
-  { path, revision, dryRun, version, matches, mismatches, links, unlinked, commands, ...report }: PolicyChange,
-  verb: string,
-  coverageLine: string = '',
-  shownLines: ReadonlySet<unknown> = new Set(),
-): string {
-  const neededFlags = [links, unlinked].flatMap((one) => [
-    ...(one?.protected === true ? [`--confirm ${path}`] : []),
-    ...(one?.emergency === true ? ['--emergency REASON'] : []),
-  ]);
-  const details = Object.entries<unknown>({
-    matches: matchLines(matches),
-    links: linkLines(links),
-    ...report,
-    ...(report.warnings && { warnings: report.warnings.map((warning) => nodeText(warning, commands)) }),
-    needs: dryRun ? [...new Set(neededFlags)] : null,
-    mismatches: mismatchLines(mismatches),
-  })
-    .map(([name, value]) => [name, Array.isArray(value) ? value.filter((line) => !shownLines.has(line)) : value] as const)
-    .filter(([, value]) => value !== null && JSON.stringify(value) !== '[]');
-  const result = dryRun ? `would be ${verb}` : `${verb}, revision ${revision}, version ${version}`;
-  const sections = details.map(([name, value]) =>
-    Array.isArray(value) ? `${name}:\n${value.map((line) => `  - ${String(line)}\n`).join('')}` : stringify({ [name]: value }),
-  );
-  return `policy of ${path || '/'}: ${result}\n${coverageLine}${sections.join('')}`;
-}
-
-function linkLines(links: PolicyChange['links']): readonly string[] {
-  if (links === undefined) return [];
-  const { count, emergency, changes } = links;
-  if (count === 0) return ['no resolved value changes'];
-  const emergencySuffix = emergency ? ' without review, as an emergency' : '';
-  return [`resolved values change${emergencySuffix}:`, ...truncateList(changes.map(linkChangeText), changes.length, count)].map(printable);
-}
-
-function mismatchLines(mismatches: PolicyChange['mismatches']): readonly string[] {
-  if (mismatches === undefined) return [];
-  const { items, count, complete, checked, skipped = 0 } = mismatches;
-  const lines = items.map(
-    ({ namespace, key, errors }) =>
-      `${namespace} ${key} - ${errors.map(({ valuePointer, detail }) => `${valuePointer} ${detail}`.trim()).join('; ')}`,
-  );
-  return [
-    ...(count === 0
-      ? []
-      : [`${count} stored ${count === 1 ? 'entry does' : 'entries do'} not match; reads work, but the next write has to match`]),
-    ...truncateList(lines, lines.length, count),
-    ...(skipped === 0 ? [] : [`restricted values that were not validated: ${skipped}`]),
-    ...(complete ? [] : [`the scan stopped after ${checked} entries`]),
-  ];
 }
 
 async function readData(run: Run, file: string): Promise<unknown> {
