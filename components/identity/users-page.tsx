@@ -43,7 +43,11 @@ const USER_ACTION_LABELS = {
   reset: 'Reset password',
 } as const;
 
-const USER_STATE_LABELS = { invited: 'invited', 'invitation-expired': 'invitation expired' } as const;
+const USER_STATE_LABELS = {
+  invited: 'invited',
+  'invitation-expired': 'invitation expired',
+  'invitation-revoked': 'invitation revoked',
+} as const;
 
 const InviteDialog = lazyPart(async () => (await import('./invite-dialog.tsx')).InviteDialog);
 const SecretDialog = lazyPart(async () => (await import('./secret-dialog.tsx')).SecretDialog);

@@ -119,12 +119,21 @@ export interface AuditEvent {
   readonly sharing?: boolean | undefined;
 }
 
+/** A role, and the namespaces where it applies. */
+export interface Grant {
+  readonly role: Role;
+  /** Namespace prefixes; null for all namespaces. */
+  readonly scope: readonly string[] | null;
+  /** Whether restricted values may be read. */
+  readonly reveal?: boolean | undefined;
+  /** Sources whose restricted values may be read, but only through a link from a namespace of the scope. */
+  readonly revealSources?: readonly string[] | undefined;
+}
+
 /** An API key without its secret. `scope` contains the namespace prefixes to which the key is limited; null if it is not limited. */
-export interface ApiKey {
+export interface ApiKey extends Grant {
   readonly id: string;
   readonly name: string;
-  readonly role: Role;
-  readonly scope: readonly string[] | null;
   readonly createdAt: string;
   readonly createdBy: string;
   readonly expiresAt: string | null;
@@ -132,12 +141,8 @@ export interface ApiKey {
   readonly revokedAt: string | null;
   /** Whether the key may only download backups. */
   readonly backupOnly?: boolean | undefined;
-  /** Whether restricted values may be read. */
-  readonly reveal?: boolean | undefined;
   /** Owner of a personal access token. */
   readonly owner?: { readonly id: string; readonly name: string } | undefined;
   /** Effective permissions of a personal access token, which `role` and `scope` summarise. */
-  readonly grants?:
-    | readonly { readonly role: Role; readonly scope: readonly string[] | null; readonly reveal?: boolean | undefined }[]
-    | undefined;
+  readonly grants?: readonly Grant[] | undefined;
 }

@@ -1,6 +1,6 @@
 /** Which keys have restricted values, and who may reveal them. */
 import { isBelow, matchesEntry } from './coverage.ts';
-import type { Revision, Role } from './model.ts';
+import type { Grant, Revision } from './model.ts';
 import { matchesPattern } from './patterns.ts';
 import { covers } from './scope.ts';
 
@@ -8,12 +8,6 @@ import { covers } from './scope.ts';
 export interface Restriction {
   readonly path: string;
   readonly patterns: readonly string[];
-}
-
-interface RevealGrant {
-  readonly role: Role;
-  readonly scope: readonly string[] | null;
-  readonly reveal?: boolean | undefined;
 }
 
 /** Ignores case. Upper case is used because, unlike lower case, it does not depend on a letter's position. */
@@ -29,12 +23,27 @@ export function isRestricted(restrictions: readonly Restriction[], namespace: st
 }
 
 /** Cluster administrators have the permission implicitly, because they could grant it to themselves. */
-export function grantsReveal({ role, scope, reveal }: RevealGrant): boolean {
+export function grantsReveal({ role, scope, reveal }: Grant): boolean {
   return reveal === true || (role === 'admin' && scope === null);
 }
 
-export function mayReveal(grants: readonly RevealGrant[], namespace: string): boolean {
+type RevealFields = Pick<Grant, 'reveal' | 'revealSources'>;
+
+/** The fields of a grant about restricted values. Each is absent unless it allows something. */
+export function revealFields({ reveal, revealSources = [] }: RevealFields): RevealFields {
+  return { ...(reveal === true ? { reveal } : {}), ...(revealSources.length === 0 ? {} : { revealSources }) };
+}
+
+export function mayReveal(grants: readonly Grant[], namespace: string): boolean {
   return grants.some((grant) => grantsReveal(grant) && covers(grant.scope, namespace));
+}
+
+/** Like `mayReveal`, for the current values of a layer that a consumer inherits. */
+export function mayRevealInherited(grants: readonly Grant[], consumer: string, layer: string): boolean {
+  return (
+    mayReveal(grants, layer) ||
+    grants.some(({ scope, revealSources }) => revealSources?.includes(layer) === true && covers(scope, consumer))
+  );
 }
 
 export type RevisionName = Pick<Revision, 'namespace' | 'key' | 'revision'>;

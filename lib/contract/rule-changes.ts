@@ -1,17 +1,22 @@
 /** Describes access rules and their changes, in the same words for the API, the CLI and the console. */
 import { conditionText } from './conditions.ts';
-import { ROLES } from './model.ts';
-import { grantsReveal } from './restricted.ts';
+import { type Grant, ROLES } from './model.ts';
+import { grantsReveal, mayReveal, revealFields } from './restricted.ts';
 import type { AccessRule, AccessRuleDocument } from './schemas/people.ts';
 import { covers } from './scope.ts';
 
 const conditionsText = ({ when }: AccessRule): string => when.map(conditionText).join('; ');
-const allowsReveal = ({ role, namespaces, reveal }: AccessRule): boolean => grantsReveal({ role, scope: namespaces ?? null, reveal });
+const allowsReveal = (rule: AccessRule): boolean => grantsReveal(grantOf(rule));
+
+export function grantOf({ role, namespaces, ...rule }: AccessRule): Grant {
+  return { role, scope: namespaces ?? null, ...revealFields(rule) };
+}
 
 /** What a rule grants, and to whom. */
 export function ruleEffect(rule: AccessRule): string {
   const where = rule.namespaces === undefined ? 'in all namespaces' : `in ${rule.namespaces.join(', ')}`;
-  const extras = `${allowsReveal(rule) ? ', may read restricted values' : ''}${rule.manageRules === true ? ', may grant access' : ''}`;
+  const inherited = rule.revealSources === undefined ? '' : `, also those inherited from ${rule.revealSources.join(', ')}`;
+  const extras = `${allowsReveal(rule) ? `, may read restricted values${inherited}` : ''}${rule.manageRules === true ? ', may grant access' : ''}`;
   return `${rule.role} ${where}${extras}, for ${conditionsText(rule)} (issuer ${rule.issuer})`;
 }
 
@@ -31,6 +36,10 @@ export function widenings({ rule: before, removedUser }: Pick<AccessRuleDocument
     else if (added.length > 0) reasons.push(`it also applies to ${added.join(', ')}`);
   }
   if (allowsReveal(after) && !allowsReveal(before)) reasons.push('it allows reading restricted values');
+  const sources = (after.revealSources ?? []).filter(
+    (one) => before.revealSources?.includes(one) !== true && !mayReveal([grantOf(before)], one),
+  );
+  if (sources.length > 0) reasons.push(`it allows reading the restricted values inherited from ${sources.join(', ')}`);
   if (after.manageRules === true && before.manageRules !== true) reasons.push('it lets workloads grant lasting access');
   return reasons;
 }

@@ -10,7 +10,12 @@ export const PREVIOUS_RELEASE = '0.9.0';
 
 /** The main features that each level above the floor enables. */
 export const LEVEL_FEATURES: Readonly<Record<number, readonly string[]>> = {
-  [KEY_STOPS_LEVEL]: ['stops by emergencies', 'stops that end when the files agree', 'faster undos'],
+  [KEY_STOPS_LEVEL]: [
+    'stops by emergencies',
+    'stops that end when the files agree',
+    'faster undos',
+    'API keys that reveal inherited values only',
+  ],
 };
 
 /**

@@ -1,6 +1,7 @@
 /** Turns an issuer's claims about somebody into grants, by the access rules of the cluster. */
 import type { AccessCondition, AccessRule } from '../../lib/contract/schemas/people.ts';
-import { type Grant, revealField } from './principal.ts';
+import { grantOf } from '../../lib/contract/rule-changes.ts';
+import type { Grant } from './principal.ts';
 import { LOCAL_ISSUER } from '../../lib/contract/users.ts';
 import { conditionText } from '../../lib/contract/conditions.ts';
 
@@ -10,10 +11,6 @@ export type Claims = Readonly<Record<string, unknown>>;
 /** Grants of all rules that match these claims of `issuer`. Without a grant there is no access. */
 export function grantsOf(rules: readonly AccessRule[], issuer: string, claims: Claims): readonly Grant[] {
   return rules.filter((rule) => matchesRule(rule, issuer, claims)).map(grantOf);
-}
-
-export function grantOf({ role, namespaces, reveal }: AccessRule): Grant {
-  return { role, scope: namespaces ?? null, ...revealField(reveal) };
 }
 
 /** Whether every condition of the rule holds. */

@@ -1,5 +1,6 @@
 /** Finds out who sends a request: an API key, a workload with a token, or a person or key with a session. */
 import type { LogPosition } from '../../lib/contract/model.ts';
+import { revealFields } from '../../lib/contract/restricted.ts';
 import type { WallMs } from '../clock/clock.ts';
 import type { ApiKeyRow } from '../state/types.ts';
 import type { KeyTable } from './key-table.ts';
@@ -168,7 +169,7 @@ export class Authenticator {
   /** Principal of a key. A key that a person made may never do more than that person may do now. */
   #principalOf(row: ApiKeyRow, via: Principal['via'], expiresAtMs: number | null, applied: LogPosition): AuthResult {
     const { id, name, role, scope, person, reveal } = row;
-    const grant: Grant = reveal === true ? { role, scope, reveal } : { role, scope };
+    const grant: Grant = reveal === true ? { role, scope, ...revealFields(row) } : { role, scope };
     if (person === null)
       return {
         kind: 'known',

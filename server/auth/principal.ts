@@ -1,17 +1,8 @@
 /** The authenticated caller of a request (an API key, a person or a workload), and what it may do. */
-import type { Role } from '../../lib/contract/model.ts';
+import type { Grant, Role } from '../../lib/contract/model.ts';
 import { covers, overlap } from '../../lib/contract/scope.ts';
 import type { Claims } from './access-rules.ts';
-import { grantsReveal } from '../../lib/contract/restricted.ts';
-
-/** A role, and the namespaces where it applies. */
-export interface Grant {
-  readonly role: Role;
-  /** Namespace prefixes; null for all namespaces. */
-  readonly scope: readonly string[] | null;
-  /** Whether restricted values may be read. */
-  readonly reveal?: boolean | undefined;
-}
+import { grantsReveal, mayReveal, revealFields } from '../../lib/contract/restricted.ts';
 
 export interface Principal {
   /** Id of the key, the person or the workload. */
@@ -56,17 +47,20 @@ export function hasRight(role: Role, right: Right): boolean {
 }
 
 export { covers };
+export type { Grant };
 
-/** The field `reveal` of a grant, which is absent unless it is true. */
-export function revealField(reveal: boolean | undefined): Pick<Grant, 'reveal'> {
-  return reveal === true ? { reveal } : {};
-}
+const namesSource = ({ revealSources }: Grant, source: string): boolean => revealSources?.includes(source) === true;
 
 /** Limits the grants, so that none of them allows more than `limit` does. */
 export function limitGrants(grants: readonly Grant[], limit: Grant): readonly Grant[] {
   return grants.flatMap((grant) => {
     const { role, scope } = grant;
-    const reveal = revealField(limit.reveal === true && grantsReveal(grant));
+    const revealSources = [...new Set([...(limit.revealSources ?? []), ...(grant.revealSources ?? [])])].filter(
+      (source) =>
+        (namesSource(limit, source) || (limit.reveal === true && covers(limit.scope, source))) &&
+        (namesSource(grant, source) || mayReveal(grants, source)),
+    );
+    const reveal = revealFields({ reveal: limit.reveal === true && grantsReveal(grant), revealSources });
     const both = scope === null ? limit.scope : limit.scope === null ? scope : intersectScopes(scope, limit.scope);
     return both !== null && both.length === 0 ? [] : [{ role: RANK[role] < RANK[limit.role] ? role : limit.role, scope: both, ...reveal }];
   });
@@ -85,7 +79,17 @@ export function includesGrants(grants: readonly Grant[], earlierGrants: readonly
   };
   return earlierGrants.every((old) => {
     const withRole = grants.filter(({ role }) => RANK[role] >= RANK[old.role]);
-    return coversScope(withRole, old) && (old.reveal !== true || coversScope(grants.filter(grantsReveal), old));
+    const keepsSource = (source: string): boolean =>
+      mayReveal(grants, source) ||
+      coversScope(
+        grants.filter((grant) => namesSource(grant, source)),
+        old,
+      );
+    return (
+      coversScope(withRole, old) &&
+      (old.reveal !== true || coversScope(grants.filter(grantsReveal), old)) &&
+      (old.revealSources ?? []).every(keepsSource)
+    );
   });
 }
 

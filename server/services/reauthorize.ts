@@ -88,9 +88,10 @@ export class Access {
 function areSameGrants(grants: readonly Grant[], oldGrants: readonly Grant[]): boolean {
   return (
     grants.length === oldGrants.length &&
-    grants.every(
-      ({ role, scope, reveal }, at) => role === oldGrants[at]?.role && scope === oldGrants[at].scope && reveal === oldGrants[at].reveal,
-    )
+    grants.every(({ role, scope, reveal, revealSources }, at) => {
+      const old = oldGrants[at];
+      return role === old?.role && scope === old.scope && reveal === old.reveal && revealSources === old.revealSources;
+    })
   );
 }
 

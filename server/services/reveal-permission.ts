@@ -1,6 +1,6 @@
 /** The permission to reveal restricted values, and how a service reads without it. */
 import { isSystem } from '../auth/principal.ts';
-import { mayReveal } from '../../lib/contract/restricted.ts';
+import { mayReveal, mayRevealInherited } from '../../lib/contract/restricted.ts';
 import type { Call } from './call.ts';
 import { ServiceError } from './errors.ts';
 
@@ -21,10 +21,20 @@ export function canReveal({ principal }: Pick<Call, 'principal'>, namespace: str
   return !isSystem(principal) && mayReveal(principal.grants, namespace);
 }
 
+/** Like `canReveal`, for a read that may go through a link. */
+export function canRevealLayer(call: Pick<Call, 'principal' | 'via'>, layer: string): boolean {
+  const consumer = call.via?.at(-1);
+  return consumer === undefined
+    ? canReveal(call, layer)
+    : !isSystem(call.principal) && mayRevealInherited(call.principal.grants, consumer, layer);
+}
+
 /** @param action such as `reading` */
-export function revealRequired(action: string, namespace: string, key: string): ServiceError {
+export function revealRequired({ via }: Pick<Call, 'via'>, action: string, namespace: string, key: string): ServiceError {
+  const isSource = (via?.at(-1) ?? namespace) !== namespace;
+  const forSource = isSource ? ` for this source (--reveal --reveal-sources ${namespace})` : '';
   return new ServiceError(
     'reveal-required',
-    `the value of ${key} in ${namespace} is restricted: ${action} it needs an API key or access rule with the reveal permission`,
+    `the value of ${key} in ${namespace} is restricted: ${action} it needs an API key or access rule with the reveal permission${forSource}`,
   );
 }

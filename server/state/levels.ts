@@ -13,7 +13,7 @@
  *    10  ids of changes, fields in place of text, large batches
  *    11  waiting rollouts, pauses that end with their cause, untested consumers
  *    12  stopped values, undos, final emergencies
- *    13  stopped keys, blocks that pass to the next request, shortcuts of undos (`KEY_STOPS_LEVEL`)
+ *    13  stopped keys, blocks that pass to the next request, shortcuts of undos (`KEY_STOPS_LEVEL`); sources in API keys
  */
 import { BATCH_OPERATIONS_MAX, BATCH_OPERATIONS_MAX_V06 } from '../../lib/contract/batch-limits.ts';
 

@@ -3,7 +3,7 @@ import * as z from 'zod';
 import type * as model from '../model.ts';
 import { ACTOR_KINDS } from '../names.ts';
 import { Grant, ScopePattern } from './people.ts';
-import { KeyLabel, Role, SCOPE_PREFIXES_MAX, Time, Version, pageOf, Reveal } from './common.ts';
+import { KeyLabel, Role, SCOPE_PREFIXES_MAX, Time, Version, pageOf, Reveal, RevealSources } from './common.ts';
 import { PageQuery } from './queries.ts';
 
 const keyFields = {
@@ -14,9 +14,10 @@ const keyFields = {
   createdAt: Time,
   createdBy: z.string(),
   expiresAt: Time.nullable(),
-  lastUsedAt: Time.nullable().meta({ description: 'Approximate: updated only now and then' }),
+  lastUsedAt: Time.nullable().meta({ description: 'The last recorded use. Recording lags by up to about ten minutes' }),
   revokedAt: Time.nullable(),
   reveal: Reveal,
+  revealSources: RevealSources,
   backupOnly: z.boolean().optional().meta({ description: 'The key may only download backups' }),
   owner: z.object({ id: z.string(), name: z.string() }).optional().meta({ description: 'Owner of a personal access token' }),
   grants: z.array(Grant).optional().meta({ description: 'Effective permissions of a personal access token' }),
@@ -54,6 +55,7 @@ export const CreateKeyRequest = z
     name: KeyLabel,
     role: Role,
     reveal: Reveal,
+    revealSources: RevealSources,
     backupOnly: z.boolean().optional().meta({ description: 'Allow only `POST /backup`. Requires the role `viewer` and no scope' }),
     scope: z
       .array(ScopePattern)

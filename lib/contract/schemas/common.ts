@@ -122,6 +122,13 @@ export function pageOf<T extends z.ZodType>(item: T) {
 export const Restricted = z.boolean().optional().meta({ description: 'The value is restricted, and left out of this response' });
 export const PurgedFlag = z.boolean().optional().meta({ description: 'The value was erased by a purge' });
 export const Reveal = z.boolean().optional().meta({ description: 'May read restricted values in its namespaces' });
+export const RevealSources = z
+  .array(NamespaceName)
+  .min(1, 'name at least one source, or leave it out')
+  .max(SCOPE_PREFIXES_MAX)
+  .readonly()
+  .optional()
+  .meta({ description: 'Sources whose restricted values it may read, but only as its namespaces inherit them. Needs `reveal`' });
 
 export const KeepResolvedAt = z
   .string()

@@ -1,6 +1,6 @@
 /** Schemas of access rules, and of the people who sign in. */
 import * as z from 'zod';
-import { Message, Role, SCOPE_PREFIXES_MAX, Time, Version, validated, pageOf, Reveal } from './common.ts';
+import { Message, Role, SCOPE_PREFIXES_MAX, Time, Version, validated, pageOf, Reveal, RevealSources } from './common.ts';
 import { scopeError } from '../names.ts';
 import { ruleNameError } from '../users.ts';
 
@@ -64,6 +64,7 @@ export const AccessRule = z
       .optional()
       .meta({ description: 'These and all below them; without this, all namespaces' }),
     reveal: Reveal,
+    revealSources: RevealSources,
     manageRules: z
       .boolean()
       .optional()
@@ -130,6 +131,7 @@ export const Grant = z
     role: Role,
     scope: z.array(z.string()).nullable().meta({ description: 'Namespaces, with all below them; null: everywhere' }),
     reveal: Reveal,
+    revealSources: RevealSources,
   })
   .meta({ id: 'Grant' });
 

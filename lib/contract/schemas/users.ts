@@ -46,7 +46,7 @@ export const LocalUser = z
     username: z.string(),
     name: z.string(),
     groups: z.array(z.string()),
-    state: z.enum(['invited', 'invitation-expired', 'active']),
+    state: z.enum(['invited', 'invitation-expired', 'invitation-revoked', 'active']),
     grants: z.array(Grant),
   })
   .meta({ id: 'LocalUser' });

@@ -9,9 +9,9 @@ import {
   type TryAccessAnswer,
   type TryAccessRequest,
 } from '../../../lib/contract/schemas/people.ts';
-import { widenings } from '../../../lib/contract/rule-changes.ts';
+import { grantOf, widenings } from '../../../lib/contract/rule-changes.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
-import { type Claims, matchesRule, grantOf, grantsOf, isSimilarIssuer, mismatchReason } from '../../auth/access-rules.ts';
+import { type Claims, matchesRule, grantsOf, isSimilarIssuer, mismatchReason } from '../../auth/access-rules.ts';
 import { type Grant, type Principal, mayAdminister } from '../../auth/principal.ts';
 import { removedUserOf } from '../../auth/rule-table.ts';
 import type { DocumentRow } from '../../state/types.ts';
@@ -25,6 +25,7 @@ import { requireCluster } from '../../services/guards.ts';
 import { timeOf } from '../../services/rows.ts';
 import { changeDocument, readChange, readDocument } from '../../services/rules/documents.ts';
 import { requireMayGrant } from '../../services/credential-guards.ts';
+import { checkRevealSources } from './reveal-sources.ts';
 
 const RULES_MAX = 500;
 const RULES_QUERY = { type: 'documents', kind: 'access-rule' } as const;
@@ -76,15 +77,16 @@ export interface AccessRuleInput {
   readonly confirmed: boolean;
 }
 
-function checkRule(call: Call, rule: PutAccessRuleRequest | null): void {
+async function checkRule(services: Services, call: Call, rule: PutAccessRuleRequest | null): Promise<void> {
   requireCluster(call.principal);
   if (rule?.manageRules === true && !mayAdminister([grantOf(rule)]))
     throw invalidField('/manageRules', 'manageRules needs the role admin in all namespaces');
+  if (rule !== null) await checkRevealSources(services, call, rule);
 }
 
 export async function putAccessRule(services: Services, call: WriteCall, input: AccessRuleInput): Promise<WriteResult<AccessRuleChange>> {
   const { name, body } = input;
-  checkRule(call, body);
+  await checkRule(services, call, body);
   const { message = '', ...rule } = body ?? { message: '' };
   const flags = { reveal: body?.reveal === true || undefined, manageRules: body?.manageRules === true || undefined };
   let widens: string[] = [];
@@ -102,7 +104,7 @@ export async function putAccessRule(services: Services, call: WriteCall, input: 
 /** Validates a change like `putAccessRule`, and saves nothing. */
 export async function previewAccessRule(services: Services, call: Call, input: AccessRuleInput): Promise<ReadResult<AccessRuleChange>> {
   const { name, body } = input;
-  checkRule(call, body);
+  await checkRule(services, call, body);
   const read = await readDocument(services, linearizable(call), 'access-rule', name);
   const [revision, version] = [(read.data.document?.revision ?? 0) + 1, formatVersion(CLUSTER_GROUP, read.applied)];
   const widens = validateChange(services, call.principal, input);

@@ -115,14 +115,14 @@ export async function updateUser(
   return { ...written, data: { ...user, grants, version: formatVersion(CLUSTER_GROUP, written.position) } };
 }
 
-/** Makes the pending invitation of a user expire. The account stays. */
+/** Revokes the pending invitation of a user. The account stays. */
 export async function revokeInvitation(services: Services, call: WriteCall, username: string): Promise<WriteResult<ChangedUser>> {
   requireCluster(call.principal);
   const user = await findUser(services, call, username);
   if (user.state === 'active')
     throw new ServiceError('version-conflict', `${username} has already accepted the invitation: reset or remove the user`);
   const written = await writeUserCommand(services, call, { type: 'revoke-invitation', person: user.id }, false);
-  return { ...written, data: { ...user, state: 'invitation-expired', version: formatVersion(CLUSTER_GROUP, written.position) } };
+  return { ...written, data: { ...user, state: 'invitation-revoked', version: formatVersion(CLUSTER_GROUP, written.position) } };
 }
 
 /** A further command of a request needs its own idempotency scope. */

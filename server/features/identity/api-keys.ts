@@ -1,5 +1,6 @@
 /** Lists, creates and revokes API keys. Only administrators of the whole cluster may do so. */
 import type { ApiKeyList, ApiKeysQuery, CreateKeyAnswer, CreateKeyRequest, RevokeKeyAnswer } from '../../../lib/contract/schemas/access.ts';
+import { revealFields } from '../../../lib/contract/restricted.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
 import { BACKUP_SECRET_PREFIX, hashSecret, isBackupOnly, mintKeyId, mintSecret } from '../../auth/secret.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/call.ts';
@@ -13,10 +14,11 @@ import { writeDeadline } from '../../services/write/write-command.ts';
 import { propagateEpoch } from '../../services/rules/documents.ts';
 import type { ApiKey } from '../../../lib/contract/model.ts';
 import type { Claims } from '../../auth/access-rules.ts';
-import { limitGrants, summaryOf, revealField } from '../../auth/principal.ts';
+import { limitGrants, summaryOf } from '../../auth/principal.ts';
 import type { ApiKeyRow, QueryResult } from '../../state/types.ts';
 import { requireMayIssue } from '../../services/credential-guards.ts';
 import { pendingNodes } from './pending-nodes.ts';
+import { checkRevealSources } from './reveal-sources.ts';
 import { byKeyName, searchApiKeys } from '../../../lib/contract/api-key-search.ts';
 
 const GROUP = CLUSTER_GROUP;
@@ -27,10 +29,12 @@ export function describeKey({ engine, accessRules }: Services, { secretHash: _se
   if (person === null) return isBackupOnly(key) ? { ...key, backupOnly: true } : key;
   const user = engine.read(GROUP, { type: 'person', id: person }).data;
   const grants = user === null ? [] : limitGrants(accessRules.grants(user.issuer, JSON.parse(user.claims) as Claims), key);
+  const sources = [...new Set(grants.flatMap(({ revealSources = [] }) => revealSources))];
   return {
     ...key,
     ...summaryOf(grants),
     reveal: grants.some(({ reveal }) => reveal === true) || undefined,
+    revealSources: sources.length === 0 ? undefined : sources,
     grants,
     owner: { id: person, name: user?.name ?? key.createdBy },
   };
@@ -106,6 +110,7 @@ export async function makeKey(
       errors: [{ pointer: '/expiresAt', detail: 'it must lie in the future' }],
     });
   }
+  await checkRevealSources(services, call, body);
   const secret = mintSecret(sources.randomBytes, body.backupOnly === true ? BACKUP_SECRET_PREFIX : undefined);
   const id = mintKeyId(sources.randomBytes);
   const command = {
@@ -116,7 +121,7 @@ export async function makeKey(
     scope: body.scope ?? null,
     expiresAtMs,
     secretHash: hashSecret(secret),
-    ...revealField(body.reveal),
+    ...revealFields(body),
     ...(person === undefined ? {} : { person }),
   } as const;
   const written = await writeOrThrow(services, call, { namespace: null, body: command, frees: false });

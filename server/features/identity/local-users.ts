@@ -18,8 +18,9 @@ export function requireLocalUsers({ accessRules }: Services): void {
   if (!accessRules.localUsers) throw new ServiceError('forbidden', 'local users are disabled: set local-users to true on every node');
 }
 
-export function userStateOf({ invitedMs }: LocalUserRow, wallMs: WallMs): LocalUser['state'] {
+export function userStateOf({ invitedMs, secretHash }: LocalUserRow, wallMs: WallMs): LocalUser['state'] {
   if (invitedMs === null) return 'active';
+  if (secretHash === '') return 'invitation-revoked';
   return wallMs < invitedMs + INVITATION_MS ? 'invited' : 'invitation-expired';
 }
 

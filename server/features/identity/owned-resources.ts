@@ -36,7 +36,9 @@ function keysOf({ engine, sources }: Services, creatorIds: Set<string>, name: st
     .map((key) => {
       const isCertain = creatorIds.has(key.id);
       const origin = `created by ${isCertain ? '' : 'somebody named '}${key.createdBy}${key.id === callerKeyId ? ', which you are using' : ''}`;
-      const rights = isBackupOnly(key) ? 'backup-only' : `${key.role}, ${key.scope?.join(', ') ?? 'all namespaces'}`;
+      const rights = isBackupOnly(key)
+        ? 'backup-only'
+        : `${key.role}, ${key.scope?.join(', ') ?? 'all namespaces'}${key.reveal === true ? ', may reveal' : ''}`;
       return {
         kind: 'key',
         id: key.id,

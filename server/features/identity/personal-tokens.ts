@@ -3,10 +3,11 @@
  * they have.
  */
 import type { ApiKeyList, CreateKeyAnswer, CreateOwnKeyRequest, RevokeKeyAnswer } from '../../../lib/contract/schemas/access.ts';
+import { type Grant, limitGrants } from '../../auth/principal.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/call.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import type { Services } from '../../services/context.ts';
-import { ServiceError } from '../../services/errors.ts';
+import { ServiceError, invalidField } from '../../services/errors.ts';
 import { describeKey, makeKey, revokeAndPropagate } from './api-keys.ts';
 
 /** More keys than a cluster has, so that one query returns all of them. */
@@ -36,9 +37,21 @@ export async function listOwnKeys(services: Services, call: Call): Promise<ReadR
   };
 }
 
+/** A token is limited by its owner's permissions at each use. This refuses one that names what it could not reach even now. */
+function requireWithinGrants(grants: readonly Grant[], token: Grant): void {
+  const unreachable = token.scope?.find((pattern) => limitGrants(grants, { ...token, scope: [pattern] }).length === 0);
+  if (unreachable !== undefined) throw invalidField('/scope', `you have no access to ${unreachable}, so your token cannot have any`);
+  const revealed = new Set(limitGrants(grants, token).flatMap(({ revealSources = [] }) => revealSources));
+  const denied = token.revealSources?.find((source) => !revealed.has(source));
+  if (denied !== undefined)
+    throw invalidField('/revealSources', `you may not reveal the values of ${denied}, so your token may not either`);
+}
+
 export async function createOwnKey(services: Services, call: WriteCall, body: CreateOwnKeyRequest): Promise<WriteResult<CreateKeyAnswer>> {
   const person = sessionOwnerOf(call);
-  return makeKey(services, call, { ...body, role: body.role ?? 'admin' }, person);
+  const token = { ...body, role: body.role ?? 'admin', scope: body.scope ?? null };
+  requireWithinGrants(call.principal.grants, token);
+  return makeKey(services, call, token, person);
 }
 
 export async function revokeOwnKey(services: Services, call: WriteCall, id: string): Promise<WriteResult<RevokeKeyAnswer>> {

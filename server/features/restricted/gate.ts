@@ -10,7 +10,7 @@ import type { Query, QueryName } from '../../state/types.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { Call } from '../../services/call.ts';
 import type { Rules } from '../../services/rules/rules.ts';
-import { canReveal } from '../../services/reveal-permission.ts';
+import { canRevealLayer } from '../../services/reveal-permission.ts';
 import type { ReadAudit } from './read-audit.ts';
 import { type Redaction, type ValueName, redactorOf } from './redact.ts';
 import type { GatedResult, GateFactory, ReadGate } from '../../services/routing/read-gate.ts';
@@ -88,8 +88,10 @@ class ValueGate implements ReadGate {
     let restrictedCount = 0;
     const restrictingNamespaces = (namespace: string, key: string): readonly string[] =>
       [namespace, ...(call.via ?? [])].filter((one) => this.#isRestricted(one, key));
+    const denyingNamespace = (namespace: string, key: string): string | undefined =>
+      restrictingNamespaces(namespace, key).find((one) => !canRevealLayer(call, one));
     const redaction: Redaction = {
-      mayReveal: (namespace) => canReveal(call, namespace),
+      mayReveal: (namespace, key) => denyingNamespace(namespace, key) === undefined,
       isRestricted: (namespace, key) => {
         const matches = call.via === undefined ? this.#isRestricted(namespace, key) : restrictingNamespaces(namespace, key).length > 0;
         if (matches) restrictedCount += 1;
@@ -98,7 +100,7 @@ class ValueGate implements ReadGate {
       hides: (name) => {
         if (!redaction.isRestricted(name.namespace, name.key)) return false;
         if (call.restricted === 'omit') return true;
-        const deniedIn = restrictingNamespaces(name.namespace, name.key).find((one) => !redaction.mayReveal(one));
+        const deniedIn = denyingNamespace(name.namespace, name.key);
         if (call.restricted === 'compare') return deniedIn !== undefined;
         if (deniedIn !== undefined) throw this.#audit.refuse(call, 'reading', deniedIn, name.key);
         revealed.push(name);

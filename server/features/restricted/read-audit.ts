@@ -105,7 +105,7 @@ export class ReadAudit implements RevealAudit {
 
   refuse(call: Call, action: string, namespace: string, key: string): ServiceError {
     if (this.#refusals.note(call, action, namespace, key, this.#monotonicMs())) void this.#drain(this.#refusals.buffer, '', COMMIT_MS);
-    return revealRequired(action, namespace, key);
+    return revealRequired(call, action, namespace, key);
   }
 
   /** Audits a backup without waiting, because backups have to work without a quorum. */

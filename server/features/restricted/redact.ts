@@ -12,7 +12,7 @@ export interface Redaction {
   /** Whether to leave a value out. @throws ServiceError `reveal-required` */
   hides(name: ValueName): boolean;
   isRestricted(namespace: string, key: string): boolean;
-  mayReveal(namespace: string): boolean;
+  mayReveal(namespace: string, key: string): boolean;
 }
 
 type Redactor<N extends QueryName> = (data: QueryResult<N>, redaction: Redaction, query: Query<N>) => QueryResult<N>;
@@ -41,7 +41,7 @@ const REDACTORS: { readonly [N in ValueQueryName]: Redactor<N> } = {
     ...page,
     rows: page.rows.map((row) =>
       redaction.isRestricted(namespace, row.key)
-        ? { ...row, preview: undefined, restricted: true, print: redaction.mayReveal(namespace) ? row.print : null }
+        ? { ...row, preview: undefined, restricted: true, print: redaction.mayReveal(namespace, row.key) ? row.print : null }
         : row,
     ),
   }),

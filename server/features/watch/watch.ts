@@ -15,6 +15,7 @@ import type { StartPosition } from '../../services/streams/moved-changes.ts';
 import type { Subscribers } from '../../services/streams/subscribers.ts';
 import type { EventSink, EventStream } from '../../services/streams/stream-event.ts';
 import { StreamOutdated, Subscription } from '../../services/streams/subscription.ts';
+import { canReveal, canRevealLayer } from '../../services/reveal-permission.ts';
 import { throughLink } from '../../services/rules/links.ts';
 import { isCurrentSince } from '../inheritance/replay.ts';
 import { inheritingInstance } from '../rollouts/instances.ts';
@@ -97,8 +98,10 @@ export async function startWatch(
   services.rules.hasReached(services.engine.read(DEFAULT_GROUP, { type: 'guard' }).data);
   const linkedCall = throughLink(services, call, via, namespace);
   const relinkedEpoch = services.rules.relinkedEpoch(via);
+  // A link reveals current values only, even to a caller who may read the source's other history.
+  const revealsByLink = canRevealLayer(linkedCall, namespace) && !canReveal(call, namespace);
   const mayReplay =
-    hasRightIn(call.principal.grants, 'read', namespace) ||
+    (hasRightIn(call.principal.grants, 'read', namespace) && !revealsByLink) ||
     (await isCurrentSince(services, call, { consumer: via, source: namespace }, positions));
   // The same sources are not enough: the link may have been removed in between.
   const isOutdated = (): boolean => !mayReplay || services.rules.relinkedEpoch(via) !== relinkedEpoch;

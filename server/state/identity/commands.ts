@@ -1,4 +1,5 @@
 /** Commands about API keys, users, access rules and policies. */
+import { REVEAL_SOURCES_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { ROLES } from '../../../lib/contract/model.ts';
 import { applyCreateKey } from './apply/create-key.ts';
 import { applyGuard, applyPutDocument } from './apply/documents.ts';
@@ -50,6 +51,7 @@ export const ACCESS_COMMANDS: Commands<'seed' | 'create-key' | 'revoke-key' | 't
       secretHash: text,
       person,
       reveal: addedAtLevel(4, flag),
+      revealSources: addedAtLevel(REVEAL_SOURCES_LEVEL, list(text)),
     },
     apply: applyCreateKey,
   },

@@ -32,6 +32,7 @@ export function keyStatements(db: BetterSQLite3Database) {
           secretHash: p('secretHash'),
           person: p('person'),
           reveal: p('reveal'),
+          revealSources: p('revealSources'),
         })
         .prepare(),
     /** Finds a key other than `rowId` that can administer the cluster at this time. */

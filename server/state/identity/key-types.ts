@@ -12,6 +12,7 @@ export type KeyCommandBody =
       /** SHA-256 of the secret in hexadecimal. */ readonly secretHash: string;
       /** Id of the person that the key acts as; absent if it stands for itself. */ readonly person?: string | undefined;
       readonly reveal?: boolean | undefined;
+      readonly revealSources?: readonly string[] | undefined;
     }
   | { readonly type: 'revoke-key'; readonly id: string }
   /** Records rough times of last use, which a node has collected. Writes no audit event. */

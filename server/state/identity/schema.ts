@@ -24,6 +24,8 @@ export const apiKeys = sqliteTable(
     person: text('person'),
     reveal: integer('reveal'), // 1 if the key may read restricted values
     creatorId: text('creator_id'), // id of a user, key or workload; null if it is not known
+    /** Sources as a JSON array; null for none. */
+    revealSources: text('reveal_sources'),
   },
   (t) => [uniqueIndex('api_keys_by_id').on(t.keyId), uniqueIndex('api_keys_by_secret').on(t.secretHash)],
 );

@@ -55,6 +55,7 @@ export const TABLES: readonly TableDeclaration[] = [
     added: [
       { since: 4, column: apiKeys.reveal },
       { since: 6, column: apiKeys.creatorId },
+      { since: 13, column: apiKeys.revealSources },
     ],
     key: [apiKeys.keyId],
     unhashed: [apiKeys.rowId],

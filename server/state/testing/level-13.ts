@@ -32,4 +32,15 @@ export const LEVEL_13_SAMPLES: readonly CommandBody[] = [
   },
   { ...publication, ownEmergencies: [1] },
   { ...publication, rollout: { id: '2.0.a', sequence: 3 }, silent: [], unaffected: true },
+  {
+    type: 'create-key',
+    id: 'k3',
+    name: 'app',
+    role: 'viewer',
+    scope: ['shop'],
+    expiresAtMs: null,
+    secretHash: 'cd',
+    reveal: true,
+    revealSources: ['shared'],
+  },
 ];

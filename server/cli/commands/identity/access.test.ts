@@ -30,6 +30,23 @@ test('access put keeps what is omitted, and says what the rule grants', async ()
   expect(await admin('access put other --role viewer')).toMatchObject({ code: 2, stderr: expect.stringContaining('--issuer') as unknown });
 });
 
+test('a key or rule for a development environment reveals what it inherits, and nothing of production', async () => {
+  const { admin, user } = await start();
+  for (const namespace of ['app', 'app/dev', 'app/prod'])
+    await admin(`put ${namespace} ${namespace === 'app/dev' ? 'pool' : 'db/password'} of-${namespace}`);
+  await admin('policy set app restricted=db/password sharedWith=app/dev --yes');
+  await admin('policy set app/dev inherits=app --yes');
+  const created = await admin('keys create dev --role viewer --scope app/dev --reveal --reveal-sources app');
+  expect(created.stderr).toContain('viewer+reveal+reveal-sources=app');
+  const get = async (namespace: string): Promise<CliResult> =>
+    user(`get ${namespace} db/password`, { env: { CONFMAN_KEY: created.stdout.trim() } });
+  expect((await get('app/dev')).stdout.trim()).toBe('of-app');
+  for (const namespace of ['app', 'app/prod']) expect(await get(namespace)).toMatchObject({ code: 6, stdout: '' });
+  await admin('access put r --issuer local --when sub=ana --role viewer --scope app/dev --reveal --reveal-sources app');
+  expect((await admin('access put r --role editor --yes')).stdout).toContain('also those inherited from app');
+  expect((await admin('access put r --no-reveal')).stdout).toContain('editor in app/dev, for');
+});
+
 test('a widening is shown by a dry run, and on a terminal needs confirmation', async () => {
   const { api, admin } = await start();
   await admin('access put r --issuer local --when sub=ana --role editor --scope shop', { terminal: true });

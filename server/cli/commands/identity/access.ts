@@ -3,22 +3,16 @@ import { isConfmanError } from '../../../../lib/client/errors.ts';
 import type { Role } from '../../../../lib/contract/model.ts';
 import { ruleEffect, widenings } from '../../../../lib/contract/rule-changes.ts';
 import type { AccessRule, AccessRuleChange, AccessRuleDocument } from '../../../../lib/contract/schemas/people.ts';
-import type { LocalUser } from '../../../../lib/contract/schemas/users.ts';
 import type { Connection } from '../../connect.ts';
 import { flagOption, textOption } from '../../arguments.ts';
 import { CommandError, UsageError } from '../../exit.ts';
 import type { Run } from '../../declaration.ts';
 import { confirm } from '../../confirm.ts';
+import { grantsText, roleText } from './grant-text.ts';
+import { listOption } from './options.ts';
 
 /** Maximum number of attempts at changing a rule that others keep changing. */
 const ATTEMPTS_MAX = 5;
-
-export function grantsText(grants: Readonly<LocalUser['grants']>): string {
-  const texts = grants.map(
-    ({ role, scope, reveal }) => `${role}${reveal === true ? '+reveal' : ''} ${scope === null ? 'everywhere' : `in ${scope.join(',')}`}`,
-  );
-  return texts.join('; ') || 'nothing';
-}
 
 export async function listRules(run: Run): Promise<undefined> {
   const { client, read, print } = await run.connect();
@@ -29,7 +23,7 @@ export async function listRules(run: Run): Promise<undefined> {
       name,
       rule.issuer,
       `${rule.when.map(conditionText).join('; ')}${removedUser === undefined ? '' : ' (removed user: grants nothing)'}`,
-      `${rule.role}${rule.reveal === true ? '+reveal' : ''}${rule.manageRules === true ? '+manage-rules' : ''}`,
+      `${roleText(rule)}${rule.manageRules === true ? '+manage-rules' : ''}`,
       rule.namespaces?.join(',') ?? 'all',
       String(revision),
     ]),
@@ -38,7 +32,8 @@ export async function listRules(run: Run): Promise<undefined> {
 
 /** The settings of a rule that the options name. One that is present but undefined is cleared. */
 function settingsOf(run: Run): Partial<AccessRule> {
-  const [issuer, when, role, scope] = ['issuer', 'when', 'role', 'scope'].map((name) => textOption(run, name));
+  const [issuer, when, role] = ['issuer', 'when', 'role'].map((name) => textOption(run, name));
+  const [scope, sources] = [listOption(run, 'scope'), listOption(run, 'revealSources')];
   const parsed = readConditions((when ?? '').replaceAll(';', '\n'));
   if ('fault' in parsed)
     throw new UsageError(
@@ -50,8 +45,9 @@ function settingsOf(run: Run): Partial<AccessRule> {
     ...(issuer === undefined ? {} : { issuer }),
     ...(when === undefined ? {} : { when: [...parsed.conditions] }),
     ...(role === undefined ? {} : { role: role as Role }),
-    ...(everywhere || scope !== undefined ? { namespaces: scope?.split(',') } : {}),
-    ...(run.explicit('reveal') ? { reveal: flagOption(run, 'reveal') || undefined } : {}),
+    ...(everywhere || scope !== undefined ? { namespaces: scope } : {}),
+    ...(run.explicit('reveal') ? (flagOption(run, 'reveal') ? { reveal: true } : { reveal: undefined, revealSources: undefined }) : {}),
+    ...(sources === undefined ? {} : { revealSources: sources.length === 0 ? undefined : sources }),
     ...(run.explicit('manageRules') ? { manageRules: flagOption(run, 'manageRules') || undefined } : {}),
   };
 }

@@ -7,6 +7,10 @@ const revokeOption = commaSeparated(
   '--revoke <kinds>',
   'revoke what the user leaves behind: all, or some of keys,invitations,rules,webhooks,requests',
 );
+const revealSourcesOption = commaSeparated(
+  '--reveal-sources <namespaces>',
+  'with --reveal, also the restricted values that the scope inherits from these sources',
+);
 const profileOptions = [
   ['--name <text>', 'display name'],
   commaSeparated('--group <groups>', 'groups for access rules, separated by commas'),
@@ -34,9 +38,14 @@ export const identityCommands: readonly Declaration[] = [
           new Option('--backup-only', 'allow nothing but downloading backups').conflicts(['role', 'scope']),
           ['--scope <namespaces>', 'only these namespaces and those below them, separated by commas'],
           ['--reveal', 'allow reading restricted values'],
+          revealSourcesOption,
           ['--expires <time>', 'when it expires (RFC 3339)'],
         ],
-        examples: ['keys create deploy --role editor --scope shop', 'keys create nightly --backup-only'],
+        examples: [
+          'keys create deploy --role editor --scope shop',
+          'keys create shop-dev --role viewer --scope shop/dev --reveal --reveal-sources shared',
+          'keys create nightly --backup-only',
+        ],
         load: async () => (await import('./keys.ts')).createKey,
       },
       {
@@ -107,7 +116,8 @@ export const identityCommands: readonly Declaration[] = [
           ['--scope <namespaces>', 'only in these namespaces and those below them, separated by commas'],
           ['--all-namespaces', 'remove the scope'],
           ['--reveal', 'allow reading restricted values'],
-          ['--no-reveal', 'withdraw --reveal'],
+          revealSourcesOption,
+          ['--no-reveal', 'withdraw --reveal and its sources'],
           ['--manage-rules', 'let workloads create and widen access rules although their tokens expire'],
           ['--no-manage-rules', 'withdraw --manage-rules'],
           ['--dry-run', 'show what the rule would grant and how that widens access, and save nothing'],

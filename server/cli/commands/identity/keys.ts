@@ -6,6 +6,8 @@ import { confirm } from '../../confirm.ts';
 import type { Role } from '../../../../lib/contract/model.ts';
 import type { Run } from '../../declaration.ts';
 import { hint } from '../../hints.ts';
+import { roleText } from './grant-text.ts';
+import { listOption } from './options.ts';
 
 export async function listKeys(run: Run): Promise<undefined> {
   const { client, read, print } = await run.connect();
@@ -15,11 +17,11 @@ export async function listKeys(run: Run): Promise<undefined> {
     rows: keys.map((key) => [
       key.id,
       key.owner === undefined ? key.name : `${key.name} (personal token of ${key.owner.name})`,
-      key.backupOnly === true ? 'backup-only' : `${key.role}${key.reveal === true ? '+reveal' : ''}`,
+      key.backupOnly === true ? 'backup-only' : roleText(key),
       key.scope === null ? 'all' : key.scope.join(',') || '-',
       key.createdAt,
       key.expiresAt ?? 'never',
-      key.lastUsedAt ?? 'never',
+      key.lastUsedAt ?? 'unrecorded',
       key.revokedAt ?? '-',
       key.createdBy,
     ]),
@@ -33,13 +35,14 @@ export async function createKey(run: Run, [name = '']: readonly string[]): Promi
   const role = textOption(run, 'role') as Role | undefined;
   const backupOnly = flagOption(run, 'backupOnly');
   if (role === undefined && !backupOnly) throw new UsageError('give the key a --role (viewer, editor or admin), or --backup-only');
-  const scope = textOption(run, 'scope')?.split(',');
+  const scope = listOption(run, 'scope');
   const body = {
     name,
     role: role ?? 'viewer',
     scope,
     expiresAt: expires,
     reveal: flagOption(run, 'reveal') || undefined,
+    revealSources: listOption(run, 'revealSources'),
     ...(backupOnly ? { backupOnly } : {}),
   };
   const { client, write, output, print } = await run.connect();
@@ -50,7 +53,7 @@ export async function createKey(run: Run, [name = '']: readonly string[]): Promi
   await print(data, () => `${secret}\n`);
   if (output === null || output === 'table')
     await run.io.stderr.write(
-      `confman: key ${data.id} (${data.name}, ${backupOnly ? 'backup-only' : data.role}); its secret is shown only this once\n`,
+      `confman: key ${data.id} (${data.name}, ${backupOnly ? 'backup-only' : roleText(data)}); its secret is shown only this once\n`,
     );
 }
 

@@ -31,7 +31,7 @@ import {
 import { surroundingsOf } from '../../target/surroundings.ts';
 import { printable } from '../../text-table.ts';
 import { withClient } from '../../with-client.ts';
-import { grantsText } from './access.ts';
+import { grantsText } from './grant-text.ts';
 import { warnIfOverridden } from './contexts.ts';
 import { afterSignIn, probeCluster } from './login-checks.ts';
 import { CURRENT_PROMPT, KEY_PROMPT, type Link, type LoginArguments, NEW_PROMPT, readSecrets } from './login-input.ts';

@@ -7,17 +7,13 @@ import type { Connection } from '../../connect.ts';
 import { CommandError, UsageError } from '../../exit.ts';
 import { confirm } from '../../confirm.ts';
 import type { Run } from '../../declaration.ts';
-import { grantsText } from './access.ts';
+import { grantsText } from './grant-text.ts';
 import { revokeOption, handleLeftovers } from './leftovers.ts';
 import { hint } from '../../hints.ts';
-
-const listOf = (run: Run, name: string): string[] | undefined =>
-  textOption(run, name)
-    ?.split(',')
-    .map((one) => one.trim());
+import { listOption } from './options.ts';
 
 function profileOf(run: Run): ResetUserRequest {
-  return { name: textOption(run, 'name'), groups: listOf(run, 'group')?.filter((group) => group !== '') };
+  return { name: textOption(run, 'name'), groups: listOption(run, 'group') };
 }
 
 async function requireConsent(run: Run, prompt: string): Promise<void> {
@@ -78,7 +74,7 @@ export async function listUsers(run: Run): Promise<undefined> {
 }
 
 export async function addUser(run: Run, [username = '']: readonly string[]): Promise<undefined> {
-  const [role, namespaces] = [textOption(run, 'role') as Role | undefined, listOf(run, 'scope')];
+  const [role, namespaces] = [textOption(run, 'role') as Role | undefined, listOption(run, 'scope')];
   if (role === undefined && namespaces !== undefined) throw new UsageError('--scope needs a --role');
   const reveal = flagOption(run, 'reveal') || undefined;
   if (role === undefined && reveal) throw new UsageError('--reveal needs a --role');

@@ -6,7 +6,7 @@ import type { Run } from '../../declaration.ts';
 import { hasCurrentContext } from '../../target/saved-contexts.ts';
 import { surroundingsOf } from '../../target/surroundings.ts';
 import { printable } from '../../text-table.ts';
-import { grantsText } from './access.ts';
+import { grantsText } from './grant-text.ts';
 
 export async function whoami(run: Run): Promise<undefined> {
   const connection = await run.connect();

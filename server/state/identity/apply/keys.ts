@@ -21,6 +21,7 @@ export function apiKeyOf(row: ApiKeyRecord): ApiKey {
     lastUsedAt: time(row.lastUsedAtMs),
     revokedAt: time(row.revokedAtMs),
     ...(row.reveal === 1 ? { reveal: true } : {}),
+    ...(row.revealSources === null ? {} : { revealSources: JSON.parse(row.revealSources) as readonly string[] }),
   };
 }
 

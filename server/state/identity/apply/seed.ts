@@ -23,6 +23,7 @@ export function applySeed(context: ApplyContext, body: Extract<CommandBody, { ty
     secretHash,
     person: null,
     reveal: null,
+    revealSources: null,
   });
   context.audit({ action: 'cluster.formed' });
   context.audit({ action: 'key.created', subject: name, message: keyLabel({ name, role: 'admin', scope: null }) });
