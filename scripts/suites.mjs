@@ -38,6 +38,7 @@ export const NIGHTLY = {
   'e2e/failover/shared-values.spec.ts': 'it combines sharing with a second group and lag, on its own cluster',
   'e2e/failover/demo.spec.ts': 'the demo data; other files test its reviews and rollouts',
   'e2e/console/activity-accessibility.spec.ts': 'layout and axe on the pages of history and audit',
+  'e2e/console/rollout-checks.spec.ts': 'it downloads Prometheus, and waits for six rounds of checks; components/rollouts tests the page',
   'e2e/console/navigation.spec.ts': 'click counts, hints and the order of the palette',
   'e2e/console/small-screens.spec.ts': 'layout',
   'e2e/console/service-layout.spec.ts': 'layout',

@@ -25,3 +25,6 @@ export const helmProgram = async (): Promise<string | null> =>
 /** The package of conda-forge lacks promtool. Debian has it in a package of its own, or in that of the server. */
 export const promtoolProgram = async (): Promise<string | null> =>
   programOf('promtool', 'debian', { ways: () => [...debian('promtool'), ...debian('prometheus')], advice: 'install promtool' });
+
+export const prometheusProgram = async (): Promise<string | null> =>
+  programOf('prometheus', '2.34.0', { ways: () => [...condaForge(), ...debian('prometheus')] });

@@ -10,9 +10,9 @@ import { printedBlock } from '../../cluster/init-cluster.ts';
 import { freePorts } from '../../../testing/harness/ports.ts';
 import { until } from '../../../testing/harness/until.ts';
 import { DEPLOY } from '../manifests.ts';
-import { programOf } from '../programs.ts';
+import { prometheusProgram } from '../programs.ts';
 
-export const PROGRAM = await programOf('prometheus', '2.34.0');
+export const PROGRAM = await prometheusProgram();
 export const hasPrometheus = PROGRAM !== null;
 
 interface Rule {
