@@ -52,6 +52,46 @@ describe('templates', () => {
     expect(render(template)).toBe(expected);
   });
 
+  test.each([
+    ['false', false],
+    ['False', false],
+    ['false\n', false],
+    ['true', true],
+    ['falsehood', true],
+    ['', true],
+  ])('takes the text %j as %s in every condition, and leaves its value', (value, expected) => {
+    const flag = templateData([{ namespace: 'app', token: null, entries: new Map([['f', { key: 'f', type: 'text', value }]]) }]);
+    const rendered = (text: string): string => {
+      writeFileSync(join(folder, 't'), text);
+      return renderTemplate(join(folder, 't'), flag);
+    };
+    const tested = (condition: string): string => `{% if ${condition} %}true{% else %}false{% endif %}`;
+    for (const text of [
+      tested('config.f'),
+      tested('config.f and true'),
+      tested('config.absent or config.f'),
+      tested('config.absent | default: config.f'),
+      '{% if not config.f %}false{% else %}true{% endif %}',
+      '{% if false %}{% elsif config.f %}true{% else %}false{% endif %}',
+      '{% unless config.f %}false{% else %}true{% endunless %}',
+      '{% unless true %}{% elsif config.f %}true{% else %}false{% endunless %}',
+      '{% liquid\nassign on = config.f\nif on\necho true\nelse\necho false\nendif %}',
+      "{{ entries | has: 'data' }}",
+      "{{ entries | has_exp: 'entry', 'entry.data' }}",
+      `{% assign on = entries | where: 'data' %}${tested('on.size == 1')}`,
+      `{% assign off = entries | reject_exp: 'entry', 'entry.data | strip' %}${tested('off.size == 0')}`,
+    ])
+      expect(rendered(text), text).toBe(String(expected));
+    expect(rendered('{{ config.f }}')).toBe(value);
+    for (const text of [
+      tested('config.f != nil'),
+      tested(`config.f == "${value}"`),
+      `{% case config.f %}{% when "${value}" %}true{% endcase %}`,
+      `{{ entries | has: 'data', "${value}" }}`,
+    ])
+      expect(rendered(text), text).toBe('true');
+  });
+
   test('treats a missing key as an error in assign and case, and when it is named size', () => {
     writeFileSync(join(folder, 'size.liquid'), '{{ pool.size }}');
     for (const text of [

@@ -7,6 +7,7 @@ import { dirname, resolve, sep } from 'node:path';
 import { type FS, Liquid, LiquidError, type Template } from 'liquidjs';
 import { readTextFile } from '../../../../libraries/config/text-file.ts';
 import { type Settings, mergeSettings } from '../subscription/settings.ts';
+import { operators, registerConditions } from './conditions.ts';
 import { dataOf, toJson, toYaml, WrittenNumber } from './data.ts';
 import { shellWord } from '../../../../../lib/kernel/shell-word.ts';
 import { type TemplateEnv, unnamedVariableText } from './template-env.ts';
@@ -122,8 +123,10 @@ function withTemplate<T>(file: string, work: (liquid: Liquid, parsed: Template[]
     renderLimit: renderMsMax,
     memoryLimit: liquidMemoryMax,
     outputEscape: plainText,
+    operators,
   });
   registerStrictTags(liquid);
+  registerConditions(liquid);
   liquid.registerFilter('default', (value: unknown, fallback: unknown) => (isAbsent(value) ? fallback : value));
   liquid.registerFilter('json', (value: unknown, indent?: unknown) => toJson(value, indentWidth(indent)));
   liquid.registerFilter('yaml', (value: unknown, indent?: unknown) => toYaml(value, indentWidth(indent)));
