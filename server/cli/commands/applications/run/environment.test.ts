@@ -54,6 +54,19 @@ describe('entries as variables', () => {
     expect([variables, unmatched]).toEqual([{ TF_VAR_region: 'eu', GIT_SHA: 'abc', PYTHONUNBUFFERED: '1' }, ['DB_*']]);
   });
 
+  test.each(['production', 'eu-west_1'])('passes ENV=%s, which is one plain word', (env) => {
+    const { variables, leftOut } = variablesOf(settings({ env: '/tmp/rc' }, { env, bash_env: env }), plain, {});
+    expect([variables, leftOut]).toEqual([{ ENV: env }, ['BASH_ENV']]);
+  });
+
+  test.each(['/tmp/rc', '.profile', 'rc.sh', '~', '$(id)', '`id`', 'a b', 'a\n'])(
+    'omits ENV=%j, and the value that it overrides',
+    (env) => {
+      const { variables, leftOut } = variablesOf(settings({ env: 'development' }, { env }), plain, {});
+      expect([variables, leftOut]).toEqual([{}, ['ENV']]);
+    },
+  );
+
   test('the manual lists every name that is left out', () => {
     const manual = readFileSync(join(import.meta.dirname, '..', '..', '..', '..', '..', 'docs', 'guides', 'run.md'), 'utf8');
     expect(CODE_LOADING_NAMES.filter((name) => !manual.includes(`\`${name}\``))).toEqual([]);

@@ -55,7 +55,6 @@ export function variablesOf(
   base: Readonly<Record<string, string | undefined>>,
 ): Variables {
   const entryByName = new Map<string, { readonly key: string; readonly value: string }>();
-  const leftOut = new Set<string>();
   const errors: string[] = [];
   const mappedKeys = new Set(options.map.values());
   const only = options.only.map(patternOf);
@@ -71,11 +70,13 @@ export function variablesOf(
       const other = keyByVariable.get(`${layer} ${name}`);
       if (other !== undefined) errors.push(`${layer}: the keys ${other} and ${key} are both ${name}: name one of them with --map`);
       keyByVariable.set(`${layer} ${name}`, key);
-      if (loadsCode(options.keepCase === true ? name.toUpperCase() : name) && !allowPatterns.some((pattern) => pattern.test(name)))
-        leftOut.add(name);
-      else entryByName.set(name, { key, value });
+      entryByName.set(name, { key, value });
     }
   }
+  const leftOut = [...entryByName]
+    .filter(([name]) => !allowPatterns.some((pattern) => pattern.test(name)))
+    .flatMap(([name, { value }]) => (loadsCode(options.keepCase === true ? name.toUpperCase() : name, value) ? [name] : []));
+  for (const name of leftOut) entryByName.delete(name);
   for (const [name, key] of options.map) {
     const value = values.get(key);
     if (value === undefined) errors.push(`--map ${name}: there is no key ${key}`);
@@ -92,7 +93,7 @@ export function variablesOf(
   const keys = [...values.keys()];
   const unmatched = options.only.filter((_, at) => !keys.some((key) => only[at]?.test(key) === true));
   const sources = new Map([...entryByName].map(([name, { key }]) => [name, key]));
-  return { variables: Object.fromEntries(variables), sources, unmatched, leftOut: [...leftOut].toSorted(), errors };
+  return { variables: Object.fromEntries(variables), sources, unmatched, leftOut: leftOut.toSorted(), errors };
 }
 
 function validationErrorOf(name: string, value: string): string | null {
@@ -103,7 +104,9 @@ function validationErrorOf(name: string, value: string): string | null {
 
 const codeLoadingPatterns = CODE_LOADING_NAMES.map(patternOf);
 
-function loadsCode(name: string): boolean {
+function loadsCode(name: string, value: string): boolean {
+  // Programs take their mode from it. Only an interactive shell takes it as a file's name, and expands that first.
+  if (name === 'ENV') return !/^[\w-]*$/.test(value);
   return !harmlessNames.includes(name) && codeLoadingPatterns.some((pattern) => pattern.test(name));
 }
 
