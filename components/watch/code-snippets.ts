@@ -26,7 +26,7 @@ export function snippetsOf({
     credentials: `export CONFMAN_ENDPOINT=${shellQuoted(endpoint)}${key === '' ? '' : `\nexport CONFMAN_KEY=${shellQuoted(key)}`}`,
     run: `${command} run ${readFlags} -- env`,
     render: `${command} render ${readFlags} app.liquid:app.conf`,
-    agent: `${command} agent ${readFlags} --health-http http://127.0.0.1:8080/health --startup-timeout 60s`,
+    agent: `${command} agent ${readFlags} --health-http http://127.0.0.1:8080/health`,
     curl: `curl -H "Authorization: Bearer $CONFMAN_KEY"${skipsRestricted ? ' -H "X-Confman-Restricted: omit"' : ''} \\\n  "$CONFMAN_ENDPOINT${withNamesInQuery(`${namespacePath(namespace)}/resolved`)}"`,
     client: `import { createNodeClient } from '@confman/client';
 

@@ -26,20 +26,7 @@ spec:
         - name: confman
           image: confman:0.9.0
           restartPolicy: Always
-          args: [
-              agent,
-              -n,
-              shop/prod,
-              --service,
-              web,
-              --health-http,
-              'http://127.0.0.1:8080/health',
-              # As long as the application's startup probe. A rollout whose values crash the application fails after this time.
-              --startup-timeout,
-              60s,
-              --monitor,
-              '[$(POD_IP)]:8501',
-            ]
+          args: [agent, -n, shop/prod, --service, web, --health-http, 'http://127.0.0.1:8080/health', --monitor, '[$(POD_IP)]:8501']
           env:
             # Probes go to this address, which may be IPv4 or IPv6.
             - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }

@@ -44,9 +44,6 @@ spec:
               --fallback,
               --health-http,
               'http://127.0.0.1:8080/health',
-              # The time that the application may take to pass that check, also with the values of a rollout.
-              --startup-timeout,
-              60s,
               --liveness,
               '[$(POD_IP)]:8501',
               # The readiness probe's period, and the time that your Service or ingress takes to follow it.

@@ -107,11 +107,10 @@ test.each([
   }
 });
 
-test('both examples give an application a minute to start, also with the values of a rollout', () => {
+test('the example of the agent gives an application as long to start as the agent does', () => {
   const agent = podOf(documents('examples/agent.yaml'));
   expect(agent.containers[0]).toMatchObject({ startupProbe: { periodSeconds: 1, failureThreshold: 60 } });
-  for (const container of [agent.initContainers![0], podOf(documents('examples/run.yaml')).containers[0]])
-    expect(processOf(container, 'web').command.join(' ')).toContain(' --startup-timeout 60s ');
+  expect(processOf(agent.initContainers![0], 'web').command).not.toContain('--startup-timeout');
 });
 
 test('the example of run drains for longer than its readiness probe takes to fail', () => {

@@ -47,6 +47,18 @@ describe('one instance per service gets a value', () => {
     }),
   );
 
+  test.each(['render', 'agent'] as const)(
+    'with which its check never passes, and for no more than the default startup time: %s',
+    async (driver) =>
+      scripted({ driver, size: 2, startupTimeoutMs: null, plan: { timeout: '5m' } }, async (sim) => {
+        await sim.start('v1', { harm: { effect: 'errors' } });
+        await sim.pass(90_000);
+        expect(await sim.rollout(() => true)).toMatchObject(REJECTED);
+        await sim.serve('v0');
+        expect(sim.reachedBy('v1')).toHaveLength(1);
+      }),
+  );
+
   // Checks are 5 s apart, so one or two in a row fail, depending on the phase.
   test.each((['run', 'render', 'agent', 'subscribe'] as const).map((driver, at) => [driver, 500 + at * 1250] as const))(
     'with which its check fails for 8 of every 15 seconds: %s, after %i ms',

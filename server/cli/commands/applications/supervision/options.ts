@@ -46,7 +46,8 @@ export function supervisionOf(run: Run, starts: boolean): Supervision {
     minUptimeMs: durationOption(run, 'minUptime', starts ? 10_000 : checked ? 2000 : 0),
     checked,
     startupMs: durationOption(run, 'startupTimeout', 60_000),
-    limitsCandidates: hasOption('startupTimeout'),
+    // `run` sees its program exit, so it can give a slow start the rollout's whole time. The others see a crash only by the health check.
+    limitsCandidates: !starts || hasOption('startupTimeout'),
     fallback: flagOption(run, 'fallback'),
     probes,
     intervalMs,
