@@ -4,12 +4,14 @@ import type { BatchLimits, ReadLimits } from '../../lib/changes/batches.ts';
 import { type ConfmanClient, createClient } from '../../lib/client/create-client.ts';
 import { orderEndpoints } from '../../lib/client/endpoint-order.ts';
 import { ConfmanError } from '../../lib/client/errors.ts';
+import { acceptsStale } from '../../lib/client/transport/request.ts';
 import { tokenReader } from '../../lib/client/node/token-file.ts';
 import { httpFetch } from '../../lib/client/node/http-fetch.ts';
 import { type OutputFormat, clientTable } from '../libraries/config/client-table.ts';
 import { allSettingNames } from '../libraries/config/setting-names.ts';
 import { resolveSettings } from '../libraries/config/sources.ts';
 import { type ClientSettings, type Target, chooseTarget, fallbackWarning } from './target/choose-target.ts';
+import { refusingStale } from './current-reads.ts';
 import { forwardingReads } from './forward-reads.ts';
 import { givenAuthorities, givenText } from './given-files.ts';
 import { type Table, print } from './print.ts';
@@ -81,8 +83,12 @@ export interface Subscriber {
 
 const WRITING_KINDS: ReadonlySet<CommandKind> = new Set(['write', 'update', 'membership']);
 
-/** `target` replaces the one that the settings choose. */
-export type Caller = Pick<Run, 'flags' | 'io' | 'kind'> & Partial<Pick<Run, 'options'>> & { readonly target?: Target };
+export interface Caller extends Pick<Run, 'flags' | 'io' | 'kind'>, Partial<Pick<Run, 'options'>> {
+  /** Replaces the one that the settings choose. */
+  readonly target?: Target;
+  /** Whether a read fails if only stale nodes respond. */
+  readonly refusesStale?: boolean;
+}
 
 export async function targetOf(settings: ClientSettings, io: Io): Promise<Target> {
   const around = surroundingsOf(io);
@@ -117,12 +123,13 @@ export async function connect(run: Caller, subscriber: Subscriber | null = null)
       ? onlyTo(directFetch, target)
       : followingKeyFile(directFetch, keyFile, values.key ?? '', (next) => onKeyChange?.(next));
   const send = recordingHistories(jar.wrap(WRITING_KINDS.has(kind) ? forwardingReads(fetch) : fetch), endpoints, histories);
+  const reads = readOptions(values, run);
   const options: ClientOptions = {
     source: 'cli',
     headers: subscriber === null ? {} : { 'x-confman-client': subscriber.name },
     endpoints,
     key,
-    fetch: recallingVersions(send, session, state.loadByHistory()),
+    fetch: withStaleRule(recallingVersions(send, session, state.loadByHistory()), run, reads.read),
     session,
     onNotice: (notice) => {
       if (notice.type === 'version-dropped') {
@@ -138,7 +145,6 @@ export async function connect(run: Caller, subscriber: Subscriber | null = null)
     timeouts: { totalMs: values.timeout, hedgeMs: io.hedgeMs },
   };
   const client = createClient(options).withChange();
-  const reads = readOptions(values, run);
   const capabilityOptions = { ...(kind === 'read' || kind === 'update' ? reads.read : callOptions(values, io)), session: false };
   let capabilities: Promise<BatchLimits> | undefined;
   return {
@@ -193,6 +199,11 @@ function readOptions(values: ClientValues, { flags, io, kind, options }: Caller)
     flags['consistency'] !== undefined || (values.consistency === 'eventual' && (kind === 'read' || options?.['dryRun'] === true));
   const compare: ReadOptions = isChosen ? read : { ...read, consistency: 'linearizable' };
   return { read: kind === 'update' ? compare : read, compare };
+}
+
+/** Whoever names a node or asks for `eventual` wants what that node has. */
+function withStaleRule(send: Fetch, { refusesStale = false }: Caller, read: ReadOptions): Fetch {
+  return refusesStale && !acceptsStale(read) ? refusingStale(send) : send;
 }
 
 function callOptions(values: ClientValues, io: Io): WriteOptions {

@@ -55,9 +55,11 @@ test('a token file that cannot be read is a warning too', async () => {
 });
 
 test.each([
-  ['', /^confman: [^\n]*--state[^\n]*\n$/],
-  ['--no-state', /^$/],
-  ['--state kept.json', /^$/],
+  ['', /^$/],
+  ['--allow-stale', /^confman: [^\n]*--state[^\n]*\n$/],
+  ['--allow-stale --no-state', /^$/],
+  ['--allow-stale --state kept.json', /^$/],
+  ['--state kept.json', /^confman: [^\n]* without --allow-stale\n$/],
 ])('run and render work with "%s"', async (option, warning) => {
   cli.write({ 'app.liquid': 'rendered' });
   for (const line of [`run ${option} -n shop/prod --once -- /bin/sh -c true`, `render ${option} -n shop/prod --once app.liquid:app.conf`]) {
@@ -69,7 +71,7 @@ test.each([
 
 test('run warns once if the home directory cannot be written', async () => {
   cli.write({ home: 'a file' });
-  const { code, stderr } = await cli.confman('run -n shop/prod --once -- /bin/sh -c true', {
+  const { code, stderr } = await cli.confman('run -n shop/prod --once --allow-stale -- /bin/sh -c true', {
     env: { HOME: cli.path('home'), XDG_STATE_HOME: '' },
   });
   expect([code, stderr]).toEqual([0, expect.stringMatching(/^confman: [^\n]*--state[^\n]*\n$/)]);

@@ -3,7 +3,7 @@ import { type Command, CommanderError } from 'commander';
 import { usageText } from './cli-command.ts';
 import { exitCodeOf, EXIT, explain, NOT_STARTED, UsageError } from './exit.ts';
 import { examplesText } from './help/add-help.ts';
-import { escapeValues } from './hidden-values.ts';
+import { escapeValues, unescapeValue } from './hidden-values.ts';
 import { COMMANDS, createProgram, flagsOf, type Outcome } from './program.ts';
 import { isConfmanError } from '../../lib/client/errors.ts';
 import { printVersion } from './version.ts';
@@ -77,6 +77,10 @@ async function reportFailure(error: unknown, argv: readonly string[], io: Io, { 
       }
       if (isConfmanError(error, 'reveal-required') && command?.options.some(({ long }) => long === '--skip-restricted') === true)
         await io.stderr.write('  to leave out restricted values, add --skip-restricted\n');
+      if (command?.options.some(({ long }) => long === '--allow-stale') === true) {
+        const { staleAdvice } = await import('./current-reads.ts');
+        await io.stderr.write(staleAdvice(error, command.name(), command.args.map(unescapeValue)));
+      }
     }
     if (error instanceof UsageError) await io.stderr.write(`${command === undefined ? 'confman: try --help' : usageText(command)}\n`);
   } catch {

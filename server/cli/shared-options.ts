@@ -12,6 +12,7 @@ export const limitOption = ['--limit <n>', 'at most this many'] as const;
 export const yesOption = ['-y, --yes', 'do not ask for confirmation'] as const;
 export const revealOption = ['--reveal', 'show secrets, which are otherwise masked on a terminal'] as const;
 export const exitCodeOption = ['--exit-code', 'exit with 8 if there are differences'] as const;
+export const allowStaleOption = ['--allow-stale', 'if no node is current, take values that may be out of date instead of failing'] as const;
 export const dryRunOption = ['--dry-run', 'only validate, and show what would change'] as const;
 export const iterationOption = ['--iteration <n>', 'the iteration that you have read; needed once the request was edited'] as const;
 export const allowOptions = [

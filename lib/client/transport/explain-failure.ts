@@ -8,7 +8,8 @@ import { ConfmanError } from '../errors.ts';
  * This is for reads. A write keeps its last error, because its last attempt may have taken effect.
  */
 export function explainsLess(error: ConfmanError, earlier: ConfmanError): boolean {
-  return error.code === 'deadline' || (error.code === 'unreachable' && (earlier.problem !== null || earlier.permanent));
+  const isFromNode = earlier.problem !== null || earlier.staleNode !== null;
+  return error.code === 'deadline' || (error.code === 'unreachable' && (isFromNode || earlier.permanent));
 }
 
 const OUTAGES: ReadonlyMap<string, string> = new Map([

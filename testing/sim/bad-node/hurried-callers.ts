@@ -119,12 +119,12 @@ export const JOBS: Readonly<Record<string, Job>> = {
       value = env['V'];
       return { signal: () => undefined, exited: new Promise((resolve) => void setTimeout(() => resolve(onEnd(0, null)))) };
     };
-    await succeeds(scene, `run -n ${scene.namespace} --name job --once -- job`, { disk, spawn });
+    await succeeds(scene, `run -n ${scene.namespace} --name job --once --allow-stale -- job`, { disk, spawn });
     return value;
   },
   'render-once': async (scene, disk) => {
     disk.set('/template', '{{ config.v }}');
-    await succeeds(scene, `render -n ${scene.namespace} --name job --once /template:/rendered`, { disk });
+    await succeeds(scene, `render -n ${scene.namespace} --name job --once --allow-stale /template:/rendered`, { disk });
     return disk.get('/rendered');
   },
 };

@@ -51,12 +51,12 @@ function start(words: string, ...more: readonly string[]): { readonly ended: Pro
 const cli = async (words: string, ...more: readonly string[]): Promise<CliResult> => start(words, ...more).ended;
 
 test('the first read obeys the read options, and saved values do not stand in for it', async () => {
-  expect((await cli('render -n a t:-')).stdout).toBe('1');
+  expect((await cli('render -n a --allow-stale t:-')).stdout).toBe('1');
   nodes().apis.cluster.engine('n3').pauseApply(true);
   const token = await put('v', '2');
   for (const demand of [`--min-version ${token}`, '--consistency linearizable']) {
     expect((await cli(`run -n a ${demand} --max-wait 20ms -- true`)).code).toBe(125);
-    expect(await cli(`render -n a ${demand} --max-wait 20ms t:-`)).toMatchObject({ code: 5, stdout: '' });
+    expect(await cli(`render -n a --allow-stale ${demand} --max-wait 20ms t:-`)).toMatchObject({ code: 5, stdout: '' });
   }
   expect((await cli('render -n a --node n1 t:-')).stdout).toBe('2');
   expect((await cli(`run -n a --min-version ${token} --max-wait 500ms --on-timeout forward sh -c`, 'exit $V')).code).toBe(2);
@@ -68,14 +68,14 @@ test('an offline start uses the last values that worked for this program, with t
   await put('v', 'crash');
   expect((await cli('run -n a --name crashed -- sh -c', script)).code).toBe(1);
   expect(await readers('v')).not.toMatchObject({ crashed: 2 });
-  await cli('render -n a --once t:f');
+  await cli('render -n a --once --allow-stale t:f');
   line.open = false;
   const offline = async (): Promise<string | undefined> =>
     /values of (\S+)/.exec((await cli('run -n a --wait 50ms -- sh -c', script)).stderr)?.[1];
   const time = await offline();
   expect([read('out'), time, await offline()]).toEqual(['1\n', expect.stringMatching(/^\d{4}-/), time]);
   for (const options of ['--check --timeout 50ms', '--once --wait 50ms --state-max-age 1ms', '--once --wait 50ms --no-state'])
-    expect((await cli(`render -n a ${options} t:f`)).code, options).toBe(5);
+    expect((await cli(`render -n a --allow-stale ${options} t:f`)).code, options).toBe(5);
 });
 
 test('logs outages, and follows a namespace that is deleted and created again', async () => {
@@ -169,17 +169,28 @@ test('migrates a state file of format 1, with its time and its pending commands'
   write('f', 'old');
   line.open = false;
   for (let runs = 0; runs < 2; runs++)
-    expect((await cli('render -n a --once --wait 50ms --state saved', 't:f:cat f >> out')).stderr).toContain('2020-01-02T03:04:05.000Z');
+    expect((await cli('render -n a --once --allow-stale --wait 50ms --state saved', 't:f:cat f >> out')).stderr).toContain(
+      '2020-01-02T03:04:05.000Z',
+    );
   expect(read('out')).toBe('old');
 });
 
 test('--validate keeps all old files if one is invalid, and --no-state saves nothing', async () => {
-  const render = async (): Promise<CliResult> => cli('render -n a --once --no-state t:f t:g --validate', 'g:grep -q 1 {}');
+  const render = async (): Promise<CliResult> => cli('render -n a --once --allow-stale --no-state t:f t:g --validate', 'g:grep -q 1 {}');
   expect((await render()).code).toBe(0);
   await put('v', '2');
   expect([(await render()).code, read('f'), read('g')]).toEqual([1, '1', '1']);
   expect((await cli('run -n a --template t:f --validate', 'grep -q 1 {}', 'true')).stderr).toContain('validation of');
   expect(readdirSync(workspace.cwd, { recursive: true }).filter((name) => /\.confman-|settings/.test(String(name)))).toEqual([]);
+});
+
+test('render --once waits for its health check, and fails if that does', async () => {
+  const render = async (options: string, check: string): Promise<number> =>
+    (await cli(`render -n a --once --min-uptime 0s --health-interval 100ms ${options} t:f --health-command`, check)).code;
+  expect(await render('--allow-stale', 'test -e asked || { touch asked; false; }')).toBe(0);
+  await put('v', 'bad');
+  expect([await render('--startup-timeout 0s', 'grep -q 1 f'), read('f')]).toEqual([1, 'bad']);
+  expect([await render('--startup-timeout 0s --allow-stale --fallback', 'grep -q 1 f'), read('f')]).toEqual([0, '1']);
 });
 
 test.for([

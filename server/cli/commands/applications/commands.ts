@@ -1,5 +1,5 @@
 import { COMMAND } from '../../../libraries/config/command-name.ts';
-import { optionSet, repeatedOption } from '../../shared-options.ts';
+import { allowStaleOption, optionSet, repeatedOption } from '../../shared-options.ts';
 import type { Declaration } from '../../declaration.ts';
 
 const sharedOptions = optionSet('Application options', [
@@ -21,7 +21,7 @@ const sharedOptions = optionSet('Application options', [
   ['--health-interval <duration>', 'time between health checks; three failures in a row mean that values have failed (5s)'],
   [
     '--startup-timeout <duration>',
-    'time for the first pass of the health check after a start or reload (60s; in a rollout, its --accept-timeout)',
+    'time for the first pass of the health check after a start or reload (60s; for run in a rollout, its --accept-timeout)',
   ],
   ['--fallback', 'return to the last known good values when published ones fail'],
   ['--service <name>', 'rollouts and restart limits count per service; by default named after the program or the files'],
@@ -34,7 +34,8 @@ const sharedOptions = optionSet('Application options', [
 /** The options of `run` and `render`. */
 const commonOptions = [
   repeatedOption('-n, --namespace <namespace>', 'read this namespace; of several, the last one wins'),
-  ['--once', 'do not follow changes'],
+  ['--once', 'read current values or fail, save none, and do not follow changes'],
+  allowStaleOption,
   ['--settle <duration>', 'act when nothing has changed for this long (250ms)'],
   ['--reload-url <url>', 'POST to this when files have changed'],
   ...sharedOptions,
@@ -99,7 +100,7 @@ export const applicationCommands: readonly Declaration[] = [
       ['--reload-url <url>', 'POST to this when values have changed'],
       ...sharedOptions,
     ],
-    examples: ['agent -n shop/prod --service web --health-http http://127.0.0.1:8080/health --startup-timeout 60s'],
+    examples: ['agent -n shop/prod --service web --health-http http://127.0.0.1:8080/health'],
     load: async () => (await import('./agent/agent.ts')).agent,
   },
 ];

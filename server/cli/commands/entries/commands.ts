@@ -2,6 +2,7 @@ import { Option } from 'commander';
 import { ENTRY_TYPES } from '../../../../lib/contract/model.ts';
 import {
   allowOptions,
+  allowStaleOption,
   confirmOption,
   dryRunOption,
   exitCodeOption,
@@ -33,6 +34,7 @@ export const entryCommands: readonly Declaration[] = [
       ['--revision <n>', 'an old revision'],
       ['--own', 'do not fall back on an inherited value'],
       new Option('--description', 'print the description instead of the value').conflicts('revision'),
+      allowStaleOption,
     ],
     examples: ['get shop/prod db/pool', 'get shop/prod db/pool --min-version 4:464'],
     load: async () => (await import('./get.ts')).get,

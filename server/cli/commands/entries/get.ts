@@ -2,6 +2,7 @@ import { isConfmanError } from '../../../../lib/client/errors.ts';
 import type { Entry } from '../../../../lib/contract/model.ts';
 import { resolvedEntry } from '../../inherited.ts';
 import { flagOption, keyArgument, namespaceArgument, numberArgument, textOption } from '../../arguments.ts';
+import { connectToCurrent } from '../../current-reads.ts';
 import { CommandError, EXIT } from '../../exit.ts';
 import { failWithNamespace } from '../../resolve-namespace.ts';
 import type { Io } from '../../io.ts';
@@ -11,7 +12,7 @@ import type { Run } from '../../declaration.ts';
 export async function get(run: Run, [namespaceText, keyText]: readonly string[]): Promise<undefined> {
   const [namespace, key] = [namespaceArgument(namespaceText), keyArgument(keyText)];
   const revisionText = textOption(run, 'revision');
-  const connection = await run.connect();
+  const connection = await connectToCurrent(run);
   const { client, read, output, print } = connection;
   const fallBackToInherited = async (error: unknown): Promise<{ readonly data: Entry }> => {
     const mayInherit = isConfmanError(error, 'entry-not-found') && !flagOption(run, 'own');

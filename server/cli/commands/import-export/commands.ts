@@ -2,6 +2,7 @@ import { Option } from 'commander';
 import { INI_DIALECTS, LIST_STYLES } from '../../../../lib/values/shape.ts';
 import {
   allowOptions,
+  allowStaleOption,
   confirmOption,
   dryRunOption,
   exitCodeOption,
@@ -98,6 +99,7 @@ export const importExportCommands: readonly Declaration[] = [
       new Option('--lists <style>', 'with --unflatten: make lists of keys such as hosts/0 or hosts[0]').choices(LIST_STYLES),
       dialectOption,
       ['--force', 'also into a folder that is not empty, or over an existing file'],
+      allowStaleOption,
       yesOption,
     ],
     examples: ['export out --prefix shop', 'export -n shop/prod --format env'],

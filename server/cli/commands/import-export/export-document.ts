@@ -6,6 +6,7 @@ import { type ImportFormat, parseDocument, writeDocument, writePlainDocument } f
 import { withKeptKeys } from '../../../../lib/values/kept-keys.ts';
 import { dialectOfName } from '../../../../lib/values/shape.ts';
 import { flagOption, namespaceOption, refuseOptions } from '../../arguments.ts';
+import { connectToCurrent } from '../../current-reads.ts';
 import { CommandError, UsageError } from '../../exit.ts';
 import { resolvedEntries } from '../../../../lib/changes/resolved-entries.ts';
 import { readLayers } from '../../inherited.ts';
@@ -35,7 +36,7 @@ export async function exportDocument(run: Run, format: ImportFormat, path: strin
   if (path === '-' && (run.flags['output'] ?? format) !== format) throw new UsageError('--output contradicts --format');
   const [file, overwrite] = [resolve(run.io.cwd, path), flagOption(run, 'force')];
   if (path !== '-' && !overwrite && existsSync(file)) throw new UsageError(`${path} exists: name a new file, or use --force`);
-  const connection = await run.connect();
+  const connection = await connectToCurrent(run);
   await writeDocuments(run, connection, format, { root: path === '-' ? null : file, paths: [[namespace, '']] });
 }
 

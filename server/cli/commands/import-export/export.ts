@@ -2,6 +2,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { posix, resolve } from 'node:path';
 import { isWithin } from '../../../../lib/contract/hierarchy.ts';
 import { flagOption, namespaceArgument, refuseOptions, textOption, namespaceOption } from '../../arguments.ts';
+import { connectToCurrent } from '../../current-reads.ts';
 import { EXIT, UsageError } from '../../exit.ts';
 import { askOrWarn } from '../../likely-mistake.ts';
 import { Progress } from '../../progress.ts';
@@ -33,7 +34,7 @@ export async function exportTree(run: Run, [directory]: readonly string[]): Prom
   const namespace = namespaceOption(run, 'namespace') ?? undefined;
   const prefix = namespaceOption(run, 'prefix') ?? undefined;
   if (namespace !== undefined && prefix !== undefined) throw new UsageError('--namespace and --prefix cannot be used together');
-  const connection = await run.connect();
+  const connection = await connectToCurrent(run);
   const namespaces = await findNamespaces(connection, namespace, prefix);
   const names = namespaces.map((one) => one.namespace);
   await checkEverything(run, directory, names);

@@ -6,7 +6,7 @@ import { type Variables, variablesIn } from '../probes/network.ts';
 import { variablesOf } from '../run/environment.ts';
 import { type OpenOptions, openSettings } from '../subscription/open-settings.ts';
 import { serviceOfFiles } from '../subscription/service-name.ts';
-import { probe } from '../supervision/checks.ts';
+import { awaitVerdict } from '../supervision/checks.ts';
 import { type DesiredState, EMPTY_STATE, type Plan, withFailureSource, filesText } from '../supervision/desired.ts';
 import { type Supervision, UNVERIFIED_RELOAD, supervisionOf } from '../supervision/options.ts';
 import { firstDesired, lastKnownGood } from '../supervision/start.ts';
@@ -126,20 +126,23 @@ async function printChanges(run: Run, { files }: DesiredState['rendered'], valid
 
 /** @param canRepeat whether the output can be written a second time */
 async function renderOnce(context: RenderContext, canRepeat: boolean, interrupted: AbortSignal): Promise<number> {
-  const { source, plan, supervision, reloader, variables, notice } = context;
+  const { source, plan, supervision, variables, notice } = context;
   const knownGood = supervision.fallback ? await lastKnownGood(source, plan, true) : null;
   const desired = await firstDesired(source, plan, knownGood, notice).catch((error: unknown) =>
     notice(`nothing was written: ${explain(error)}`),
   );
   if (desired === undefined) return EXIT.other;
-  if (await load(desired, context)) {
-    if (desired.replaces !== undefined) return EXIT.ok;
-    const failure = await probe(supervision.probes, variables(desired), interrupted);
-    if (failure === null) source.accept(desired);
-    else notice(`the values do not become last known good: ${failure.text}`);
+  const works = async (state: DesiredState): Promise<boolean> => {
+    if (!(await load(state, context))) return false;
+    const failure = await awaitVerdict({ ...supervision, variables: () => variables(state), onNotice: notice }, interrupted);
+    if (failure !== null) notice(`the health check has not passed with the values that were written: ${failure}`);
+    return failure === null;
+  };
+  if (await works(desired)) {
+    if (desired.replaces === undefined) source.accept(desired);
     return EXIT.ok;
   }
   if (knownGood === null || knownGood.files === desired.files || !canRepeat || interrupted.aborted) return EXIT.other;
   notice('returning to the last known good values');
-  return (await load(knownGood, { reloader, notice })) ? EXIT.ok : EXIT.other;
+  return (await works(knownGood)) ? EXIT.ok : EXIT.other;
 }

@@ -25,7 +25,7 @@ test('templates and their parts read the named variables, and no others', async 
 });
 
 test('run validates and writes a file with a variable, and does not save the variable', async () => {
-  const line = "run -n shop --once --state saved --template t:out --template-env PORT --validate 'grep -q 8081 {}' -- true";
+  const line = "run -n shop --once --allow-stale --state saved --template t:out --template-env PORT --validate 'grep -q 8081 {}' -- true";
   expect((await confman('{{ env.PORT }}', line)).code).toBe(0);
   expect((await confman('{{ env.PORT }}', line, { PORT: '1' })).code).toBe(125);
   expect(readFileSync(cli.path('out'), 'utf8')).toBe('8081');

@@ -8,7 +8,8 @@ import { onAbort } from '../../../../../lib/kernel/on-abort.ts';
 import { parseDurationMs } from '../../../../libraries/config/units.ts';
 import { flagOption, listOption, namespaceArgument, textOption } from '../../../arguments.ts';
 import { type Connection, connect } from '../../../connect.ts';
-import { UsageError } from '../../../exit.ts';
+import { SavedValuesUnusedError } from '../../../current-reads.ts';
+import { EXIT, exitCodeOf, UsageError } from '../../../exit.ts';
 import { stateDirectory } from '../../../state-file.ts';
 import { SavedState } from './saved-state.ts';
 import { logStatus, subscribe } from './subscribe.ts';
@@ -100,20 +101,33 @@ function identityOf(run: Run, options: OpenOptions): { readonly name: string; re
   return { name, service, canary };
 }
 
-function openSavedState(
-  run: Run,
-  connection: Connection,
-  namespaces: readonly string[],
-  { consumer, live, onNotice }: OpenOptions,
-): SavedState {
+function refusesStale(run: Run, { once }: OpenOptions): boolean {
+  return once && !flagOption(run, 'allowStale');
+}
+
+/** Whether saved values may not stand in for the cluster, even with `--allow-stale`. */
+function rulesOutSaved(read: Connection['read'], { live }: OpenOptions): boolean {
+  return live || !acceptsCached(read) || read.consistency === 'read-your-writes';
+}
+
+function startError(error: unknown, run: Run, read: Connection['read'], options: OpenOptions): unknown {
+  const maySavedValuesHelp = refusesStale(run, options) && !rulesOutSaved(read, options) && run.options['state'] !== false;
+  return maySavedValuesHelp && exitCodeOf(error) === EXIT.unavailable ? new SavedValuesUnusedError(error) : error;
+}
+
+function openSavedState(run: Run, connection: Connection, namespaces: readonly string[], options: OpenOptions): SavedState {
+  const { consumer, live, onNotice } = options;
   const stateFile = textOption(run, 'state');
+  const needsSavedValues = stateFile !== undefined || textOption(run, 'stateMaxAge') !== undefined || flagOption(run, 'fallback');
+  if (refusesStale(run, options) && needsSavedValues)
+    onNotice('a single read neither saves nor uses last known good values without --allow-stale');
   const home = stateDirectory(run.io.env);
   const scopeOf = (credential: string | null): string =>
     JSON.stringify([connection.endpoints.toSorted(), credential, namespaces, ...Object.keys(skipRestricted(run))]);
   const saved = new SavedState({
     file: stateFile === undefined ? null : resolve(run.io.cwd, stateFile),
     directory: home === null ? null : join(home, 'settings'),
-    enabled: run.options['state'] !== false && !live,
+    enabled: run.options['state'] !== false && !live && !refusesStale(run, options),
     scope: scopeOf(connection.key),
     consumer,
     onNotice,
@@ -131,16 +145,16 @@ function lastKnownGoodOf(namespaces: readonly string[], views: OpenSettings['vie
 
 /** Opens the settings. @throws the error with which the cluster has refused them; nothing has been started then */
 export async function openSettings(run: Run, options: OpenOptions, connectTo = connect): Promise<OpenSettings> {
-  const { once, live, checked, onNotice } = options;
+  const { once, checked, onNotice } = options;
   const namespaces = namespacesOf(run);
   const waitMs = durationOption(run, 'wait', null);
   const { name, service, canary } = identityOf(run, options);
   const maxAgeMs = durationOption(run, 'stateMaxAge', null) ?? undefined;
-  const connection = await connectTo(run, { name });
+  const connection = await connectTo({ ...run, refusesStale: refusesStale(run, options) }, { name });
   const { client, read } = connection;
   const saved = openSavedState(run, connection, namespaces, options);
   // A read that demands freshness fails as `get` does. Any other waits for the cluster.
-  const isStrict = live || !acceptsCached(read) || read.consistency === 'read-your-writes';
+  const isStrict = refusesStale(run, options) || rulesOutSaved(read, options);
   const timeouts = { waitMs: waitMs ?? (isStrict ? null : Infinity), onNotice };
   const closing = new AbortController();
   const views = new Map<string, View>();
@@ -192,7 +206,7 @@ export async function openSettings(run: Run, options: OpenOptions, connectTo = c
     await Promise.all([...new Set(namespaces)].map(open));
   } catch (error) {
     await close();
-    throw error;
+    throw startError(error, run, read, options);
   } finally {
     release();
   }

@@ -3,7 +3,8 @@ import { type Environment, systemEnvironment } from '../../../../../lib/client/e
 import { HealthMonitor } from '../../../../../lib/client/instance/health-monitor.ts';
 import { REPORT_MS } from '../../../../../lib/contract/rollouts.ts';
 import type { Health } from '../../../../../lib/client/instance/health.ts';
-import type { Failure } from '../../../../../lib/contract/instances.ts';
+import { type Failure, failureText } from '../../../../../lib/contract/instances.ts';
+import { onAbort } from '../../../../../lib/kernel/on-abort.ts';
 import type { Action, ActionFailure, Variables } from '../probes/network.ts';
 
 /** Default interval of the health check, and the time limit of each probe. */
@@ -15,7 +16,7 @@ const startupIntervalMs = 500;
 export const monotonic: Environment = { ...systemEnvironment, now: () => performance.now() };
 
 /** Returns the failure of the first probe that fails. */
-export async function probe(probes: readonly Action[], variables: Variables, signal: AbortSignal): Promise<ActionFailure | null> {
+async function probe(probes: readonly Action[], variables: Variables, signal: AbortSignal): Promise<ActionFailure | null> {
   for (const action of probes) {
     const failure = await action({ variables, timeoutMs: HEALTH_CHECK_MS, signal });
     if (failure !== null) return failure;
@@ -80,4 +81,28 @@ export class Checks {
     if (text !== this.#lastLoggedText) this.#options.onNotice(text ?? 'the health check passes');
     this.#lastLoggedText = text;
   }
+}
+
+/** Checks a program that has just got new values, until they count as working or as failed. @returns why they do not work; null if they do */
+export async function awaitVerdict(options: Omit<ChecksOptions, 'dueAtMs' | 'onResult'>, interrupted: AbortSignal): Promise<string | null> {
+  if (options.probes.length === 0) return null;
+  const provenAtMs = performance.now() + options.minUptimeMs;
+  let settle: (failure: string | null) => void = () => undefined;
+  const result = new Promise<string | null>((resolve) => {
+    settle = resolve;
+  });
+  const checks = new Checks({
+    ...options,
+    dueAtMs: () => provenAtMs,
+    onResult: ({ verdict, cause }) => {
+      if (cause === null && performance.now() >= provenAtMs) settle(null);
+      if (cause !== null && verdict === 'failed') settle(failureText(cause));
+    },
+  });
+  checks.start();
+  const release = onAbort(interrupted, () => settle('interrupted'));
+  return result.finally(() => {
+    release();
+    checks.stop();
+  });
 }
