@@ -9,13 +9,15 @@ import { Notice } from '../ui/notice.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { toast } from '../ui/toast.ts';
 import { TypedName } from '../ui/typed-name.tsx';
-import { ConfmanError } from '../../lib/client/errors.ts';
+import { ConfmanError, isConfmanError } from '../../lib/client/errors.ts';
 import type { ShardOptions, ShardOutcome } from '../../lib/client/resources/shards.ts';
 import { type ConfmanClient, fullClient } from '../../lib/client/create-client.ts';
 import type { Answer } from '../../lib/client/types.ts';
 import { UNKNOWN_OUTCOME } from '../../lib/contract/problem-types.ts';
 import { keys } from '../shell/queries/keys.ts';
 import { useConsole } from '../shell/console-provider.tsx';
+import { errorText } from '../shell/field-errors.ts';
+import { conditionOf } from '../shell/writes/form-draft.ts';
 import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
 import { useIdempotent } from '../shell/writes/use-idempotent.ts';
 import { outcomeOf } from '../entries/review/save-outcome.ts';
@@ -23,6 +25,8 @@ import { FOR_INPUT } from '../shell/queries/depends-on.ts';
 
 /** Time limit for a change. It is longer than an election. */
 const CHANGE_TIMEOUT_MS = 20_000;
+
+const OVERTAKEN = 'The groups or routes have changed meanwhile. Check the new plan.';
 
 /** A change of the registry. The same request is used for the plan and for the change itself. */
 export interface ShardRequest {
@@ -54,7 +58,8 @@ export function ChangeDialog(props: ChangeDialogProps): ReactElement {
   const { title, children, request, onInvalid, plain = false, idle, done, danger = false, confirm, marks, onClose } = props;
   const [typedName, setTypedName] = useState('');
   const plan = usePlan(props);
-  const change = useChange(request, done, onClose);
+  const change = useChange(request, done, onClose, plan.show);
+  const isOvertaken = useOvertaken(request, plan);
   const isUnchanged = plan.error instanceof ConfmanError && plan.error.code === 'nothing-to-change';
   const isNoOp = idle !== undefined && (isUnchanged || plan.data?.moves.length === 0);
   const isReady = request !== null && (plain || (plan.data !== null && !isNoOp));
@@ -62,7 +67,7 @@ export function ChangeDialog(props: ChangeDialogProps): ReactElement {
   const needsPlan = !isReady && !isNoOp && (onInvalid !== null || plan.error !== null);
 
   const submit = (): void => {
-    if (isReady) change.mutate();
+    if (isReady) change.mutate(plan.data?.epoch);
     else {
       change.reset();
       plan.show();
@@ -79,7 +84,8 @@ export function ChangeDialog(props: ChangeDialogProps): ReactElement {
       danger={danger && !needsPlan}
       disabled={!canSubmit && !needsPlan}
       pending={change.isPending}
-      error={change.error === null ? null : formErrorOf(change.error, false)}
+      error={changeErrorOf(change.error)}
+      notices={isOvertaken ? <Notice variant="warn" live="assertive" title={OVERTAKEN} /> : null}
       onSubmit={submit}
       onClose={onClose}
     >
@@ -132,6 +138,14 @@ function usePlan({ request, onInvalid, plain = false, epoch }: ChangeDialogProps
   };
 }
 
+/** Whether the registry has changed since the first plan of a request. */
+function useOvertaken(request: ShardRequest | null, { data }: PlanState): boolean {
+  const [first, setFirst] = useState<{ readonly id: string; readonly epoch: number } | null>(null);
+  if (request === null || data === null) return false;
+  if (first?.id !== request.id) setFirst({ id: request.id, epoch: data.epoch });
+  return first?.id === request.id && first.epoch !== data.epoch;
+}
+
 function PlanPart({ plan, marks }: { readonly plan: PlanState; readonly marks: ReadonlyMap<string, Mark> }): ReactElement | null {
   if (plan.data !== null) return <PlanView plan={plan.data} marks={marks} />;
   if (plan.error !== null) return <ErrorNotice error={formErrorOf(plan.error, true)} />;
@@ -143,24 +157,34 @@ function PlanPart({ plan, marks }: { readonly plan: PlanState; readonly marks: R
   );
 }
 
-/** Makes the change. A repeated request keeps its idempotency key, so it never makes the change twice, even if a response was lost. */
-function useChange(request: ShardRequest | null, done: string, onDone: () => void) {
+/**
+ * Makes the change on condition of its plan's epoch. A repeated request keeps its idempotency key, so it never makes the change twice, even
+ * if a response was lost.
+ */
+function useChange(request: ShardRequest | null, done: string, onDone: () => void, onConflict: () => void) {
   const { api } = useConsole();
   const queries = useQueryClient();
   const idempotent = useIdempotent();
   return useMutation({
-    mutationFn: async () => {
+    mutationFn: async (epoch: number | undefined) => {
       if (request === null) throw new TypeError('there is nothing to ask for');
+      const condition = epoch === undefined ? {} : conditionOf(epoch);
       return idempotent(request.id, async (options) =>
-        request.send(fullClient(api.client).shards, { ...options, timeoutMs: CHANGE_TIMEOUT_MS }),
+        request.send(fullClient(api.client).shards, { ...options, ...condition, timeoutMs: CHANGE_TIMEOUT_MS }),
       );
     },
+    onError: (error) => (isConfmanError(error, 'version-conflict') ? onConflict() : undefined),
     onSuccess: () => {
       for (const queryKey of [keys.registry(), keys.placements()]) void showAcknowledged(queries, queryKey);
       toast({ title: done, variant: 'ok' });
       onDone();
     },
   });
+}
+
+/** A conflict is no error: it leads to a new plan. */
+function changeErrorOf(error: Error | null): FormError | null {
+  return error === null || isConfmanError(error, 'version-conflict') ? null : formErrorOf(error, false);
 }
 
 function formErrorOf(error: Error, isPlanning: boolean): FormError {
@@ -171,7 +195,10 @@ function formErrorOf(error: Error, isPlanning: boolean): FormError {
       body: `The change ${UNKNOWN_OUTCOME}. It is safe to try again: it is never made twice.`,
     };
   const problem = error instanceof ConfmanError ? error.problem : null;
-  return { title: problem?.title ?? (isPlanning ? 'The plan could not be made' : 'Nothing was changed'), body: toSentence(error.message) };
+  return {
+    title: problem?.title ?? (isPlanning ? 'The plan could not be made' : 'Nothing was changed'),
+    body: toSentence(errorText(error)),
+  };
 }
 
 function toSentence(message: string): string {

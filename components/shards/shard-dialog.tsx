@@ -255,16 +255,25 @@ function CreateDialog({ registry, nodes, marks, onClose }: ShardDialogProps): Re
 function GroupSelect({
   registry,
   value,
+  hint,
   error,
   onChange,
 }: {
   readonly registry: Registry;
   readonly value: string;
+  readonly hint?: string | undefined;
   readonly error: string | null;
   readonly onChange: (group: string) => void;
 }): ReactElement {
   return (
-    <SelectField label="To group" error={error} value={value} className="font-mono" onChange={(event) => onChange(event.target.value)}>
+    <SelectField
+      label="To group"
+      hint={hint}
+      error={error}
+      value={value}
+      className="font-mono"
+      onChange={(event) => onChange(event.target.value)}
+    >
       <option value="">Choose a group</option>
       <Options values={activeGroups(registry).map(({ id }) => id)} />
     </SelectField>
@@ -314,6 +323,7 @@ function RouteDialog({ registry, marks, onClose, route }: ShardDialogProps & { r
       <GroupSelect
         registry={registry}
         value={group}
+        hint={existing && `${prefix} is now routed to ${existing.group}.`}
         error={showErrors || (group !== '' && existing?.group === group) ? errors.group : null}
         onChange={setGroup}
       />

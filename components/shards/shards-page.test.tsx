@@ -1,7 +1,23 @@
 import { expect } from 'vitest';
 import { paths } from '../shell/paths.ts';
 import { consoleTest } from '../testing/console-test.ts';
-import { all, dialog, expectNo, expectNoDialog, expectText, fill, find, isDisabled, main, press, row, the, user } from '../testing/page.ts';
+import {
+  all,
+  dialog,
+  expectNo,
+  expectNoDialog,
+  expectText,
+  fill,
+  find,
+  findEnabled,
+  isDisabled,
+  main,
+  press,
+  row,
+  select,
+  the,
+  user,
+} from '../testing/page.ts';
 import { expectOf, first } from '../testing/steps.ts';
 
 const test = consoleTest({ runsJobs: true });
@@ -82,4 +98,38 @@ test('shows a move that waits for its target, and cancels it', async ({ as, api,
   await expectNo('list', 'Moves in progress');
   expect((await api.client.shards.placement(namespace, { consistency: 'linearizable' })).data.group).toBe('payments');
   await expectText(group('payments'), /in use: .*1 route/);
+});
+
+test('does not replace a route that somebody else has added after the plan', async ({ as, api, namespace }) => {
+  const { shards } = api.client;
+  const registry = async () => (await shards.registry({ consistency: 'linearizable' })).data;
+  await shards.createGroup({ id: 'mine' });
+  const tab = await as('admin', paths.shards());
+  await press('Add route');
+  await fill('Prefix', namespace);
+  await select(/^To group/, 'mine');
+  await press('Show the plan');
+  await find(plan);
+  const release = tab.hold(/^PUT .*routes$/);
+  await press('Add route', dialog);
+  await shards.putRoute({ prefix: namespace, group: 'payments' });
+  await expect.poll(async () => (await registry()).moves).toEqual([]);
+  release();
+  await expectText(dialog, 'The groups or routes have changed meanwhile');
+  await expectText(dialog, `${namespace} is now routed to payments`);
+  await findEnabled(the('button', 'Add route', dialog));
+  expect((await registry()).routes).toContainEqual({ prefix: namespace, group: 'payments' });
+  await press('Add route', dialog);
+  await expectNoDialog();
+  expect((await registry()).routes).toContainEqual({ prefix: namespace, group: 'mine' });
+});
+
+test('a change on condition of an epoch is repeated with its idempotency key, and otherwise refused', async ({ api }) => {
+  const { shards } = api.client;
+  await expect.poll(async () => (await shards.registry({ consistency: 'linearizable' })).data.moves).toEqual([]);
+  const ifMatch = String((await shards.createGroup({ id: 'once' }, { dryRun: true })).data.epoch);
+  const create = async () => (await shards.createGroup({ id: 'once' }, { ifMatch, idempotencyKey: 'once' })).data;
+  expect(await create()).toEqual(await create());
+  for (const options of [{ ifMatch }, { ifMatch, dryRun: true }, { ifMatch: '99999' }])
+    await expect(shards.createGroup({ id: 'twice' }, options)).rejects.toMatchObject({ code: 'version-conflict' });
 });

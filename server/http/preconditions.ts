@@ -58,6 +58,15 @@ export function expectedRevision(request: ApiRequest): number | null {
   return Number(condition.tag);
 }
 
+/** Epoch that the registry must have for a change; null for no condition. */
+export function expectedEpoch(request: ApiRequest): number | null {
+  const condition = conditionOf(request, '"3"');
+  if (condition.kind === 'none') return null;
+  if (condition.kind === 'absent') throw invalidHeaderError('If-None-Match', 'the registry always exists: name its epoch in If-Match');
+  if (!/^(?:0|[1-9]\d{0,14})$/.test(condition.tag)) throw invalidHeaderError('If-Match', 'name the epoch of the registry, for example "3"');
+  return Number(condition.tag);
+}
+
 /** Whether `If-None-Match` of a read names this entity tag, so that the caller already has the representation. */
 export function isUnchanged(ifNoneMatch: string | undefined, tag: string): boolean {
   if (ifNoneMatch === undefined) return false;

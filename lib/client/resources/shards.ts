@@ -17,6 +17,8 @@ export type ShardOutcome = ({ readonly plan: true } & ShardPlan) | ({ readonly p
 
 export interface ShardOptions extends WriteOptions {
   readonly dryRun?: boolean | undefined;
+  /** Epoch that the registry must have, such as that of a plan. */
+  readonly ifMatch?: string | undefined;
 }
 
 export class Shards extends Resource {

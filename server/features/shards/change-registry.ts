@@ -41,10 +41,21 @@ export type ChangeOutcome =
   | { readonly kind: 'done'; readonly result: WriteResult<ShardChange> }
   | { readonly kind: 'plan'; readonly read: ReadResult<ShardPlan> };
 
+export interface ChangeTerms {
+  readonly dryRun: boolean;
+  /** Epoch that the registry must have; null for no condition. */
+  readonly epoch: number | null;
+}
+
 /** Returns the command that makes a change, or the routing that it results in. */
 type Change = (registry: Registry) => CommandBody | Routing;
 
-export async function createGroup(services: Services, call: WriteCall, body: CreateGroupRequest, dryRun: boolean): Promise<ChangeOutcome> {
+export async function createGroup(
+  services: Services,
+  call: WriteCall,
+  body: CreateGroupRequest,
+  terms: ChangeTerms,
+): Promise<ChangeOutcome> {
   if (services.engine.hasOneGroup)
     throw new ServiceError('engine-unsupported', 'a store keeps the log of this cluster: all namespaces live in its one group, default');
   const { id, members } = body;
@@ -53,7 +64,7 @@ export async function createGroup(services: Services, call: WriteCall, body: Cre
   if (unknownMember !== undefined)
     throw new ServiceError('member-not-found', `there is no member ${unknownMember}; the members are ${memberIds.toSorted().join(', ')}`);
   const uniqueMembers = members === undefined ? null : [...new Set(members)];
-  return changeRegistry(services, call, dryRun, ({ epoch }) => ({
+  return changeRegistry(services, call, terms, ({ epoch }) => ({
     type: 'create-group',
     expectedEpoch: epoch,
     id,
@@ -61,24 +72,24 @@ export async function createGroup(services: Services, call: WriteCall, body: Cre
   }));
 }
 
-export async function retireGroup(services: Services, call: WriteCall, id: string, dryRun: boolean): Promise<ChangeOutcome> {
-  return changeRegistry(services, call, dryRun, ({ epoch }) => ({ type: 'retire-group', expectedEpoch: epoch, id }));
+export async function retireGroup(services: Services, call: WriteCall, id: string, terms: ChangeTerms): Promise<ChangeOutcome> {
+  return changeRegistry(services, call, terms, ({ epoch }) => ({ type: 'retire-group', expectedEpoch: epoch, id }));
 }
 
 export async function putRoute(
   services: Services,
   call: WriteCall,
   { prefix, group }: PutRouteRequest,
-  dryRun: boolean,
+  terms: ChangeTerms,
 ): Promise<ChangeOutcome> {
-  return changeRegistry(services, call, dryRun, ({ routes, partitions }) => ({
+  return changeRegistry(services, call, terms, ({ routes, partitions }) => ({
     routes: [...routes.filter((route) => route.prefix !== prefix), { prefix, group }],
     partitions,
   }));
 }
 
-export async function deleteRoute(services: Services, call: WriteCall, prefix: string, dryRun: boolean): Promise<ChangeOutcome> {
-  return changeRegistry(services, call, dryRun, ({ routes, partitions }) => {
+export async function deleteRoute(services: Services, call: WriteCall, prefix: string, terms: ChangeTerms): Promise<ChangeOutcome> {
+  return changeRegistry(services, call, terms, ({ routes, partitions }) => {
     if (!routes.some((route) => route.prefix === prefix)) throw new ServiceError('route-not-found', `there is no route for ${prefix}`);
     return { routes: routes.filter((route) => route.prefix !== prefix), partitions };
   });
@@ -88,28 +99,28 @@ export async function movePartitions(
   services: Services,
   call: WriteCall,
   { partitions, to }: MovePartitionsRequest,
-  dryRun: boolean,
+  terms: ChangeTerms,
 ): Promise<ChangeOutcome> {
   const moved = new Set(partitions);
-  return changeRegistry(services, call, dryRun, (registry) => ({
+  return changeRegistry(services, call, terms, (registry) => ({
     routes: registry.routes,
     partitions: registry.partitions.map((group, partition) => (moved.has(partition) ? to : group)),
   }));
 }
 
 /** Spreads the partitions evenly over all active groups, and moves as few as possible. */
-export async function rebalance(services: Services, call: WriteCall, dryRun: boolean): Promise<ChangeOutcome> {
-  return changeRegistry(services, call, dryRun, ({ groups, routes, partitions }) => {
+export async function rebalance(services: Services, call: WriteCall, terms: ChangeTerms): Promise<ChangeOutcome> {
+  return changeRegistry(services, call, terms, ({ groups, routes, partitions }) => {
     const active = groups.filter(({ state }) => state === 'active').map(({ id }) => id);
     return { routes, partitions: balance(partitions, active) };
   });
 }
 
 export async function abortMove(services: Services, call: WriteCall, move: string, dryRun: boolean): Promise<ChangeOutcome> {
-  return changeRegistry(services, call, dryRun, () => ({ type: 'abort-move', move }));
+  return changeRegistry(services, call, { dryRun, epoch: null }, () => ({ type: 'abort-move', move }));
 }
 
-async function changeRegistry(services: Services, call: WriteCall, dryRun: boolean, change: Change): Promise<ChangeOutcome> {
+async function changeRegistry(services: Services, call: WriteCall, { dryRun, epoch }: ChangeTerms, change: Change): Promise<ChangeOutcome> {
   requireCluster(call.principal);
   const deadlineMs = writeDeadline(services, call);
   for (let attempt = 1; ; attempt += 1) {
@@ -117,8 +128,11 @@ async function changeRegistry(services: Services, call: WriteCall, dryRun: boole
     const linearizableCall: Call = { ...call, consistency: { ...call.consistency, mode: 'linearizable' } };
     const read = await services.reads.readCluster({ type: 'registry' }, linearizableCall);
     const registry = read.data;
-    const desired = change(registry);
-    const body = 'type' in desired ? desired : routesCommand(registry, desired);
+    const isOutdated = epoch !== null && epoch !== registry.epoch;
+    if (isOutdated && (dryRun || epoch > registry.epoch)) throw epochConflict(registry.epoch);
+    // The log refuses the command of an earlier epoch, unless it has the result of an attempt with the same idempotency key.
+    const desired = isOutdated ? registry : change(registry);
+    const body = 'type' in desired ? desired : routesCommand({ ...registry, epoch: epoch ?? registry.epoch }, desired);
     if (dryRun) {
       const refused = await predictRefusal(services, registry, body);
       if (refused !== null) throw refusalError(registry, { ...refused, epoch: registry.epoch });
@@ -134,8 +148,13 @@ async function changeRegistry(services: Services, call: WriteCall, dryRun: boole
         'this Idempotency-Key was used with another body: use a new key for another request',
       );
     if (data.kind !== 'registry-refused') throw new TypeError(`a change of the registry was answered with ${data.kind}`);
+    if (data.code === 'epoch-changed' && epoch !== null) throw epochConflict(data.epoch);
     if (data.code !== 'epoch-changed' || attempt === ATTEMPTS_MAX) throw refusalError(registry, data);
   }
+}
+
+function epochConflict(epoch: number): ServiceError {
+  return new ServiceError('version-conflict', `the registry is at epoch ${epoch}`, { epoch });
 }
 
 function routesCommand(registry: Registry, desired: Routing): CommandBody {

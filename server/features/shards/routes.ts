@@ -2,10 +2,12 @@
 import * as z from 'zod';
 import { DryRunQuery } from '../../../lib/contract/schemas/queries.ts';
 import * as shards from '../../../lib/contract/schemas/shards.ts';
-import type { ChangeOutcome } from './change-registry.ts';
+import type { ChangeOutcome, ChangeTerms } from './change-registry.ts';
 import * as change from './change-registry.ts';
 import { placementOf, readRegistry } from './registry.ts';
 import { type RouteResponse, readResponse, writeResponse } from '../../http/response.ts';
+import type { ApiRequest } from '../../http/exchange.ts';
+import { expectedEpoch } from '../../http/preconditions.ts';
 import { route } from '../../http/route.ts';
 
 /** 202 if moves have yet to follow, otherwise 200, also for plans. */
@@ -19,8 +21,12 @@ const RESPONSES = {
   202: { description: 'Announced: the data follows', schema: shards.ShardChange },
 };
 
+const HEADERS = { 'If-Match': 'Only if the registry is at this epoch, such as that of a plan' };
+
+const termsOf = (request: ApiRequest, { dryRun }: DryRunQuery): ChangeTerms => ({ dryRun, epoch: expectedEpoch(request) });
+
 /** Declarations that all changes share. */
-const CHANGE_ROUTE = { right: 'admin', kind: 'write', query: DryRunQuery, responses: RESPONSES } as const;
+const CHANGE_ROUTE = { right: 'admin', kind: 'write', query: DryRunQuery, headers: HEADERS, responses: RESPONSES } as const;
 
 export const shardRoutes = [
   route({
@@ -55,8 +61,8 @@ export const shardRoutes = [
     description: '`dryRun=true` returns the plan.',
     body: shards.CreateGroupRequest,
     responses: { ...RESPONSES, 201: { description: 'Created', schema: shards.ShardChange } },
-    handle: async ({ api, writeCall, query, body }) =>
-      responseOf(await change.createGroup(api.services, writeCall(), body, query.dryRun), 201),
+    handle: async ({ api, writeCall, request, query, body }) =>
+      responseOf(await change.createGroup(api.services, writeCall(), body, termsOf(request, query)), 201),
   }),
   route<DryRunQuery>({
     ...CHANGE_ROUTE,
@@ -65,8 +71,8 @@ export const shardRoutes = [
     path: '/api/v1/cluster/groups/:group',
     summary: 'Remove a Raft group',
     description: 'Nothing may be routed to it. `dryRun=true` returns the plan.',
-    handle: async ({ api, writeCall, params, query }) =>
-      responseOf(await change.retireGroup(api.services, writeCall(), params.group, query.dryRun)),
+    handle: async ({ api, writeCall, request, params, query }) =>
+      responseOf(await change.retireGroup(api.services, writeCall(), params.group, termsOf(request, query))),
   }),
   route<DryRunQuery, shards.PutRouteRequest>({
     ...CHANGE_ROUTE,
@@ -76,7 +82,8 @@ export const shardRoutes = [
     summary: 'Route a prefix to a group',
     description: 'The namespaces that it covers move there. `dryRun=true` returns the plan.',
     body: shards.PutRouteRequest,
-    handle: async ({ api, writeCall, query, body }) => responseOf(await change.putRoute(api.services, writeCall(), body, query.dryRun)),
+    handle: async ({ api, writeCall, request, query, body }) =>
+      responseOf(await change.putRoute(api.services, writeCall(), body, termsOf(request, query))),
   }),
   route<DryRunQuery>({
     ...CHANGE_ROUTE,
@@ -85,8 +92,8 @@ export const shardRoutes = [
     path: '/api/v1/cluster/routes/:prefix',
     summary: 'Delete a route',
     description: 'Its namespaces move to where they belong without it. `dryRun=true` returns the plan.',
-    handle: async ({ api, writeCall, params, query }) =>
-      responseOf(await change.deleteRoute(api.services, writeCall(), params.prefix, query.dryRun)),
+    handle: async ({ api, writeCall, request, params, query }) =>
+      responseOf(await change.deleteRoute(api.services, writeCall(), params.prefix, termsOf(request, query))),
   }),
   route<DryRunQuery, shards.MovePartitionsRequest>({
     ...CHANGE_ROUTE,
@@ -96,8 +103,8 @@ export const shardRoutes = [
     summary: 'Move partitions to a group',
     description: '`dryRun=true` returns the plan.',
     body: shards.MovePartitionsRequest,
-    handle: async ({ api, writeCall, query, body }) =>
-      responseOf(await change.movePartitions(api.services, writeCall(), body, query.dryRun)),
+    handle: async ({ api, writeCall, request, query, body }) =>
+      responseOf(await change.movePartitions(api.services, writeCall(), body, termsOf(request, query))),
   }),
   route<DryRunQuery>({
     ...CHANGE_ROUTE,
@@ -106,7 +113,8 @@ export const shardRoutes = [
     path: '/api/v1/cluster/rebalance',
     summary: 'Rebalance partitions',
     description: 'Spreads them evenly over the groups. `dryRun=true` returns the plan.',
-    handle: async ({ api, writeCall, query }) => responseOf(await change.rebalance(api.services, writeCall(), query.dryRun)),
+    handle: async ({ api, writeCall, request, query }) =>
+      responseOf(await change.rebalance(api.services, writeCall(), termsOf(request, query))),
   }),
   route<DryRunQuery>({
     ...CHANGE_ROUTE,
@@ -114,6 +122,7 @@ export const shardRoutes = [
     method: 'DELETE',
     path: '/api/v1/cluster/moves/:id',
     summary: 'Cancel a move',
+    headers: undefined,
     description: 'Has no effect once the move is decided.',
     handle: async ({ api, writeCall, params, query }) =>
       responseOf(await change.abortMove(api.services, writeCall(), params.id, query.dryRun)),
