@@ -10,7 +10,10 @@ test.each([
   [{ type: 'string', pattern: '^a' }, 'pattern'],
   [{ type: 'string', format: 'url' }, 'url'],
   [{ enum: ['a, b'] }, 'json'],
-  [{ enum: ['1'] }, 'json'],
+  [{ enum: ['1'] }, 'values'],
+  [{ enum: [true, false] }, 'values'],
+  [{ enum: [1, '1'] }, 'values'],
+  [{ enum: [1, '2'] }, 'json'],
   [{ type: 'integer', multipleOf: 2 }, 'json'],
   [false, 'json'],
 ])('shows %j as %s, and saves it unchanged', (schema, kind) => {

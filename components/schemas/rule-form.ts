@@ -1,5 +1,7 @@
 /** Converts between JSON Schemas and the form for common rules. */
+import type { EntryType } from '../../lib/contract/model.ts';
 import type { SchemaRule } from '../../lib/contract/policy.ts';
+import { JSON_NUMBER } from '../../lib/values/plain-violation.ts';
 import { suggestType } from '../../lib/values/suggest-type.ts';
 
 export const RULE_KINDS = ['range', 'values', 'pattern', 'url', 'json'] as const;
@@ -14,6 +16,8 @@ export interface RuleForm {
   readonly values: string;
   readonly pattern: string;
   readonly json: string;
+  /** Types of the entries that `keys` matches. Without any, the allowed values suggest one. */
+  readonly types?: readonly EntryType[] | undefined;
 }
 
 export const EMPTY_RULE: RuleForm = {
@@ -27,8 +31,27 @@ export const EMPTY_RULE: RuleForm = {
   json: '{}',
 };
 
+function commonType(values: readonly string[]): EntryType {
+  const [type = 'text', ...others] = new Set(values.map(suggestType));
+  return others.length === 0 ? type : 'text';
+}
+
+/** Returns what a schema sees of a value in an entry of this type. */
+function dataOf(value: string, type: EntryType): string | number | boolean {
+  if (type === 'text') return value;
+  if (value === 'true' || value === 'false') return value === 'true';
+  return JSON_NUMBER.test(value) && Math.abs(Number(value)) < 2 ** 53 ? Number(value) : value;
+}
+
+/** Says why a rule would refuse every value of one of its keys; null if it would not. */
+export function typeError({ kind, types = [] }: RuleForm): string | null {
+  const other = types.find((type) => type === 'number' || type === 'boolean');
+  if (other === undefined || (kind !== 'pattern' && kind !== 'url')) return null;
+  return `this rule accepts only text, but the key is a ${other}: choose ${other === 'number' ? '“Number range” or ' : ''}“Allowed values”`;
+}
+
 /** @throws SyntaxError if a JSON Schema is not JSON */
-export function schemaOf({ kind, minimum, maximum, integer, values, pattern, json }: RuleForm): SchemaRule['schema'] {
+export function schemaOf({ kind, minimum, maximum, integer, values, pattern, json, types = [] }: RuleForm): SchemaRule['schema'] {
   switch (kind) {
     case 'range':
       return {
@@ -41,7 +64,8 @@ export function schemaOf({ kind, minimum, maximum, integer, values, pattern, jso
         .split(',')
         .map((value) => value.trim())
         .filter(Boolean);
-      return { enum: list.every((value) => suggestType(value) === 'number') ? list.map(Number) : list };
+      const fitting = types.length > 0 ? types : [commonType(list)];
+      return { enum: [...new Set(list.flatMap((value) => fitting.map((type) => dataOf(value, type))))] };
     }
     case 'pattern':
       return { type: 'string', pattern };
@@ -52,21 +76,27 @@ export function schemaOf({ kind, minimum, maximum, integer, values, pattern, jso
   }
 }
 
+/** The types that give each form of allowed values: as suggested, as text, parsed, and both. */
+const ENUM_TYPES = [undefined, ['text'], ['json'], ['json', 'text']] as const;
+
 /** Returns the simplest form that gives exactly this schema back. */
 export function formOf({ keys, schema }: SchemaRule): RuleForm {
   const fields = typeof schema === 'object' ? schema : {};
-  const scalar = (value: unknown): string => (typeof value === 'string' || typeof value === 'number' ? String(value) : '');
+  const scalar = (value: unknown): string => (['string', 'number', 'boolean'].includes(typeof value) ? String(value) : '');
   const form: RuleForm = {
     keys,
     kind: 'json',
     minimum: scalar(fields['minimum']),
     maximum: scalar(fields['maximum']),
     integer: fields['type'] === 'integer',
-    values: [fields['enum']].flat().map(scalar).join(', '),
+    values: [...new Set([fields['enum']].flat().map(scalar))].join(', '),
     pattern: scalar(fields['pattern']),
     json: JSON.stringify(schema, null, 2),
   };
-  return RULE_KINDS.map((kind) => ({ ...form, kind })).find((each) => JSON.stringify(schemaOf(each)) === JSON.stringify(schema)) ?? form;
+  const candidates = RULE_KINDS.flatMap<RuleForm>((kind) =>
+    kind === 'values' ? ENUM_TYPES.map((types) => ({ ...form, kind, types })) : { ...form, kind },
+  );
+  return candidates.find((each) => JSON.stringify(schemaOf(each)) === JSON.stringify(schema)) ?? form;
 }
 
 const DEPTH_MAX = 16;

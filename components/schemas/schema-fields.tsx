@@ -2,6 +2,7 @@
 
 import { Plus, X } from 'lucide-react';
 import { type ReactElement, useId, useState } from 'react';
+import type { EntryType } from '../../lib/contract/model.ts';
 import { Button } from '../ui/button.tsx';
 import { NativeSelect, TextInput } from '../ui/field.tsx';
 import { CheckField, TextArea, Options } from '../ui/form-fields.tsx';
@@ -22,12 +23,14 @@ export interface SchemaFieldsProps {
   readonly onChange: (rules: readonly RuleForm[]) => void;
   /** Keys that are offered while a pattern is typed. */
   readonly suggestions: readonly string[];
+  /** Returns the types of the entries that some patterns match. */
+  readonly typesOf: (keys: string) => readonly EntryType[];
   /** Returns a rule that is derived from the value of a rule's key; null if there is none. */
   readonly derive: (rule: RuleForm) => Promise<RuleForm | null>;
 }
 
 /** The schemas of a policy, as forms for the common rules or as JSON. */
-export function SchemaFields({ rules, suggestions, onChange, derive }: SchemaFieldsProps): ReactElement {
+export function SchemaFields({ rules, suggestions, typesOf, onChange, derive }: SchemaFieldsProps): ReactElement {
   const datalistId = useId();
   const [isDeriving, setIsDeriving] = useState(false);
   const replaceWithDerived = async (at: number, rule: RuleForm): Promise<void> => {
@@ -42,7 +45,10 @@ export function SchemaFields({ rules, suggestions, onChange, derive }: SchemaFie
         <Options values={suggestions} />
       </datalist>
       {rules.map((rule, at) => {
-        const set = (part: Partial<RuleForm>): void => onChange(rules.with(at, { ...rule, ...part }));
+        const set = (part: Partial<RuleForm>): void => {
+          const types = typesOf(part.keys ?? rule.keys);
+          onChange(rules.with(at, { ...rule, ...part, types: types.length === 0 && part.keys === undefined ? rule.types : types }));
+        };
         return (
           <fieldset
             key={at}

@@ -3,7 +3,7 @@ import { isWithin } from '../../lib/contract/hierarchy.ts';
 import { POLICY_COLOURS } from '../../lib/contract/policy.ts';
 import type { Policy } from '../../lib/contract/schemas/policies.ts';
 import { parseLimit, parseStages } from '../policies/plan-input.ts';
-import { type RuleForm, formOf, schemaOf } from '../schemas/rule-form.ts';
+import { type RuleForm, formOf, schemaOf, typeError } from '../schemas/rule-form.ts';
 
 interface PolicyField {
   readonly label: string;
@@ -120,6 +120,8 @@ function schemasOf(rules: readonly RuleForm[], { schemas: stored }: Policy): Pol
     );
     if (patterns === undefined) throw schemaError('enter a key or pattern');
     if (rule.kind === 'values' && parseList(rule.values) === undefined) throw schemaError('enter the allowed values');
+    const mismatch = typeError(rule);
+    if (mismatch !== null) throw schemaError(mismatch);
     const round = (text: string, toInteger: (bound: number) => number): number =>
       text === '' ? Number.NaN : rule.integer ? toInteger(Number(text)) : Number(text);
     if (rule.kind === 'range' && round(rule.minimum, Math.ceil) > round(rule.maximum, Math.floor))

@@ -139,7 +139,7 @@ function Rows({ children, ...props }: ControlProps & { readonly children: ReactN
 
 function Schemas(props: RuleFieldsProps): ReactElement {
   const { path, drafts } = props;
-  const { suggestions, dataOf } = useSchemaHelp(path);
+  const { suggestions, typesOf, dataOf } = useSchemaHelp(path);
   const rules = JSON.parse(drafts.textOf(path, 'schemas')) as readonly RuleForm[];
   const onChange = (next: readonly RuleForm[]): void => drafts.set(path, 'schemas', JSON.stringify(next));
   const derive = async ({ keys }: RuleForm): Promise<RuleForm | null> => {
@@ -152,7 +152,7 @@ function Schemas(props: RuleFieldsProps): ReactElement {
   };
   return (
     <Rows {...props} name="schemas">
-      <SchemaFields rules={rules} suggestions={suggestions} onChange={onChange} derive={derive} />
+      <SchemaFields rules={rules} suggestions={suggestions} typesOf={typesOf} onChange={onChange} derive={derive} />
     </Rows>
   );
 }

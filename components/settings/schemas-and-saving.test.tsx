@@ -3,7 +3,7 @@ import { leafOf } from '../../lib/contract/stages.ts';
 import { paths } from '../shell/paths.ts';
 import { consoleTest } from '../testing/console-test.ts';
 import { refusal, respond } from '../testing/faults.ts';
-import { all, editCell, expectText, field, fill, find, press, row, select, the, user } from '../testing/page.ts';
+import { all, body, editCell, expectText, field, fill, find, press, row, select, the, user } from '../testing/page.ts';
 import {
   confirmSettings,
   expectOf,
@@ -70,4 +70,33 @@ test('Settings of several paths say which are saved, and keep the others', async
   heal();
   await confirmSettings(/approve/);
   expect((await api.client.policies.get(`${namespace}/prod`)).data.own?.policy).toMatchObject({ review: { approvals: 1 } });
+});
+
+test('a schema from the form fits the type of its key', async ({ as, api, namespace }) => {
+  const prod = `${namespace}/prod`;
+  const entries = [
+    ['flag', 'boolean', 'true'],
+    ['word', 'text', 'true'],
+    ['pool', 'number', '5'],
+  ] as const;
+  for (const [key, type, value] of entries) await api.client.config.put(prod, key, { type, value });
+  await as('admin', paths.settings(namespace));
+  await openSetting(`Schemas in ${leafOf(namespace)}`);
+  await expect.poll(() => document.querySelector('datalist option[value=pool]')).not.toBeNull();
+  const rule = () => all('group', /^Schema \d/).at(-1)!;
+  const choose = async (kind: string, text: string): Promise<void> => {
+    await user.selectOptions(the('combobox', 'Rule', rule)(), kind);
+    await fill(the('textbox', kind, rule), text);
+  };
+  for (const [key] of entries) {
+    await press('Add schema');
+    await fill(field('Key or pattern', rule), key);
+    await (key === 'pool' ? choose('Regular expression', '^\\d$') : choose('Allowed values', 'true, false'));
+  }
+  await expectText(body, 'this rule accepts only text, but the key is a number');
+  await choose('Allowed values', '5, 6.0');
+  await press(/^(?:Save|Confirm and save)/, unsavedSettings);
+  await expect
+    .poll(async () => (await api.client.policies.get(namespace)).data.own?.policy?.schemas?.map(({ schema }) => schema))
+    .toEqual([{ enum: [true, false] }, { enum: ['true', 'false'] }, { enum: [5, 6] }]);
 });

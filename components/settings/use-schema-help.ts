@@ -1,6 +1,8 @@
 'use client';
 
-import { useQuery } from '@tanstack/react-query';
+import { useQueries } from '@tanstack/react-query';
+import type { EntryType } from '../../lib/contract/model.ts';
+import { matchesEntry } from '../../lib/contract/coverage.ts';
 import { byStage } from '../../lib/contract/stages.ts';
 import { currentEntries } from '../entries/queries/change.ts';
 import { useConsole } from '../shell/console-provider.tsx';
@@ -14,6 +16,8 @@ const SUGGESTIONS_MAX = 500;
 export interface SchemaHelp {
   /** Keys of the last environment. */
   readonly suggestions: readonly string[];
+  /** Returns the types of the entries that a list of patterns matches. */
+  readonly typesOf: (patterns: string) => readonly EntryType[];
   /** Returns the parsed value of a key, from the last environment that has it. */
   readonly dataOf: (key: string) => Promise<unknown>;
 }
@@ -24,13 +28,19 @@ export function useSchemaHelp(path: string): SchemaHelp {
   const names = [...new Set([...(useNamesAt(path) ?? []), ...(useFirstNamesBelow(path || null) ?? [])])]
     .toSorted(byStage)
     .slice(-NAMESPACES_MAX);
-  const last = names.at(-1);
-  const { data } = useQuery({
-    queryKey: keys.keySuggestions(last),
-    meta: FOR_INPUT,
-    enabled: last !== undefined,
-    queryFn: async ({ signal }) => api.client.config.list(last ?? '', { values: false, limit: SUGGESTIONS_MAX, signal }).page(),
-  });
+  const lists = useQueries({
+    queries: names.map((namespace) => ({
+      queryKey: keys.keySuggestions(namespace),
+      meta: FOR_INPUT,
+      queryFn: async ({ signal }: { readonly signal: AbortSignal }) =>
+        api.client.config.list(namespace, { values: false, limit: SUGGESTIONS_MAX, signal }).page(),
+    })),
+  }).map(({ data }) => data?.data.items ?? []);
+  const typesOf = (text: string): readonly EntryType[] => {
+    const patterns = text.split(',').map((pattern) => pattern.trim());
+    const matching = lists.flat().filter(({ namespace, key }) => patterns.some((pattern) => matchesEntry(pattern, path, namespace, key)));
+    return [...new Set(matching.map(({ type }) => type))].toSorted();
+  };
   const dataOf = async (key: string): Promise<unknown> => {
     const entries = await currentEntries(
       api,
@@ -42,5 +52,5 @@ export function useSchemaHelp(path: string): SchemaHelp {
     if (type === 'text') return value;
     return (type === 'yaml' ? (await import('yaml')).parse(value, { merge: true }) : JSON.parse(value)) as unknown;
   };
-  return { suggestions: data?.data.items.map(({ key }) => key) ?? [], dataOf };
+  return { suggestions: lists.at(-1)?.map(({ key }) => key) ?? [], typesOf, dataOf };
 }
