@@ -5,6 +5,7 @@ import { ThemeProvider } from 'next-themes';
 import { type ReactElement, type ReactNode, useEffect, useState } from 'react';
 import { TimeProvider } from '../ui/time.tsx';
 import type { TimeZone } from '../ui/time-zone.ts';
+import { ignoreKeyRepeats } from '../ui/key-repeat.ts';
 import { NonceProvider } from '../ui/nonce.tsx';
 import { deleteOwnerlessDrafts } from './draft-store.ts';
 import { createQueryClient } from './queries/query-client.ts';
@@ -23,6 +24,7 @@ export function Providers({
 }): ReactElement {
   const [queries] = useState(createQueryClient);
   useEffect(deleteOwnerlessDrafts, []);
+  useEffect(ignoreKeyRepeats, []);
   return (
     <NonceProvider value={nonce}>
       <ThemeProvider attribute="class" defaultTheme="system" enableSystem disableTransitionOnChange nonce={nonce}>

@@ -113,7 +113,7 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
         noValidate={steps.needsReview}
         onSubmit={submit}
         onInput={() => setQueued(false)}
-        onKeyDown={(event) => (event.key === 'Enter' && (event.ctrlKey || event.metaKey) && !event.repeat ? submit(event) : undefined)}
+        onKeyDown={(event) => (event.key === 'Enter' && (event.ctrlKey || event.metaKey) ? submit(event) : undefined)}
       >
         <ReviewBody {...props} onTrim={trim} groups={groups} source={children}>
           {fields}
