@@ -140,3 +140,22 @@ test('the filter of the inbox finds a request beyond the first page', async ({ a
   await fill('Filter requests', `absent ${namespace}`);
   await expectText(main, 'Nothing matches the filter.');
 });
+
+test('an edit of the description keeps the title that somebody else has set, and asks about their description', async ({
+  as,
+  api,
+  namespace,
+}) => {
+  const requests = api.client.changeRequests;
+  const { data: request } = await requests.create(namespace, { title: 'First', operations: [{ op: 'put', key: 'a', value: 'v' }] });
+  await as(BEN, paths.request(request));
+  await press('Edit title and description');
+  await fill(/^Description/, 'Mine');
+  await requests.edit(request, { iteration: 1, title: 'Second', description: 'Theirs' });
+  await press('I have read them');
+  await press('Save');
+  await expectText(dialog, /Title is now: Second.*Description is now: Theirs/);
+  await press('Keep mine: Description');
+  await submitDialog();
+  expect((await requests.get(request)).data).toMatchObject({ title: 'Second', description: 'Mine' });
+});

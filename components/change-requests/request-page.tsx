@@ -14,15 +14,16 @@ import { Link } from '../ui/link.tsx';
 import { Page, Panel } from '../ui/page.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import type { RequestName } from '../../lib/client/resources/change-requests.ts';
-import { COMMENT_CHARS_MAX, TITLE_CHARS_MAX } from '../../lib/contract/change-requests.ts';
+import { COMMENT_CHARS_MAX } from '../../lib/contract/change-requests.ts';
 import type { ChangeRequest } from '../../lib/contract/schemas/change-requests.ts';
 import { requestQuery } from '../shell/queries/requests.ts';
 import { VersionLine } from '../entries/version-line.tsx';
 import { RequestActions } from './request-actions.tsx';
-import { RequestChanges, editWarning } from './request-changes.tsx';
+import { RequestChanges } from './request-changes.tsx';
 import { RequestDetails } from './request-details.tsx';
 import { RequestRollout } from './request-rollout.tsx';
-import { EditedMeanwhile, StepDialog, StepError } from './step-dialog.tsx';
+import { EditDialog } from './edit-dialog.tsx';
+import { EditedMeanwhile, StepError } from './step-dialog.tsx';
 import { ChangesSinceReview, EarlierRollouts } from './earlier-iterations.tsx';
 import { useCommentDraft } from './use-comment-draft.ts';
 import { LinkedText } from '../ui/linked-text.tsx';
@@ -32,7 +33,7 @@ import { useIdempotent } from '../shell/writes/use-idempotent.ts';
 import { Effects } from '../entries/review/edit-list.tsx';
 import { useRelated } from './use-related.tsx';
 import { ReachNotice } from '../inheritance/reach.tsx';
-import { CheckField, TextArea, fieldText, TextField, TextAreaField } from '../ui/form-fields.tsx';
+import { TextArea } from '../ui/form-fields.tsx';
 
 /** Page of one change request. */
 export function RequestPage(name: RequestName): ReactElement {
@@ -125,35 +126,6 @@ function LoadedRequest({ request, notices }: { readonly request: ChangeRequest; 
       </div>
       {editing ? <EditDialog {...props} onClose={() => setEditing(false)} /> : null}
     </Page>
-  );
-}
-
-function EditDialog(props: RequestProps & { readonly onClose: () => void }): ReactElement {
-  const { request, iteration } = props;
-  const [waits, setWaits] = useState(true);
-  return (
-    <StepDialog
-      {...props}
-      title="Edit title and description"
-      lead={editWarning(request)}
-      submit="Save"
-      call={async (requests, form) =>
-        requests.edit(request, {
-          iteration,
-          title: fieldText(form, 'title'),
-          description: fieldText(form, 'description'),
-          dependsOn: waits ? undefined : [],
-        })
-      }
-    >
-      <TextField required label="Title" name="title" maxLength={TITLE_CHARS_MAX} defaultValue={request.title} />
-      <TextAreaField label="Description" name="description" rows={5} maxLength={COMMENT_CHARS_MAX} defaultValue={request.description} />
-      {request.waitsFor === undefined ? null : (
-        <CheckField checked={waits} onChange={setWaits}>
-          Wait for the requests that it depends on
-        </CheckField>
-      )}
-    </StepDialog>
   );
 }
 

@@ -6,7 +6,8 @@ import { EditList, Effects, confirmDeletionLabel } from '../entries/review/edit-
 import { Button } from '../ui/button.tsx';
 import { useRelated } from './use-related.tsx';
 import { withProgress } from '../shell/writes/after-steps.ts';
-import { FormDialog } from '../shell/writes/form-dialog.tsx';
+import { errorText } from '../shell/field-errors.ts';
+import { FormDialog, type FormDialogProps } from '../shell/writes/form-dialog.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { type RequestProps, type StepCall, type StepState, useRequestStep } from './use-request-step.ts';
 import { SkeletonLines } from '../ui/skeleton.tsx';
@@ -31,12 +32,31 @@ export interface StepDialogProps extends RequestProps {
 function messageOf(error: Error): string {
   if (lacksLeader(error)) return withProgress(error, 'Not done: the cluster has no leader');
   const isEdited = isConfmanError(error) && error.code === 'iteration-changed';
-  return isEdited ? withProgress(error, 'This request was edited. Read its changes, then try again.') : error.message;
+  return isEdited ? withProgress(error, 'This request was edited. Read its changes, then try again.') : errorText(error);
 }
 
 /** A form that runs one step of a change request. It stays open if the step fails. */
-export function StepDialog({ title, lead, submit = title, publishes, call, onClose, children, ...props }: StepDialogProps): ReactElement {
+export function StepDialog({ call, ...props }: StepDialogProps): ReactElement {
   const { pending, error, run } = useRequestStep(props);
+  const onSubmit = (form: FormData): void => run(async (requests) => call(requests, form), props.onClose);
+  return <RequestDialog {...props} state={{ pending, error: error && messageOf(error), onSubmit }} />;
+}
+
+interface RequestDialogProps extends Omit<StepDialogProps, 'call'> {
+  readonly state: Pick<FormDialogProps, 'pending' | 'error' | 'conflict' | 'disabled' | 'onSubmit'>;
+}
+
+/** A form about a change request. It shows an edit that the user has not read. */
+export function RequestDialog({
+  title,
+  lead,
+  submit = title,
+  publishes,
+  state,
+  onClose,
+  children,
+  ...props
+}: RequestDialogProps): ReactElement {
   const hasDiff = publishes === true || props.iteration !== props.request.iteration;
   const { resolution } = useRelated(props.request);
   return (
@@ -44,15 +64,13 @@ export function StepDialog({ title, lead, submit = title, publishes, call, onClo
       size="medium"
       where={hasDiff ? null : <ChangesIn namespace={props.request.namespace} />}
       diff={hasDiff ? <ResolvedChanges request={props.request} resolution={resolution} /> : null}
-      disabled={hasDiff && resolution.isLoading}
+      {...state}
+      disabled={state.disabled === true || (hasDiff && resolution.isLoading)}
       title={title}
       description={lead}
       layout="flex flex-col gap-3"
       submit={submit}
-      pending={pending}
-      error={error === null ? null : messageOf(error)}
       writesTo={[props.request.namespace]}
-      onSubmit={(form) => run(async (requests) => call(requests, form), onClose)}
       onClose={onClose}
     >
       <EditedMeanwhile {...props} withTitle />

@@ -117,6 +117,7 @@ test('a request that all approvers have edited can be proposed again', async ({ 
   await ben.visit(paths.request({ namespace: prod, number: 1 }));
   await press('Edit title and description');
   await expectText(dialog, 'Too few approvers would remain');
+  await fill('Title', 'A larger pool');
   await submitDialog();
   await press('Propose again');
   await press('Close and propose a copy');

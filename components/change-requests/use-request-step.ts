@@ -37,6 +37,8 @@ export interface StepState {
   readonly pending: boolean;
   readonly error: Error | null;
   readonly run: (call: StepCall, onDone?: () => void) => void;
+  /** The same for a form, which handles the error. */
+  readonly send: (call: StepCall) => Promise<void>;
 }
 
 /**
@@ -51,7 +53,7 @@ export function useRequestStep({ request }: RequestProps): StepState {
   const { namespace, number } = request;
   const mutationKey = ['request-step', namespace, number];
   const pending = useIsMutating({ mutationKey }) > 0;
-  const { error, mutate } = useMutation({
+  const { error, mutate, mutateAsync } = useMutation({
     mutationKey,
     mutationFn: async ({ call, onDone }: { readonly call: StepCall; readonly onDone: (() => void) | undefined }) => {
       const response = await call(api.client.changeRequests).finally(() => refreshAfterWrite(queries, [namespace]));
@@ -68,5 +70,10 @@ export function useRequestStep({ request }: RequestProps): StepState {
       await Promise.all(refreshes);
     },
   });
-  return { pending, error, run: (call, onDone) => (pending ? undefined : mutate({ call, onDone })) };
+  return {
+    pending,
+    error,
+    run: (call, onDone) => (pending ? undefined : mutate({ call, onDone })),
+    send: async (call) => mutateAsync({ call, onDone: undefined }),
+  };
 }

@@ -10,6 +10,7 @@ import { Ago } from '../ui/time.tsx';
 import { Table, Td, TableHead } from '../ui/table.tsx';
 import { fullClient } from '../../lib/client/create-client.ts';
 import { keys } from '../shell/queries/keys.ts';
+import { untilOutageEnds } from '../shell/queries/retry.ts';
 import { UNCHANGING } from '../shell/queries/depends-on.ts';
 
 const InfoDialog = lazyPart(async () => (await import('../ui/info-dialog.tsx')).InfoDialog);
@@ -25,6 +26,7 @@ function Payload({ name, id }: { readonly name: string; readonly id: string }): 
     meta: UNCHANGING,
     queryFn: async () => webhooks.payload(name, id),
     gcTime: 0,
+    refetchInterval: untilOutageEnds,
   });
   return (
     <pre className="font-mono text-xs break-all whitespace-pre-wrap">

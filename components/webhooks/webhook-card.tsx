@@ -6,11 +6,12 @@ import type { ReactElement } from 'react';
 import { Badge, type Tone } from '../ui/badge.tsx';
 import { Button } from '../ui/button.tsx';
 import { Panel } from '../ui/page.tsx';
-import { Moment } from '../ui/time.tsx';
+import { Ago, Moment } from '../ui/time.tsx';
 import { toast } from '../ui/toast.ts';
 import { Deliveries, resultText } from './deliveries.tsx';
 import type { Webhook } from '../../lib/contract/schemas/webhooks.ts';
 import { useConsole } from '../shell/console-provider.tsx';
+import { errorText } from '../shell/field-errors.ts';
 import { ActionsMenu } from '../shell/actions-menu.tsx';
 import { fullClient } from '../../lib/client/create-client.ts';
 
@@ -45,7 +46,7 @@ const TONES: Readonly<Record<Webhook['state'], Tone>> = {
   'paused-after-restore': 'warn',
 };
 
-const onError = ({ message }: Error): void => toast({ title: 'The request failed', detail: message, variant: 'bad' });
+const onError = (error: Error): void => toast({ title: 'The request failed', detail: errorText(error), variant: 'bad' });
 
 export interface WebhookCardProps {
   readonly hook: Webhook;
@@ -56,7 +57,10 @@ export interface WebhookCardProps {
 export function WebhookCard({ hook, onOpen, onChanged }: WebhookCardProps): ReactElement {
   const { webhooks } = fullClient(useConsole().api.client);
   const { name, state, paused, host, format, events, namespaces } = hook;
-  const test = useMutation({ mutationFn: async () => (await webhooks.test(name)).data, onError });
+  const test = useMutation({ mutationFn: async () => ({ ...(await webhooks.test(name)).data, revision: hook.revision }), onError });
+  // An edit or a later delivery says more about the receiver than a test.
+  const isTestCurrent = test.data?.revision === hook.revision && test.data.time >= (hook.deliveries[0]?.time ?? '');
+  const result = isTestCurrent ? test.data : undefined;
   const pause = useMutation({ mutationFn: (to: boolean) => webhooks.put(name, { paused: to }), onSuccess: onChanged, onError });
   const facts = [
     FORMAT_LABELS[format],
@@ -107,8 +111,12 @@ export function WebhookCard({ hook, onOpen, onChanged }: WebhookCardProps): Reac
           The receiver responded with 410 Gone. Repair it or edit the URL, then resume. Events wait until then.
         </p>
       ) : null}
-      <output className={`my-2 block text-sm ${test.data?.ok === false ? 'text-bad' : 'text-ok'}`}>
-        {test.data === undefined ? null : `Test ${test.data.ok ? 'delivered' : 'failed'}: ${resultText(test.data)}`}
+      <output className={`my-2 block text-sm ${result?.ok === false ? 'text-bad' : 'text-ok'}`}>
+        {result === undefined ? null : (
+          <>
+            Test {result.ok ? 'delivered' : 'failed'}: {resultText(result)} · <Ago time={result.time} />
+          </>
+        )}
       </output>
       <Deliveries hook={hook} />
     </Panel>

@@ -34,7 +34,7 @@ async function startReceiver(): Promise<WebhookReceiver> {
 
 test('creates a webhook, tests it, shows a failed delivery, and edits, pauses and deletes it', async ({ as, api }) => {
   const receiver = await startReceiver();
-  await as('admin', paths.webhooks);
+  const tab = await as('admin', paths.webhooks);
   await press('New webhook');
   await fill('Name', 'deploys');
   await fill('URL', INVALID_URL);
@@ -55,8 +55,14 @@ test('creates a webhook, tests it, shows a failed delivery, and edits, pauses an
   await api.fill('shop', { k: 'v' });
   await expectText(the('table'), 'HTTP 500');
   await expectText(heading, 'Failing');
+  expect(main()).not.toHaveTextContent('Test delivered');
   await expectText(main, /Next retry at.*namespace.createdshop/);
+  const reconnect = tab.intercept(/\/deliveries\//, () => {
+    throw new TypeError('Failed to fetch');
+  });
   await user.click(all('button', /^Payload/)[0]!);
+  await expectText(dialog, 'Failed to fetch');
+  reconnect();
   await expectText(dialog, '"namespace": "shop"');
   await user.keyboard('{Escape}');
 

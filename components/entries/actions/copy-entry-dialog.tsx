@@ -10,8 +10,9 @@ import { useSnapshot } from '../../shell/queries/use-snapshot.tsx';
 import { updatePolicy, withPattern } from '../../policies/policy-writes.ts';
 import { useRoleCheck } from '../../shell/permissions.ts';
 import { useNamesAt, useSuggestedNames } from '../../shell/queries/use-namespace-names.ts';
-import { type Edit, storedContentOf } from '../../../lib/changes/edit.ts';
+import { type Edit, editId, storedContentOf } from '../../../lib/changes/edit.ts';
 import { usePolicies, usePolicyOf } from '../../policies/environment.tsx';
+import { useInheritedIn } from '../../inheritance/inherited.tsx';
 import { nearNames } from '../near-names.ts';
 import { paths } from '../../shell/paths.ts';
 import { NameField, type NameFieldProps } from '../../ui/form-fields.tsx';
@@ -134,6 +135,7 @@ export function CopyEntry({ rename, namespace, environments, entryKey, onChanged
       <NameField first label="New key" value={key} error={keyError(key)} onChange={setKey} />
       {rename ? null : <TargetField value={target} onChange={setTarget} />}
       {readOnly.length === 0 ? null : <p className="text-sm text-warn">The old key stays where you cannot write: {readOnly.join(', ')}</p>}
+      {rename ? <InheritedKeys environments={origins} entryKey={entryKey} renamed={entries.map((one) => one.namespace)} /> : null}
       {toRestrict.length === 0 ? null : (
         <p className="text-sm text-ink-soft">
           The new key is restricted too in {toRestrict.join(', ')}. Services there need the reveal permission.
@@ -142,6 +144,35 @@ export function CopyEntry({ rename, namespace, environments, entryKey, onChanged
       {notice}
     </Review>
   );
+}
+
+interface InheritedKeysProps {
+  readonly environments: readonly string[];
+  readonly entryKey: string;
+  /** Namespaces in which the key is renamed. */
+  readonly renamed: readonly string[];
+}
+
+/** Says what a rename means for the environments that inherit the key. */
+function InheritedKeys({ environments, entryKey, renamed }: InheritedKeysProps): ReactElement[] {
+  const { entries } = useInheritedIn(environments);
+  return environments.flatMap((namespace) => {
+    const source = entries.get(editId({ namespace, key: entryKey }))?.namespace;
+    if (source === undefined) return [];
+    if (!renamed.includes(source))
+      return (
+        <p key={namespace} className="text-sm text-warn">
+          {namespace} {renamed.includes(namespace) ? 'will inherit' : 'still inherits'} the old key from {source}, where it is not renamed.
+        </p>
+      );
+    return renamed.includes(namespace) ? (
+      []
+    ) : (
+      <p key={namespace} className="text-sm text-ink-soft">
+        {namespace} inherits the key from {source}, so it is renamed there too.
+      </p>
+    );
+  });
 }
 
 function TargetField({ value, onChange }: Pick<NameFieldProps, 'value' | 'onChange'>): ReactElement {

@@ -1,4 +1,5 @@
-import { expect } from 'vitest';
+import { fireEvent } from '@testing-library/dom';
+import { expect, vi } from 'vitest';
 import { paths } from '../../shell/paths.ts';
 import { consoleTest } from '../../testing/console-test.ts';
 import {
@@ -10,11 +11,13 @@ import {
   expectText,
   fill,
   find,
+  findEnabled,
   isDisabled,
   main,
   press,
   submitButton,
   the,
+  user,
 } from '../../testing/page.ts';
 import { cell, expectOf, first, message, replaceCode, submitDialog } from '../../testing/steps.ts';
 
@@ -239,4 +242,43 @@ test('a rename in several environments has one line for each', async ({ as, api,
   await fill('New key', 'size');
   await expectText(the('list', 'Renamed in'), /^\S+dev.*pool → size\S+staging.*pool → size\S+prod.*pool → size$/);
   await expectOf(dialog).not.toHaveTextContent('Deleted');
+});
+
+test('New key says that its name is taken, and a held Enter does not replace the value', async ({ as, api, namespace }) => {
+  await api.fill(namespace, { pool: 5 });
+  await as('editor', paths.namespace(namespace));
+  await press('New key');
+  await fill('Key', 'pool');
+  await fill(the('textbox', /^Value/), '6');
+  (await findEnabled(submitButton)).focus();
+  await user.keyboard('{Enter>}');
+  await expectText(dialog, 'This key already exists, last saved by');
+  (await findEnabled(submitButton)).focus();
+  const submitted = vi.fn<() => void>();
+  dialog().addEventListener('submit', submitted);
+  for (const ctrlKey of [false, true]) expect(fireEvent.keyDown(submitButton(), { key: 'Enter', ctrlKey, repeat: true })).toBe(false);
+  await user.keyboard('{/Enter}');
+  expect(submitted).not.toHaveBeenCalled();
+  expect(await api.values(namespace)).toEqual({ pool: '5' });
+
+  await user.keyboard('{Enter}');
+  await expectNoDialog();
+  expect(await api.values(namespace)).toEqual({ pool: '6' });
+});
+
+test('Rename names the environments that inherit the key', async ({ as, api, namespace }) => {
+  const [dev, qa, prod, outside] = [`${namespace}/dev`, `${namespace}/qa`, `${namespace}/prod`, `${namespace}-shared`];
+  for (const source of [dev, outside]) await api.fill(source, { pool: 5 });
+  for (const [consumer, source] of [
+    [qa, dev],
+    [prod, outside],
+  ] as const) {
+    await api.fill(consumer, { port: 80 });
+    await api.client.policies.put(source, { sharedWith: [consumer] }, { confirm: true });
+    await api.client.policies.put(consumer, { inherits: [source] }, { confirm: true });
+  }
+  await as('admin', paths.service(namespace));
+  await choose('Actions for pool', 'Rename');
+  await expectText(dialog, `${qa} inherits the key from ${dev}, so it is renamed there too`);
+  await expectText(dialog, `${prod} still inherits the old key from ${outside}`);
 });

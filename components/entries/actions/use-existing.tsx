@@ -9,6 +9,7 @@ import { keys } from '../../shell/queries/keys.ts';
 import { type ListedNamespace, type Selection, readNamespaces, selectionAt } from '../../shell/queries/namespace-lists.ts';
 import type { Snapshot } from '../../shell/queries/use-snapshot.tsx';
 import { Notice } from '../../ui/notice.tsx';
+import { untilOutageEnds } from '../../shell/queries/retry.ts';
 import { FOR_INPUT } from '../../shell/queries/depends-on.ts';
 
 /** Reads namespaces once per typed path, by default those at and directly below it: what the dialog then creates is no conflict. */
@@ -21,6 +22,7 @@ export function useExisting(path: string, selection: Selection = selectionAt(pat
     enabled: isNamespace(path),
     staleTime: 'static',
     gcTime: 0,
+    refetchInterval: untilOutageEnds,
   });
   return { data, notice: error === null ? null : <Notice variant="bad" live="assertive" title={error.message} /> };
 }

@@ -1,6 +1,7 @@
 import type { Entry } from '../../../lib/contract/model.ts';
 import type { Problem } from '../../../lib/contract/schemas/problem.ts';
 import { ConfmanError } from '../../../lib/client/errors.ts';
+import { errorText } from '../../shell/field-errors.ts';
 import { refusalBeside } from '../../shell/writes/write-failure.ts';
 
 /** State of a save. The text that was typed stays unchanged in every state except `saved`. */
@@ -31,7 +32,7 @@ export function canRetry(outcome: SaveOutcome): boolean {
 export function outcomeOf(error: unknown): SaveOutcome {
   if (!(error instanceof ConfmanError))
     return { kind: 'refused', code: 'unknown', message: error instanceof Error ? error.message : String(error), problem: null };
-  const { code, message, problem } = error;
+  const [{ code, problem }, message] = [error, errorText(error)];
   if (error.outcomeUnknown) return { kind: 'unknown', message, refusal: refusalBeside(error) };
   switch (code) {
     case 'version-conflict':

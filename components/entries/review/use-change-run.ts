@@ -12,7 +12,7 @@ import { operationOf } from '../../../lib/changes/operation.ts';
 import { currentEntries } from '../queries/change.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 import type { Proposal } from './proposal.ts';
-import { changedSinceText, DELETED_SINCE } from './edit-messages.ts';
+import { changedSinceText, DELETED_SINCE, existsText } from './edit-messages.ts';
 import { type SaveChoices, refreshAfterWrite, useSubmit } from './submit.ts';
 import { useCapabilities } from './use-capabilities.ts';
 import type { WriteOrder } from '../../../lib/changes/write-order.ts';
@@ -168,7 +168,7 @@ async function newBasesOf(api: ConsoleApi, edits: readonly Edit[]): Promise<Read
     if (entry?.version !== edit.before?.version)
       bases.set(editId(edit), {
         before: entry && storedContentOf(entry),
-        warning: entry === null ? DELETED_SINCE : changedSinceText(entry.updatedBy),
+        warning: entry === null ? DELETED_SINCE : (edit.before === null ? existsText : changedSinceText)(entry.updatedBy),
       });
   }
   return bases;

@@ -10,6 +10,7 @@ import type { ConfmanError } from '../../../lib/client/errors.ts';
 import type { BatchOperation } from '../../../lib/contract/schemas/entries.ts';
 import type { ResolvedEdits } from '../../inheritance/resolve-edits.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
+import { errorText } from '../../shell/field-errors.ts';
 import { useCapabilities } from './use-capabilities.ts';
 
 /** Pause in typing before edits are validated. */
@@ -44,7 +45,7 @@ function reasonsOf(findings: Findings, outcomes: ResolvedEdits['outcomes']): Rea
   return new Map(
     findings
       .filter(({ namespace, key, error }) => error.code !== 'required-key' || (outcomes.get(namespace)?.at(key).after ?? null) === null)
-      .map((finding) => [editId(finding), finding.error.message]),
+      .map((finding) => [editId(finding), errorText(finding.error)]),
   );
 }
 

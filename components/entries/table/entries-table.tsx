@@ -2,7 +2,7 @@
 
 import { ArrowDown, ArrowUp } from 'lucide-react';
 import { useRouter } from 'next/navigation';
-import { type ComponentProps, type ReactElement, type ReactNode, memo, useEffect, useMemo } from 'react';
+import { type ComponentProps, type ReactElement, type ReactNode, memo, useEffect, useEffectEvent, useMemo } from 'react';
 import type { Entry } from '../../../lib/contract/model.ts';
 import { formatNumber } from '../../ui/format.ts';
 import type { ListedEntry } from '../queries/entries.ts';
@@ -37,6 +37,14 @@ const cellStyles: Readonly<Record<SortColumn, string>> = {
   updatedBy: 'w-36 pr-4 max-lg:hidden',
 };
 
+export interface SelectAllState {
+  /** Whether some entries are not loaded yet. */
+  readonly hasMore: boolean;
+  /** Whether they are being loaded in order to be selected. */
+  readonly isWaiting: boolean;
+  readonly onWait: (isWaiting: boolean) => void;
+}
+
 export interface EntriesTableProps {
   readonly namespace: string;
   readonly entries: readonly Entry[];
@@ -51,6 +59,7 @@ export interface EntriesTableProps {
   readonly selection?: Selection | undefined;
   /** Called when the user approaches the last row and more entries may exist. */
   readonly onNearEnd?: (() => void) | undefined;
+  readonly selectAll: SelectAllState;
 }
 
 /**
@@ -67,6 +76,7 @@ export function EntriesTable({
   renderActions,
   selection,
   onNearEnd,
+  selectAll,
 }: EntriesTableProps): ReactElement {
   const columns = useMemo((): readonly SortColumn[] => ['key', ...shownColumns], [shownColumns]);
 
@@ -86,7 +96,7 @@ export function EntriesTable({
       {...table}
       head={
         <>
-          {selection === undefined ? null : <SelectAll rows={rows} selection={selection} />}
+          {selection === undefined ? null : <SelectAll rows={rows} selection={selection} {...selectAll} />}
           {columns.map((column) => (
             <HeaderCell key={column} column={column} sorting={sorting} onSort={() => onSort(nextSorting(sorting, column))} />
           ))}
@@ -155,10 +165,25 @@ function HeaderCell({
   );
 }
 
-/** Checkbox that selects all visible entries or none. */
-function SelectAll({ rows, selection }: { readonly rows: readonly Entry[]; readonly selection: Selection }): ReactElement {
-  const hasSelection = selection.chosen.size > 0;
-  const isAllSelected = hasSelection && rows.every(({ key }) => selection.chosen.has(key));
+interface SelectAllProps extends SelectAllState {
+  readonly rows: readonly Entry[];
+  readonly selection: Selection;
+}
+
+/** Checkbox that selects all entries that match the filter, or none. It selects nothing until all are loaded. */
+function SelectAll({ rows, selection: { chosen, onChoose }, hasMore, isWaiting, onWait }: SelectAllProps): ReactElement {
+  const hasSelection = chosen.size > 0;
+  const isAllSelected = hasSelection && !hasMore && rows.every(({ key }) => chosen.has(key));
+  const chooseAll = (on: boolean): void =>
+    onChoose(
+      rows.map(({ key }) => key),
+      on,
+    );
+  const finish = useEffectEvent(() => {
+    onWait(false);
+    chooseAll(true);
+  });
+  useEffect(() => (isWaiting && !hasMore ? finish() : undefined), [isWaiting, hasMore]);
   return (
     <th scope="col" className="sticky top-0 z-10 w-10 border-b bg-sunken pl-4 text-left">
       <input
@@ -166,14 +191,10 @@ function SelectAll({ rows, selection }: { readonly rows: readonly Entry[]; reado
         aria-label="Select all shown"
         checked={isAllSelected}
         ref={(box) => {
-          if (box !== null) box.indeterminate = hasSelection && !isAllSelected;
+          if (box !== null) box.indeterminate = isWaiting || (hasSelection && !isAllSelected);
         }}
-        onChange={() =>
-          selection.onChoose(
-            rows.map(({ key }) => key),
-            !isAllSelected,
-          )
-        }
+        aria-busy={isWaiting}
+        onChange={() => (hasMore ? onWait(!isWaiting) : chooseAll(!isAllSelected))}
         className="block accent-accent"
       />
     </th>

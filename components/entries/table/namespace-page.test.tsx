@@ -93,3 +93,14 @@ test('renaming a secret in a protected namespace needs confirmation and keeps it
   await find(the('button', 'Show the value of billing'));
   expect(await api.entry(namespace, 'billing')).toMatchObject({ value: 'hunter2', message: 'Renamed stripe to billing' });
 });
+
+test('selects all keys, also those that are not loaded yet', async ({ as, api, namespace }) => {
+  await api.fill(namespace, Object.fromEntries(Array.from({ length: 150 }, (_, at) => [`key-${at}`, at])));
+  const tab = await as('editor', paths.home);
+  const release = tab.hold(/cursor=/);
+  await tab.visit(paths.namespace(namespace));
+  await click(the('checkbox', 'Select all shown'));
+  await expectText(main, '100 loaded so far');
+  release();
+  await expectText(main, '150 selected');
+});

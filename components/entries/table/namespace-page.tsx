@@ -9,7 +9,7 @@ import { ReadNotices } from '../../shell/reads/read-notices.tsx';
 import { type FirstFailure, readState } from '../../shell/reads/read-state.ts';
 import { useHasRole } from '../../shell/permissions.ts';
 import { formatNumber, pluralize } from '../../ui/format.ts';
-import { EntriesTable, type EntriesTableProps, EntriesTableSkeleton } from './entries-table.tsx';
+import { EntriesTable, type EntriesTableProps, EntriesTableSkeleton, type SelectAllState } from './entries-table.tsx';
 import type { Selection } from '../../ui/row-keys.ts';
 import type { NoEntriesProps } from './no-entries.tsx';
 import { COLUMN_LABELS, OPTIONAL_COLUMNS, type TableView, viewFrom, viewQuery } from './table-view.ts';
@@ -73,18 +73,14 @@ export function NamespacePage({ namespace, entriesFailure, requestsBar }: Namesp
   const inherited = useInheritedIn([namespace]);
   const sourceEntries = list.data !== undefined && !list.hasNextPage ? inherited.entries : null;
   const allEntries = useMemo(() => withInherited(namespace, loaded, sourceEntries), [namespace, loaded, sourceEntries]);
-  const filterKeys = useMemo(
-    () => incrementalFilter(({ key }: ListedEntry) => key.toLowerCase().includes(deferredFilter)),
-    [deferredFilter],
-  );
-  const entries = useMemo(() => filterKeys(allEntries), [filterKeys, allEntries]);
+  const entries = useFiltered(allEntries, deferredFilter);
   const { inherits, sharedWith } = usePolicies([namespace]).get(namespace) ?? {};
   const state = readState(list, entriesFailure);
   const isMissing = state.failure?.code === 'namespace-not-found';
   const canWrite = useHasRole('editor', namespace);
 
   // Filtering, sorting and resolving need every key, so the whole list is loaded for them.
-  const loadMore = useNextPage(list, deferredFilter !== '' || view.sorting !== null || inherited.entries.size > 0);
+  const { loadMore, selectAll } = useNextPage(list, deferredFilter !== '' || view.sorting !== null || inherited.entries.size > 0);
 
   const { selection, clear } = useSelection();
   const chosen = useMemo(
@@ -114,8 +110,8 @@ export function NamespacePage({ namespace, entriesFailure, requestsBar }: Namesp
         />
         {firstChosen === undefined ? (
           <TableControls
-            summary={list.data === undefined ? null : countText(deferredFilter === '' ? total : entries.length, total)}
-            loading={deferredFilter !== '' && list.hasNextPage ? loaded.length : null}
+            summary={list.data === undefined ? null : countText(deferredFilter, entries.length, total)}
+            loading={selectAll.isWaiting || (deferredFilter !== '' && list.hasNextPage) ? loaded.length : null}
             view={view}
             onView={change}
             namespace={namespace}
@@ -149,6 +145,7 @@ export function NamespacePage({ namespace, entriesFailure, requestsBar }: Namesp
             selection={canWrite ? selection : undefined}
             onImport={() => openAction({ kind: 'import' })}
             onNearEnd={loadMore}
+            selectAll={selectAll}
             onClear={() => change({ filter: '' })}
           />
         </SecretsAmong>
@@ -180,7 +177,7 @@ function withInherited(
 interface TableControlsProps {
   /** Text with the number of all entries, or of those that are shown. */
   readonly summary: string | null;
-  /** Number of entries that are loaded, if a filter is waiting for the rest; null otherwise. */
+  /** Number of entries that are loaded, if a filter or a selection is waiting for the rest; null otherwise. */
   readonly loading: number | null;
   readonly namespace: string;
   readonly newKey: ReactNode;
@@ -230,19 +227,32 @@ function Entries({ filter, canWrite, onImport, onClear, ...table }: EntriesTable
   );
 }
 
-function countText(shown: number, total: number): string {
-  return shown === total ? pluralize(total, 'key', 'keys') : `${formatNumber(shown)} of ${pluralize(total, 'key', 'keys')}`;
+function countText(filter: string, shown: number, total: number): string {
+  return filter === '' || shown === total
+    ? pluralize(total, 'key', 'keys')
+    : `${formatNumber(shown)} of ${pluralize(total, 'key', 'keys')}`;
 }
 
-/** Returns a function that loads the next page of a list. With `shouldLoadAll`, all pages are loaded, one after the other. */
-function useNextPage({ hasNextPage, isFetching, fetchNextPage }: UseInfiniteQueryResult, shouldLoadAll: boolean): () => void {
+function useFiltered(entries: readonly ListedEntry[], filter: string): readonly ListedEntry[] {
+  const filterKeys = useMemo(() => incrementalFilter(({ key }: ListedEntry) => key.toLowerCase().includes(filter)), [filter]);
+  return useMemo(() => filterKeys(entries), [filterKeys, entries]);
+}
+
+interface Paging {
+  readonly loadMore: () => void;
+  readonly selectAll: SelectAllState;
+}
+
+/** Loads the next page of a list on demand. With `needsAll`, or to select all entries, all pages are loaded, one after the other. */
+function useNextPage({ hasNextPage, isFetching, fetchNextPage }: UseInfiniteQueryResult, needsAll: boolean): Paging {
+  const [isWaiting, onWait] = useState(false);
   const loadMore = useCallback(() => {
     if (hasNextPage && !isFetching) void fetchNextPage();
   }, [hasNextPage, isFetching, fetchNextPage]);
   useEffect(() => {
-    if (shouldLoadAll) loadMore();
-  }, [shouldLoadAll, loadMore]);
-  return loadMore;
+    if (needsAll || isWaiting) loadMore();
+  }, [needsAll, isWaiting, loadMore]);
+  return { loadMore, selectAll: { hasMore: hasNextPage, isWaiting, onWait } };
 }
 
 interface SelectionState {

@@ -12,3 +12,10 @@ export function isBehind(error: unknown): boolean {
 export function retryWhileBehind(_failures: number, error: unknown): boolean {
   return isBehind(error);
 }
+
+const OUTAGE_RETRY_MS = 2000;
+
+/** The `refetchInterval` of a query that nothing else refetches, so that the error of an outage does not outlast it. */
+export function untilOutageEnds({ state: { error } }: { readonly state: { readonly error: Error | null } }): number | false {
+  return isConfmanError(error) && error.retryable ? OUTAGE_RETRY_MS : false;
+}

@@ -11,6 +11,8 @@ export async function afterSteps<T>(progressText: string, step: Promise<T>): Pro
   }
 }
 
+export const hasProgress = (error: Error): boolean => progressTexts.has(error);
+
 /** Puts what the job has done before a text that replaces the message of its error. */
 export function withProgress(error: Error, text: string): string {
   return `${progressTexts.get(error) ?? ''} ${text}`.trimStart();

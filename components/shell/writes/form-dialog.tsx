@@ -4,7 +4,7 @@ import { type ReactElement, type ReactNode, type RefObject, type SubmitEvent, us
 import { Button } from '../../ui/button.tsx';
 import { Dialog, DialogBody, DialogFooter, DialogNotices, type DialogProps } from '../../ui/dialog.tsx';
 import { type Conflict, ConflictNotice, needsChoice } from './conflict-notice.tsx';
-import { OutageNotice } from './outage-notice.tsx';
+import { OutageNotice, UntilOutageEnds } from './outage-notice.tsx';
 import { Notice } from '../../ui/notice.tsx';
 
 export interface FormError {
@@ -12,6 +12,8 @@ export interface FormError {
   readonly body?: string | undefined;
   /** `warn` if the change may have been made, or only has to be confirmed. */
   readonly variant?: 'bad' | 'warn' | undefined;
+  /** Whether an outage has kept the change from being made. */
+  readonly isOutage?: boolean | undefined;
 }
 
 export interface FormDialogProps extends Pick<DialogProps, 'title' | 'description' | 'where' | 'size'> {
@@ -101,10 +103,11 @@ export function FormDialog(props: FormDialogProps): ReactElement {
   );
 }
 
-export function ErrorNotice({ error: { title, body, variant = 'bad' } }: { readonly error: FormError }): ReactElement {
-  return (
+export function ErrorNotice({ error: { title, body, variant = 'bad', isOutage } }: { readonly error: FormError }): ReactElement {
+  const notice = (
     <Notice variant={variant} live="assertive" title={title}>
       {body}
     </Notice>
   );
+  return isOutage === true ? <UntilOutageEnds>{notice}</UntilOutageEnds> : notice;
 }

@@ -1,7 +1,7 @@
 'use client';
 
 import { useQueries } from '@tanstack/react-query';
-import type { ReactElement } from 'react';
+import { type ReactElement, useState } from 'react';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import { Notice } from '../../ui/notice.tsx';
 import { useConsole } from '../console-provider.tsx';
@@ -34,6 +34,14 @@ function useOutage(namespaces: readonly string[] = []): string | null {
       : queried.length === 0 || placements.some(({ data, isError }) => isError || data?.data.group === group);
   const group = leaderlessGroups.find(isNeeded);
   return group === undefined ? null : `group ${group} has no leader`;
+}
+
+/** Removes the error of a save when the outage that has caused it ends. */
+export function UntilOutageEnds({ children }: { readonly children: ReactElement }): ReactElement | null {
+  const isDown = useOutage() !== null;
+  const [wasDown, setWasDown] = useState(false);
+  if (isDown && !wasDown) setWasDown(true);
+  return wasDown && !isDown ? null : children;
 }
 
 /** Warns that a save will fail, unless an error is shown above. It disables nothing, because a save outlasts an election. */

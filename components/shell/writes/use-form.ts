@@ -2,7 +2,7 @@
 
 import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
-import { isConfmanError, isNotFound } from '../../../lib/client/errors.ts';
+import { ConfmanError, isConfmanError, isNotFound } from '../../../lib/client/errors.ts';
 import type { ConditionalWriteOptions } from '../../../lib/client/types.ts';
 import { errorAt } from '../field-errors.ts';
 import type { Conflict } from './conflict-notice.tsx';
@@ -21,6 +21,7 @@ export interface Save<Values> {
   readonly changes: Partial<Values>;
   /** All fields, for a route that replaces its whole resource. */
   readonly values: Values;
+  readonly version: Stored<Values>['version'];
   /** The condition and the idempotency key. */
   readonly options: ConditionalWriteOptions;
 }
@@ -30,7 +31,9 @@ export interface FormOptions<Values> {
   /** What the form begins with. Later values are ignored. */
   readonly stored: Stored<Values>;
   /** Reads with `LATEST` after a conflict. Null or a 404 means that the resource is gone. A form that only creates needs none. */
-  readonly read?: (() => Promise<Stored<Values> | null>) | undefined;
+  readonly read?: ((values: Values) => Promise<Stored<Values> | null>) | undefined;
+  /** false if the write cannot have a condition. The form then reads just before it. */
+  readonly isConditional?: boolean | undefined;
   readonly validate?: ((values: Values) => FieldErrors<Values>) | undefined;
   /** Sends the request, and updates the cache. */
   readonly write: (save: Save<Values>) => Promise<unknown>;
@@ -81,12 +84,16 @@ function nullIfAbsent(error: unknown): null {
  * meanwhile, nothing is saved: the form takes that change in and shows it, and the user chooses wherever both have changed a field.
  */
 export function useForm<Values extends object>(options: FormOptions<Values>): Form<Values> {
-  const { fields, read, validate, write, onDone } = options;
+  const { fields, read, isConditional = true, validate, write, onDone } = options;
   const [initial] = useState<Draft<Values>>({ base: options.stored, edits: {}, theirs: [], contested: [] });
   const localDraft = useState<Draft<Values> | null>(null);
   const [keptDraft, setDraft] = options.draft ?? localDraft;
   const draft = keptDraft ?? initial;
-  const update = (next: (current: Draft<Values>) => Draft<Values>): void => setDraft((current) => next(current ?? initial));
+  const update = (next: (current: Draft<Values>) => Draft<Values>): void =>
+    setDraft((current) => {
+      const updated = next(current ?? initial);
+      return updated.base.version === initial.base.version && namesOf(changesOf(updated)).length === 0 ? null : updated;
+    });
   const idempotent = useIdempotent();
   const mutation = useMutation({
     // The input may contain a secret.
@@ -96,15 +103,19 @@ export function useForm<Values extends object>(options: FormOptions<Values>): Fo
       for (let attempt = 1, current = submitted; ; attempt++) {
         const [{ version }, changes, values] = [current.base, changesOf(current), valuesOf(current)];
         if (version !== null && namesOf(changes).length === 0) return null;
+        const readLatest = async (): Promise<Stored<Values> | null> => (await read?.(values).catch(nullIfAbsent)) ?? null;
         try {
-          await idempotent([version, values], async (key) => write({ changes, values, options: { ...conditionOf(version), ...key } }));
+          if (!isConditional && ((await readLatest())?.version ?? null) !== version)
+            throw new ConfmanError('version-conflict', 'somebody else keeps changing it');
+          const condition = isConditional ? conditionOf(version) : {};
+          await idempotent([version, values], async (key) => write({ changes, values, version, options: { ...condition, ...key } }));
           return null;
         } catch (error) {
           if (!isConflict(error) || attempt === ATTEMPTS_MAX) throw error;
           if (version === null && namesOf(fields).some((name) => fields[name].isName === true)) return 'exists';
           if (read === undefined) throw error;
         }
-        const latest = await read().catch(nullIfAbsent);
+        const latest = await readLatest();
         if (latest === null) return 'deleted';
         current = rebase(current, latest, fields);
         update((typed) => rebase(typed, latest, fields));

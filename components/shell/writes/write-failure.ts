@@ -1,6 +1,7 @@
 import { isConfmanError } from '../../../lib/client/errors.ts';
 import { UNKNOWN_OUTCOME } from '../../../lib/contract/problem-types.ts';
 import { errorText } from '../field-errors.ts';
+import { hasProgress } from './after-steps.ts';
 import type { FormError } from './form-dialog.tsx';
 
 /** Whether a request had no effect because no leader was available. */
@@ -22,5 +23,5 @@ export function writeFailure(error: Error | null): FormError | null {
         title: 'No response in time',
         body: `The change ${UNKNOWN_OUTCOME}.${refusalBeside(error)}`,
       }
-    : { title: 'The request failed', body: errorText(error) };
+    : { title: 'The request failed', body: errorText(error), isOutage: isConfmanError(error) && error.retryable && !hasProgress(error) };
 }
