@@ -3,10 +3,16 @@ import { rotatingSecret } from '../libraries/config/rotating-secret.ts';
 import type { ExternalLog } from '../external-log/types.ts';
 
 /** Settings that tell where the log is. */
-export type StoreSettings = Pick<NodeSettings, 'log' | 'logPassword' | 'logPasswordFile' | 'clusterName'>;
+export type StoreSettings = Pick<NodeSettings, 'log' | 'logPassword' | 'logPasswordFile' | 'clusterName'> & { readonly insecure?: boolean };
 
 /** Connects to the store that keeps the log. Its driver is loaded only here. */
-export async function openStore({ log: urls, logPassword, logPasswordFile, clusterName: name }: StoreSettings): Promise<ExternalLog> {
+export async function openStore({
+  log: urls,
+  logPassword,
+  logPasswordFile,
+  clusterName: name,
+  insecure,
+}: StoreSettings): Promise<ExternalLog> {
   const password = rotatingSecret(logPassword, logPasswordFile);
   const isEtcd = urls.every((url) => /^etcds?:/.test(url));
   if (isEtcd) {
@@ -14,5 +20,5 @@ export async function openStore({ log: urls, logPassword, logPasswordFile, clust
     return new EtcdLog({ urls, password, name, wallMs: () => Date.now() });
   }
   const { PostgresLog } = await import('../external-log/postgres/postgres-log.ts');
-  return new PostgresLog({ urls, password, name, applicationName: 'confman', env: process.env });
+  return new PostgresLog({ urls, password, name, insecure, applicationName: 'confman', env: process.env });
 }

@@ -15,6 +15,8 @@ import type { StatementResult, Session } from './session.ts';
 export interface ConnectionOptions extends ProbeOptions {
   /** URLs of all servers that may be the primary. */
   readonly urls: readonly string[];
+  /** The setting `insecure`. */
+  readonly insecure?: boolean | undefined;
   /** Time without any data after which the caller of a statement gets an error. */
   readonly timeoutMs?: number | undefined;
   /** Time between two searches for a successor of a primary that responds. */
@@ -55,7 +57,7 @@ export class PrimaryConnection {
 
   constructor(options: ConnectionOptions) {
     this.#probes = options.urls
-      .flatMap((url) => parsePostgresUrl(url, options.env))
+      .flatMap((url) => parsePostgresUrl(url, options.env, options.insecure))
       .map((target, _at, all) => new ServerProbe(target, options, all.length === 1));
     this.#timeoutMs = options.timeoutMs ?? TIMEOUT_MS;
     this.#watchTimer = setInterval(() => {

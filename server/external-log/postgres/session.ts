@@ -61,6 +61,9 @@ export class Session {
         errors.add(messageOf(error));
         isDown ||= this.#endError !== null || isOutage(error);
         if (/self.signed|unable to (?:verify|get)/i.test(messageOf(error))) errors.add('name the CA with sslrootcert=FILE in the URL');
+        const { sslmode, isModeStated } = this.#target;
+        if (sslmode === 'verify-full' && isModeStated === false && /\bSSL\b|certificate/.test(messageOf(error)))
+          errors.add('beyond loopback, sslmode is verify-full unless the URL states another');
         if (this.#endError !== null) break;
       }
     }

@@ -5,4 +5,5 @@ export const logTable = {
   log: nodeTable.log,
   'log-password': nodeTable['log-password'],
   'cluster-name': nodeTable['cluster-name'],
+  insecure: nodeTable.insecure,
 } as const;

@@ -29,6 +29,18 @@ test.each([
   expect(() => parseLogUrls(url)).toThrow(message);
 });
 
+test.each([
+  ['postgres://db1/c', {}, false, ['verify-full']],
+  ['postgres://db1,localhost,127.0.0.2,[::1],%2Frun/c', {}, false, ['verify-full', 'prefer', 'prefer', 'prefer', 'prefer']],
+  ['postgres://localhost/c?hostaddr=10.0.0.1', {}, false, ['verify-full']],
+  ['postgres:///c', { PGHOST: 'db1' }, false, ['verify-full']],
+  ['postgres://db1/c', {}, true, ['prefer']],
+  ['postgres://db1/c?sslmode=prefer', {}, false, ['prefer']],
+  ['postgres://db1/c', { PGSSLMODE: 'disable' }, false, ['disable']],
+])('the TLS modes of %s with %o, insecure: %s', (url, env, insecure, modes) => {
+  expect(parsePostgresUrl(url, env, insecure).map(({ sslmode }) => sslmode)).toEqual(modes);
+});
+
 test('returns the user, hosts, database and options that were encoded', () => {
   const text = fc.string({ unit: 'grapheme', minLength: 1 });
   const server = fc.record({ host: fc.oneof(fc.domain(), fc.ipV6()), port: fc.integer({ min: 1, max: 65_535 }).map(String) });

@@ -191,7 +191,7 @@ export const nodeTable = {
     format: formatHostPort,
     doc: 'Address by which other nodes reach the peer port; by default that of this node in initial-cluster, else peer-listen.',
   }),
-  insecure: booleanSwitch({ fallback: false, doc: 'Allow ports beyond loopback without TLS.' }),
+  insecure: booleanSwitch({ fallback: false, doc: 'Allow ports and PostgreSQL beyond loopback without TLS.' }),
   'tls-cert': file('Certificate chain of the public port (PEM); reloaded when it changes.'),
   'tls-key': file('Private key of the public port (PEM).'),
   'hsts-max-age': duration(

@@ -1,5 +1,5 @@
 /** Parses PostgreSQL connection URLs by the rules of libpq. `URL` cannot: they may list several hosts, or none. */
-import { NotationError } from './units.ts';
+import { isLoopback, NotationError } from './units.ts';
 
 /** Supported parameters, each with the environment variable that provides its default. */
 const VARIABLES = {
@@ -36,7 +36,7 @@ type Name = keyof typeof VARIABLES;
 type Parameters = Partial<Record<Name, string>>;
 
 /** Connection parameters of one server. An empty value is absent. */
-export type PostgresTarget = Readonly<Parameters & Record<'host' | 'port' | 'sslmode', string>>;
+export type PostgresTarget = Readonly<Parameters & Record<'host' | 'port' | 'sslmode', string> & { isModeStated?: boolean }>;
 
 /** Accepted without effect: they tune what Confman does by itself. */
 const IGNORED_PARAMETERS: ReadonlySet<string> = new Set([
@@ -72,8 +72,17 @@ const SSL_ALIASES: ReadonlyMap<string, string> = new Map([
 export const PASSWORD_IN_URL =
   'everybody can read the arguments of a process: give the password by --log-password-file or CONFMAN_LOG_PASSWORD';
 
-/** Returns one target for each host of the URL. @throws NotationError */
-export function parsePostgresUrl(url: string, env: Readonly<Record<string, string | undefined>>): readonly PostgresTarget[] {
+/**
+ * Returns one target for each host of the URL.
+ *
+ * @param insecure whether a server beyond loopback may do without TLS if no `sslmode` is stated
+ * @throws NotationError
+ */
+export function parsePostgresUrl(
+  url: string,
+  env: Readonly<Record<string, string | undefined>>,
+  insecure = false,
+): readonly PostgresTarget[] {
   const urlParams = parametersOf(url);
   const params: Parameters = {};
   for (const [name, variable] of Object.entries(VARIABLES) as [Name, string | null][]) {
@@ -83,8 +92,9 @@ export function parsePostgresUrl(url: string, env: Readonly<Record<string, strin
     if (/timeout$|^keepalives/.test(name) && !/^\d{1,9}$/.test(value)) throw new NotationError(`${name} must be a whole number`);
     params[name] = value;
   }
-  const sslmode = params.sslmode ?? (params.sslrootcert === 'system' || params.sslnegotiation === 'direct' ? 'verify-full' : 'prefer');
-  if (params.sslrootcert === 'system' && sslmode !== 'verify-full') throw new NotationError('sslrootcert=system needs sslmode=verify-full');
+  const statedMode = params.sslmode ?? (params.sslrootcert === 'system' || params.sslnegotiation === 'direct' ? 'verify-full' : undefined);
+  if (params.sslrootcert === 'system' && statedMode !== 'verify-full')
+    throw new NotationError('sslrootcert=system needs sslmode=verify-full');
   const hosts = (params.host ?? params.hostaddr ?? '').split(',');
   const addresses = params.hostaddr?.split(',') ?? hosts;
   const ports = (params.port ?? '').split(',');
@@ -94,7 +104,9 @@ export function parsePostgresUrl(url: string, env: Readonly<Record<string, strin
     const port = orElse(ports[at] ?? ports[0], '5432');
     if (!/^\d+$/.test(port) || Number(port) < 1 || Number(port) > 65_535) throw new NotationError('expected a port from 1 to 65535');
     const host = orElse(name, 'localhost');
-    return { ...params, sslmode, host, hostaddr: orElse(addresses[at], host), port };
+    const hostaddr = orElse(addresses[at], host);
+    const sslmode = statedMode ?? (insecure || isLoopback(hostaddr) || hostaddr.startsWith('/') ? 'prefer' : 'verify-full');
+    return { ...params, sslmode, isModeStated: statedMode !== undefined, host, hostaddr, port };
   });
 }
 

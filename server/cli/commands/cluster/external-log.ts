@@ -35,7 +35,7 @@ function storeSettingsOf({ io, flags, options }: Run): StoreSettings {
   });
   if (values.log.length === 0)
     throw new UsageError(`say where the log is to be: ${hint('log create --log postgres://user@host/database')}, or etcd://host:2379`);
-  return { log: values.log, logPassword: values['log-password'], clusterName: values['cluster-name'] };
+  return { log: values.log, logPassword: values['log-password'], clusterName: values['cluster-name'], insecure: values.insecure };
 }
 
 /**
