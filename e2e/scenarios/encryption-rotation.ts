@@ -47,6 +47,33 @@ export function rotationTests(log: LogKind): void {
       await expectRotated(fixture, markers, before);
     });
 
+    test('a restore with a key file encrypts an unencrypted backup, and publishes nothing by itself', async () => {
+      const fixture = await EncryptionFixture.start(log, { nodes: 1 });
+      const markers = await Markers.byEveryRoute(fixture, 'shop');
+      if (log === RAFT) await fixture.move('shop', 'other');
+      const before = await markers.readAll();
+      const request = '/api/v1/namespaces/queued/change-requests';
+      await fixture.ok('PUT', '/api/v1/namespaces/queued/config/pool', { value: '8' });
+      await fixture.ok('PUT', '/api/v1/namespaces/queued/policy?confirm=true', { review: { approvals: 1 } });
+      await fixture.ok('POST', request, { title: 'Empty the pool', operations: [{ op: 'put', key: 'pool', value: '0' }] });
+      await fixture.ok('POST', `${request}/1/publish`, { iteration: 1, whenApproved: true });
+      expect((await fixture.ok('GET', `${request}/1`)).json['whenApproved']).not.toBeNull();
+      const file = join(fixture.cluster.folder, 'plain.confman-backup');
+      writeFileSync(file, await fixture.backup());
+
+      const restored = await EncryptionFixture.prepare(RAFT, { nodes: 1, adminKey: fixture.cluster.adminKey, keys: [OLD_KEY] });
+      expect((await confman(['restore-backup', file, ...restored.cluster.node('n1').spec.flags])).code).toBe(0);
+      await restored.restart();
+      const later = new Markers(restored, 'later');
+      await later.put('k');
+      expect(await findStored(restored, later.traces)).toEqual([]);
+      expect(await restored.idle()).toMatchObject({ activeKeyId: idOfKey(OLD_KEY) });
+      expect(await findTraces(restored, markers.traces)).toEqual([]);
+      expect(await markers.readAll(restored)).toEqual(before);
+      expect((await restored.ok('GET', `${request}/1`)).json).toMatchObject({ state: 'open', whenApproved: null });
+      expect((await restored.ok('GET', '/api/v1/stops?prefix=queued')).json['items']).toEqual([]);
+    });
+
     test('a new member and a restored backup finish a rotation that was in progress', async () => {
       const fixture = await EncryptionFixture.start(log, { nodes: 2, joining: 1, keys: [OLD_KEY] });
       const { cluster } = fixture;

@@ -11,6 +11,8 @@ import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import { assert, must } from '../../lib/kernel/assert.ts';
 import { formatClock } from '../clock/hlc.ts';
 import { withForks } from '../shards/forks.ts';
+import { changeRequests, requestSteps } from './change-requests/schema.ts';
+import type { RequestHead } from './change-requests/types.ts';
 import { type Connection, connectWriter } from './database.ts';
 import { migrate } from './ddl.ts';
 import { withStateErrors } from './errors.ts';
@@ -46,6 +48,8 @@ export interface Fork {
   readonly atMs: number;
   /** Encryption keys of all groups, unless `default` is known to record them. */
   readonly keys?: readonly KeyUse[];
+  /** The encryption key that is activated if the cluster has none. */
+  readonly firstKeyId?: string | undefined;
   /** Restrictions that `default` has lifted, and that older states of other groups still need. */
   readonly restrictions?: readonly Restriction[];
   /** Whether the state stands in for a lost one, so that no earlier version is kept. */
@@ -86,7 +90,7 @@ export function recordForks(path: string, starts: readonly GroupStart[]): void {
 }
 
 function writeFork(connection: Connection, fork: Fork): LogPosition {
-  const { lineageId, member, message, atMs, keys = [], restrictions = [], isRecreated = false } = fork;
+  const { lineageId, member, message, atMs, keys = [], firstKeyId, restrictions = [], isRecreated = false } = fork;
   const { db } = connection;
   const applied = readApplied(connection);
   const { identity } = readCluster(connection);
@@ -106,10 +110,11 @@ function writeFork(connection: Connection, fork: Fork): LogPosition {
     .set({ confState: JSON.stringify(confState), members: JSON.stringify(members) })
     .run();
   invalidateLostHistory(connection, identity.group, lineageId);
-  if (identity.group === DEFAULT_GROUP) adoptKeys(connection, keys, applied.index);
+  if (identity.group === DEFAULT_GROUP) adoptKeys(connection, keys, firstKeyId, applied.index);
   else forgetPurges(connection);
   if (identity.group === DEFAULT_GROUP) restrictAgain(connection, restrictions, applied, atMs);
   repeatRewrite(connection, identity.group);
+  unschedule(connection, atMs);
   writeAudit(connection, applied, message, atMs);
   return applied;
 }
@@ -134,12 +139,12 @@ function invalidateLostHistory({ db }: Connection, group: string, lineageId: str
  * Any group of a survivor may have missed an activation. The newest one that a group knows counts, and every other key of a stored value
  * stays in use until the rewrite has finished.
  */
-function adoptKeys({ db }: Connection, groups: readonly KeyUse[], epoch: number): void {
+function adoptKeys({ db }: Connection, groups: readonly KeyUse[], firstKeyId: string | undefined, epoch: number): void {
   const row = prepareEncryptionRow(db);
   const state = row.read();
   const [newestKeyUse] = groups.filter((group) => group.epoch > state.epoch).toSorted((a, b) => b.epoch - a.epoch);
   const ids = [...(newestKeyUse?.recorded ?? []), state.keyId, ...state.previousKeyIds, ...groups.flatMap(({ stored }) => stored)];
-  const [keyId, ...previousKeyIds] = new Set(ids.filter((id) => id !== null));
+  const [keyId = firstKeyId, ...previousKeyIds] = new Set(ids.filter((id) => id !== null));
   if (keyId === undefined) return;
   if (keyId === state.keyId) return row.write({ ...state, previousKeyIds });
   // An activation begins an epoch of the rules.
@@ -182,6 +187,23 @@ function repeatRewrite({ db }: Connection, group: string): void {
   if (state.keyId === null) return;
   if (group !== DEFAULT_GROUP) row.write({ ...state, epoch: 0, cursor: null });
   else if (db.select().from(registry).get() !== undefined) row.write({ ...state, cursor: REWRITE_START, isScrubDue: true });
+}
+
+/** A request that was to publish or roll out by itself may have been cancelled in the lost history. Its approvals stay. */
+function unschedule({ db }: Connection, timeMs: number): void {
+  for (const { id, namespace, number, head } of db.select().from(changeRequests).where(eq(changeRequests.automatic, 1)).all()) {
+    const before = JSON.parse(must(head, 'a scheduled request has its head')) as RequestHead;
+    const step = before.stepCount + 1;
+    const after: RequestHead = { ...before, whenApproved: null, waiting: undefined, stepCount: step, updatedMs: timeMs };
+    db.update(changeRequests)
+      .set({ automatic: 0, head: JSON.stringify(after) })
+      .where(eq(changeRequests.id, id))
+      .run();
+    const record = { kind: 'cancel-auto-publish', actor: 'system', actorId: '', text: 'the cluster was restored' } as const;
+    db.insert(requestSteps)
+      .values({ ...record, namespace, number, step, iteration: before.iteration, timeMs })
+      .run();
+  }
 }
 
 /** Ids of purges are indexes of `default`, which may be restored to an earlier moment and use them again. */

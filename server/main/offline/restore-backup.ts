@@ -55,7 +55,7 @@ export async function restoreBackup({ file, settings, progress = () => undefined
   const { data } = settings;
   const read = { done: 0 };
   const header = await readBackup(file, (bytes, total) => progress((read.done += bytes), 2 * total));
-  requireKeys(header, settings);
+  const [firstKeyId] = requireKeys(header, settings);
   const existingNames = existsSync(data) ? readdirSync(data).filter((name) => !IGNORED_NAMES.has(name)) : [];
   if (existingNames.length > 0) throw new RestoreRefusedError(`${data} is not empty: a restore needs a directory of its own`);
   const isNewDir = !existsSync(data);
@@ -81,7 +81,7 @@ export async function restoreBackup({ file, settings, progress = () => undefined
       term: raisedTerm(Math.max(term, minTerm)),
     }));
     recordForks(pathOf(DEFAULT_GROUP), starts);
-    for (const { group } of starts) forkDurably(group, stateDirOf(staging), { lineageId, member, message, restrictions });
+    for (const { group } of starts) forkDurably(group, stateDirOf(staging), { lineageId, member, message, restrictions, firstKeyId });
     await writeLog(join(staging, 'log'), starts, member);
     writeNewIdentity(staging, { ...header, lineageId }, member, starts);
     commitStaging(data, null);
@@ -98,10 +98,11 @@ export async function restoreBackup({ file, settings, progress = () => undefined
   }
 }
 
-function requireKeys({ keyIds = [] }: BackupHeader, { encryptionKeyFile: file, data }: NodeSettings): void {
+/** @returns the ids of the keys in the key file */
+function requireKeys({ keyIds = [] }: BackupHeader, { encryptionKeyFile: file, data }: NodeSettings): readonly string[] {
   const present = file === null ? [] : readKeyFile(file, data).map(idOfKey);
   const missing = keyIds.filter((id) => !present.includes(id));
-  if (missing.length === 0) return;
+  if (missing.length === 0) return present;
   const advice = file === null ? 'set encryption-key-file to a file that has them' : `add them to the encryption-key-file ${file}`;
   throw new RestoreRefusedError(`the backup needs encryption keys that are missing (${missing.join(', ')}): ${advice}`);
 }

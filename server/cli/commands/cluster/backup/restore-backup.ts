@@ -50,9 +50,7 @@ export async function runRestoreBackup([file, ...argv]: readonly string[], io: I
   const versions = versionsOf(header);
   const keyFlag = settings.encryptionKeyFile === null ? '' : ` --encryption-key-file ${pathArgument(settings.encryptionKeyFile)}`;
   if (keyFlag !== '' && header.keyIds === undefined)
-    await io.stderr.write(
-      `confman: this backup is not encrypted, and neither is its cluster until you run ${COMMAND} encryption activate\n`,
-    );
+    await io.stderr.write(`confman: this backup is not encrypted; its cluster encrypts all values, and every node needs the key file\n`);
   if (settings.log.length > 0) {
     // Nodes find their log by name, and the default need not be theirs.
     const name = settings.clusterName === nodeTable['cluster-name'].fallback ? printable(header.clusterName) : settings.clusterName;
