@@ -5,6 +5,7 @@ import { bytesText } from './format-units.ts';
 import { Button } from '../ui/button.tsx';
 import { Dialog, DialogBody, DialogFooter } from '../ui/dialog.tsx';
 import { keysAtRiskText } from '../../lib/contract/encryption-warnings.ts';
+import { BackupContent } from '../encryption/encryption-panel.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { type BackupControls, useBackup } from './use-backup.ts';
 
@@ -27,7 +28,7 @@ export function BackupDialog({ onClose }: { readonly onClose: () => void }): Rea
           verified before you get it, and people can keep working in the meantime.
         </p>
         <p className="text-ink-soft">
-          The file contains all values in plain text. Store it where only people with full access can read it.
+          <BackupContent /> Store the backup where only people with full access can read it.
         </p>
         <State state={state} />
       </DialogBody>

@@ -28,6 +28,20 @@ function encryptionQuery(api: ConsoleApi): UseQueryOptions<EncryptionStatus> {
   };
 }
 
+/** What a backup that is made now protects, and what its restore needs. */
+export function BackupContent(): ReactElement {
+  const { data } = useQuery(encryptionQuery(useConsole().api));
+  if (data === undefined) return <>If encryption is on, a restore needs the key file. Otherwise, the file has all values in plain text.</>;
+  if (data.activeKeyId === null) return <>The file contains all values in plain text.</>;
+  const needed = data.keys.filter(({ state }) => state !== 'unused').map(({ id }) => id);
+  return (
+    <>
+      {data.phase === 'rewriting' ? 'Some values may not be encrypted yet.' : 'Its values are encrypted, but not names and descriptions.'} A
+      restore needs the key file with {needed.join(' and ')}, which the backup does not contain.
+    </>
+  );
+}
+
 const SETUP_STEPS = [
   ['Create a key with', 'confman encryption keygen FILE'],
   ['Restart each node with', '--encryption-key-file FILE'],

@@ -115,6 +115,8 @@ test('a backup warns of a key that only memory has', async ({ as, api, namespace
   // A backup of the engine in memory names no keys.
   respond(/^POST .*\/backup$/, async (send) => new Response((await send()).body, { headers: { 'x-confman-keys-at-risk': KEY_ID } }));
   await press('Back up');
+  await expectText(dialog, `A restore needs the key file with ${KEY_ID}`);
+  expect(dialog()).not.toHaveTextContent('plain text');
   await press('Back up', dialog);
   await expectText(dialog, `This backup needs the encryption key ${KEY_ID}`);
 });
