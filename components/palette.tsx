@@ -20,7 +20,7 @@ import { useTheme } from 'next-themes';
 import { usePathname, useRouter } from 'next/navigation';
 import { type ReactElement, useDeferredValue } from 'react';
 import { useSignOut } from './shell/sign-in/use-sign-out.ts';
-import { MASK, SecretsProvider } from './policies/secret-masking.tsx';
+import { MASK, SecretsProvider, useMasksOf } from './policies/secret-masking.tsx';
 import { snippetOf } from './search/snippet.ts';
 import { ANY_NODE, READ_MODE_LABELS, THEME_LABELS, ZONE_LABELS } from './shell/navigation/preference-labels.ts';
 import { namespaceOfPath, paths } from './shell/paths.ts';
@@ -31,7 +31,6 @@ import { useZoneChoice } from './ui/time.tsx';
 import { isSecretKey } from '../lib/contract/secrets.ts';
 import { findQuery, matchesName, wordsOf } from './search/find-by-name.ts';
 import { namespacesQuery } from './shell/queries/namespace-lists.ts';
-import { usePolicyOf } from './policies/environment.tsx';
 import { searchQuery } from './entries/queries/search.ts';
 import { useConsole } from './shell/console-provider.tsx';
 import { focusValueAt } from './entries/editor/focus-value.ts';
@@ -73,7 +72,7 @@ export function Palette({ query, onQuery, addingTo, onNewKey, onClose }: Palette
   const isSampling = samples.some(({ isPending }) => isPending);
   const keyMatches = useQuery({ ...findQuery(api, search, sampleNames, RESULTS_MAX), enabled: searching && !isSampling, staleTime: 5000 });
   const valueMatches = useInfiniteQuery({ ...searchQuery(api, search, 'value', RESULTS_MAX), enabled: searching, staleTime: 5000 });
-  const policyOf = usePolicyOf((valueMatches.data?.pages[0]?.data.items ?? []).map(({ namespace }) => namespace));
+  const masksIn = useMasksOf((valueMatches.data?.pages[0]?.data.items ?? []).map(({ namespace }) => namespace));
   const actions = useActions(onNewKey);
   const pages = usePages();
   const isOutOfDate = useOutOfDateSince() !== null;
@@ -113,7 +112,7 @@ export function Palette({ query, onQuery, addingTo, onNewKey, onClose }: Palette
           id: `value ${namespace} ${key}`,
           label: key,
           hint: namespace,
-          line: isSecretKey(policyOf(namespace), key, value) ? MASK : lineOf(value, search),
+          line: isSecretKey(masksIn(namespace), key, value) ? MASK : lineOf(value, search),
           Icon: TextSearch,
           run: () => openEntry(namespace, key),
         })),

@@ -3,10 +3,9 @@
 import { useQuery } from '@tanstack/react-query';
 import { type ReactElement, Suspense, useEffect, useRef, useState } from 'react';
 import { useConsole } from '../shell/console-provider.tsx';
-import { useEnvironment } from '../policies/environment.tsx';
 import { RestrictedTag } from '../restricted/restricted-tag.tsx';
 import { PlainValue } from '../entries/plain-value.tsx';
-import { SecretLine } from '../policies/secret-masking.tsx';
+import { SecretLine, useMasks } from '../policies/secret-masking.tsx';
 import { isSecretKey } from '../../lib/contract/secrets.ts';
 import type { Revision } from '../../lib/contract/model.ts';
 import { Restore } from './restore-dialog.tsx';
@@ -23,7 +22,7 @@ export function LastValue({ deletion }: { readonly deletion: Revision }): ReactE
   const element = useRef<HTMLSpanElement>(null);
   const isSeen = useHasBeenVisible(element);
   const { data, error } = useLastRevision(deletion, isSeen);
-  const isSecret = isSecretKey(useEnvironment(namespace), key, data?.data.value) || data?.data.secret === true;
+  const isSecret = isSecretKey(useMasks(namespace), key, data?.data.value) || data?.data.secret === true;
   const last = data?.data;
   const value = last === undefined ? null : <PlainValue value={last.value ?? ''} type={last.type} />;
   return (

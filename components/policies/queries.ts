@@ -7,6 +7,7 @@ import type { PolicyContent } from '../../lib/contract/policy.ts';
 import { type ConsoleApi, LATEST } from '../shell/queries/console-api.ts';
 import { dependsOn } from '../shell/queries/depends-on.ts';
 import { keys } from '../shell/queries/keys.ts';
+import { fingerprintsQuery } from './fingerprints-query.ts';
 import { type LoadedPolicies, type Selection, type Subject, combineSelections, isAffectedBy } from './loaded-policies.ts';
 
 const RETRY_MS = 3000;
@@ -73,7 +74,7 @@ export async function latestPolicies(api: ConsoleApi, namespaces: readonly strin
   return combineSelections(await Promise.all(reads));
 }
 
-/** Loads the policies of a page in the server's render. After a failure, the browser reads them itself. */
+/** Loads the policies of a page, and what else masks its values, in the server's render. After a failure, the browser reads them itself. */
 export async function prefetchPolicies(
   queries: QueryClient,
   api: ConsoleApi,
@@ -81,5 +82,8 @@ export async function prefetchPolicies(
   namespaces: readonly string[] = [path],
 ): Promise<void> {
   const subjects = [...subjectsOf('paths', [path, ...namespaces]), ...subjectsOf('namespaces', namespaces)];
-  await Promise.allSettled(subjects.map(async (subject) => queries.query(policiesQuery(api, subject))));
+  await Promise.allSettled([
+    ...subjects.map(async (subject) => queries.query(policiesQuery(api, subject))),
+    ...namespaces.map(async (namespace) => queries.query(fingerprintsQuery(api, namespace))),
+  ]);
 }

@@ -64,3 +64,28 @@ test('a value that contains a secret stays masked when the filter hides that sec
   await find(the('button', 'Show the value of greeting'));
   expect(body().innerHTML).not.toContain('Hunter-2024');
 });
+
+const SHOWING_ONLY_GREETING: Readonly<Record<string, (namespace: string) => string>> = {
+  'its page': (namespace) => paths.entry(namespace, 'greeting'),
+  'a search': (namespace) => paths.search(`${namespace} says`, 'value'),
+};
+
+for (const [name, addressOf] of Object.entries(SHOWING_ONLY_GREETING))
+  test(`a value that contains a secret is masked on ${name}, which has not loaded that secret`, async ({ as, api, namespace }) => {
+    await api.fill(namespace, { password: 'Hunter-2024', greeting: `${namespace} says Hunter-2024`, plain: `${namespace} says hello` });
+    await as('viewer', addressOf(namespace));
+    await find(the('button', 'Show the value of greeting'));
+    await user.keyboard('{Control>}k{/Control}');
+    await fill(the('combobox', undefined, dialog), `${namespace} says`);
+    // The plain value shows that the masks have been loaded.
+    await expectText(the('option', /^plain/), 'says hello');
+    expect(body().innerHTML).not.toContain('Hunter-2024');
+  });
+
+test('a value is masked once a colleague stores the secret that it contains', async ({ as, api, namespace }) => {
+  await api.fill(namespace, { greeting: 'welcome, Hunter-2025' });
+  await as('viewer', paths.search('welcome', 'value'));
+  await expectText(main, 'Hunter-2025');
+  await api.fill(namespace, { password: 'Hunter-2025' });
+  await find(the('button', 'Show the value of greeting'));
+});

@@ -1,14 +1,20 @@
 'use client';
 
+import { type UseQueryResult, useQueries } from '@tanstack/react-query';
 import { Eye, EyeOff } from 'lucide-react';
 import { usePathname } from 'next/navigation';
-import { type ReactElement, type ReactNode, createContext, useContext, useMemo, useState } from 'react';
-import { isSecretKey, type Masks, secretFinder, secretsOf } from '../../lib/contract/secrets.ts';
+import { type ReactElement, type ReactNode, createContext, useCallback, useContext, useMemo, useState } from 'react';
+import type { Answer } from '../../lib/client/types.ts';
+import { isNamespace } from '../../lib/contract/names.ts';
+import type { FingerprintList } from '../../lib/contract/schemas/entries.ts';
+import { isSecretKey, type Masks, masksAmong, masksOf, secretsOf } from '../../lib/contract/secrets.ts';
 import { groupBy } from '../../lib/kernel/group-by.ts';
 import { incrementalFilter } from '../../lib/kernel/incremental-filter.ts';
 import { buttonStyle } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
-import { useEnvironment, usePolicyOf } from './environment.tsx';
+import { useConsole } from '../shell/console-provider.tsx';
+import { usePolicies, usePolicyOf } from './environment.tsx';
+import { fingerprintsQuery } from './fingerprints-query.ts';
 
 /** Text that is shown instead of a secret value. */
 export const MASK = '••••••••';
@@ -36,7 +42,8 @@ export interface ListedValue {
   readonly value?: string | undefined;
 }
 
-export const MasksContext = createContext<ReadonlyMap<string, Masks>>(new Map());
+/** By namespace, the secrets that a node may not have: unsaved, proposed or just saved ones. */
+const ListedSecrets = createContext<ReadonlyMap<string, readonly ListedValue[]>>(new Map());
 
 /** Makes its children mask also those values that contain a secret among `entries`. */
 export function SecretsAmong({
@@ -48,23 +55,55 @@ export function SecretsAmong({
 }): ReactElement {
   const policyOf = usePolicyOf(useMemo(() => [...new Set(entries.map(({ namespace }) => namespace))], [entries]));
   const scan = useMemo(() => incrementalFilter((one: ListedValue) => secretsOf(policyOf(one.namespace), one).length > 0), [policyOf]);
-  const secrets = useMemo(() => scan(entries), [scan, entries]);
-  const masks = useMemo(() => {
-    const byNamespace = groupBy(secrets, ({ namespace }) => namespace);
-    return new Map(
-      Array.from(byNamespace, ([namespace, values]) => [
-        namespace,
-        { ...policyOf(namespace), containsSecret: secretFinder(values.map(({ value = '' }) => value)) },
-      ]),
-    );
-  }, [policyOf, secrets]);
-  return <MasksContext value={masks}>{children}</MasksContext>;
+  const secrets = useMemo(() => groupBy(scan(entries), ({ namespace }) => namespace), [scan, entries]);
+  return <ListedSecrets value={secrets}>{children}</ListedSecrets>;
 }
 
-/** Returns what decides which values of a namespace are masked. */
-export function useMasks(namespace: string): Masks {
-  const environment = useEnvironment(namespace);
-  return useContext(MasksContext).get(namespace) ?? environment;
+type Finder = Masks['containsSecret'];
+
+/** Every cell of a table asks for the masks, so the test for one list of secrets is built once. */
+const finders = new WeakMap<object, Finder>();
+const NOT_LOADED = {};
+
+function finderFor(list: object, create: () => Masks): Finder {
+  const finder = finders.get(list) ?? create().containsSecret;
+  finders.set(list, finder);
+  return finder;
+}
+
+const itemsOf = (results: readonly UseQueryResult<Answer<FingerprintList>>[]) => results.map(({ data }) => data?.data.items);
+
+export interface LoadedMasks extends Masks {
+  /** Until then, nearly every value is masked. */
+  readonly isLoaded: boolean;
+}
+
+/** Returns what decides which values of some namespaces are masked. Every page asks here. */
+export function useMasksOf(namespaces: readonly string[]): (namespace: string) => LoadedMasks {
+  const { api } = useConsole();
+  const names = [...new Set(namespaces)].filter(isNamespace);
+  const policies = usePolicies(names);
+  const policyOf = usePolicyOf(names);
+  const layersOf = (namespace: string): ReadonlyMap<string, Masks> =>
+    new Map([namespace, ...(policies.get(namespace)?.inherits ?? [])].map((layer) => [layer, policyOf(layer)]));
+  const stored = useQueries({ queries: names.map((name) => fingerprintsQuery(api, name, layersOf(name))), combine: itemsOf });
+  const listed = useContext(ListedSecrets);
+  const order = names.join();
+  return useCallback(
+    (namespace) => {
+      const [policy, fingerprints, secrets] = [policyOf(namespace), stored[order.split(',').indexOf(namespace)], listed.get(namespace)];
+      const isStored = finderFor(fingerprints ?? NOT_LOADED, () => masksOf(policy, fingerprints));
+      const isListed = secrets && finderFor(secrets, () => masksAmong(policy, secrets));
+      const containsSecret = (value: string): boolean => isStored?.(value) === true || isListed?.(value) === true;
+      return { ...policy, containsSecret, isLoaded: policies.isLoaded && fingerprints !== undefined };
+    },
+    [policies, policyOf, stored, order, listed],
+  );
+}
+
+export function useMasks(namespace: string): LoadedMasks {
+  const masksIn = useMasksOf([namespace]);
+  return useMemo(() => masksIn(namespace), [masksIn, namespace]);
 }
 
 export interface Masking {

@@ -4,8 +4,8 @@ import { isSecretKey } from '../../lib/contract/secrets.ts';
 import { paths } from '../shell/paths.ts';
 import { Ago } from '../ui/time.tsx';
 import { Link } from '../ui/link.tsx';
-import { EnvironmentBadge, useEnvironment } from '../policies/environment.tsx';
-import { SecretLine } from '../policies/secret-masking.tsx';
+import { EnvironmentBadge } from '../policies/environment.tsx';
+import { SecretLine, useMasks } from '../policies/secret-masking.tsx';
 import { snippetOf } from './snippet.ts';
 import { TypeTag } from '../entries/type-tag.tsx';
 import { RestrictedTag } from '../restricted/restricted-tag.tsx';
@@ -56,7 +56,7 @@ function ValueMatch({
   readonly entry: Entry;
   readonly query: string;
 }): ReactElement {
-  const isSecret = isSecretKey(useEnvironment(namespace), key, value);
+  const isSecret = isSecretKey(useMasks(namespace), key, value);
   const snippet = snippetOf(value, query);
   if (restricted === true)
     return (

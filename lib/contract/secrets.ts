@@ -1,4 +1,5 @@
 /** Decides which values are masked: by the policies' patterns, and otherwise by what a key and its value look like. */
+import { EMBEDDED_CHARS_MIN, fingerprintFinder, fingerprintOf, type SecretFingerprint } from './fingerprints.ts';
 import { isRestrictedKey, type Patterns, patternsOfKey } from './policy.ts';
 
 const SECRET_NAME =
@@ -21,8 +22,6 @@ const BARE_URL = /^[a-z][a-z\d+.-]{0,32}:\/\/[^\s/@?#]+(\/[^\s@?#]*)?$/i;
 /** A short word, a number, or words in camel case. */
 const WORDS = /^(?:(?:[A-Z]?[a-z]{2,14}|[A-Z]{2,14})(?:[A-Z][a-z]{2,14}){0,8}(?:Id|ID|At|By)?[vV]?\d{0,4}|\d{1,8})$/;
 const RANDOM_CHARS_MIN = 12;
-/** Length from which a secret is recognized inside another value. Shorter ones occur by chance. */
-const EMBEDDED_CHARS_MIN = 6;
 
 /** Credentials inside a value. Every repetition is bounded, so matching takes linear time. */
 const SECRET_VALUES: readonly RegExp[] = [
@@ -40,7 +39,7 @@ const SECRET_VALUES: readonly RegExp[] = [
 const KEY_FIELD = /(?<![\w.-])([\w.-]{0,64}(?:keys?|salt|pepper))["']?[ \t]{0,32}[:=][ \t]{0,32}["']?([^\s"',;&]{1,256})/gi;
 
 export interface Masks extends Patterns {
-  /** Whether a value contains the secret of another key: see `masksAmong`. */
+  /** Whether a value contains the secret of another key: see `masksOf`. */
   readonly containsSecret?: ((value: string) => boolean) | undefined;
 }
 
@@ -123,9 +122,23 @@ export function suggestsSecret(policy: Masks, { key, value, secret }: Maskable):
   return isMarked(policy, key) ?? (!isAddress && (secret === true || isSecretKey(policy, key, value)));
 }
 
-/** Adds to a policy the secrets among the entries of its namespace. */
-export function masksAmong(policy: Patterns, entries: readonly Maskable[]): Masks {
-  return { ...policy, containsSecret: secretFinder(entries.flatMap((entry) => secretsOf(policy, entry))) };
+/** Whether some value of a key is a secret itself. */
+export function mayBeSecret(policy: Masks, key: string): boolean {
+  return isMarked(policy, key) ?? mayHaveSecretName(key);
+}
+
+/**
+ * What masks the values of a namespace, wherever they are shown.
+ * @param fingerprints of its stored secrets. While they are unknown, every value that might contain one is masked
+ */
+export function masksOf(policy: Patterns, fingerprints: readonly SecretFingerprint[] | undefined): Masks {
+  return { ...policy, containsSecret: fingerprints === undefined ? mayContainSecret : fingerprintFinder(fingerprints) };
+}
+
+/** Adds the secrets among some entries of the namespace, such as unsaved or earlier ones. */
+export function masksAmong(masks: Masks, entries: readonly Maskable[]): Masks {
+  const isAmong = secretFinder(entries.flatMap((entry) => secretsOf(masks, entry)));
+  return { ...masks, containsSecret: (value) => isAmong(value) || masks.containsSecret?.(value) === true };
 }
 
 /** Sets `secret` of all inherited entries to whether their sources mask them. A reader of the consumer may not see those policies. */
@@ -155,19 +168,14 @@ export function secretsOf(policy: Masks, { key, value, secret }: Maskable): read
     : [];
 }
 
-/** Returns a test of whether a value contains one of the secrets, as an expanded `${DB_PASSWORD}` does. It reads each value once. */
-export function secretFinder(secrets: readonly string[]): (value: string) => boolean {
+/** The fingerprints of those secrets that are recognized inside other values. */
+export function fingerprintsOf(secrets: readonly string[]): SecretFingerprint[] {
   // A single lower-case word, such as the password `postgres`, is usually also the name of something.
   const candidates = new Set(secrets.map((one) => one.trim()).filter((one) => mayContainSecret(one) && !/^[a-z]{1,11}$/.test(one)));
-  const lengths = new Map<string, Set<number>>();
-  for (const secret of candidates) {
-    const start = secret.slice(0, EMBEDDED_CHARS_MIN);
-    lengths.set(start, (lengths.get(start) ?? new Set<number>()).add(secret.length));
-  }
-  return (value) => {
-    for (let at = 0; candidates.size > 0 && at + EMBEDDED_CHARS_MIN <= value.length; at += 1)
-      for (const length of lengths.get(value.slice(at, at + EMBEDDED_CHARS_MIN)) ?? [])
-        if (candidates.has(value.slice(at, at + length))) return true;
-    return false;
-  };
+  return Array.from(candidates, fingerprintOf);
+}
+
+/** Returns a test of whether a value contains one of the secrets, as an expanded `${DB_PASSWORD}` does. */
+export function secretFinder(secrets: readonly string[]): (value: string) => boolean {
+  return fingerprintFinder(fingerprintsOf(secrets));
 }

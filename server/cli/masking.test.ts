@@ -25,23 +25,60 @@ const LINES = ['db/password', 'pin', 'db/url'].flatMap((key) => [
   `diff shop/prod ${key} --file file`,
 ]);
 
-test('a terminal shows secrets only with --reveal', async () => {
-  for (const line of LINES) {
-    const masked = await confman(line, terminal);
-    expect([masked.code, masked.stdout.includes('Hunter'), masked.stderr], line).toEqual([0, false, expect.stringContaining('--reveal')]);
-    expect(await confman(`${line} --reveal`, terminal), line).toMatchObject({
-      stdout: expect.stringContaining('Hunter-2') as string,
-      stderr: '',
-    });
+const isData = (line: string): boolean => line.includes(' -o ');
+
+test('tables and diffs show secrets only with --reveal, also in a pipe', async () => {
+  for (const line of [...LINES, 'ls shop/prod --values'])
+    for (const process of isData(line) ? [terminal] : [terminal, {}]) {
+      const masked = await confman(line, process);
+      expect([masked.code, masked.stdout.includes('Hunter'), masked.stderr], line).toEqual([0, false, expect.stringContaining('--reveal')]);
+      expect(await confman(`${line} --reveal`, process), line).toMatchObject({
+        stdout: expect.stringContaining('Hunter-2') as string,
+        stderr: '',
+      });
+    }
+});
+
+test('JSON and YAML in a pipe are exact', async () => {
+  for (const line of [...LINES.filter(isData), 'ls shop/prod --values -o json', 'ls shop/prod --values -o yaml'])
+    expect(await confman(line), line).toMatchObject({ code: 0, stdout: expect.stringContaining('Hunter-2') as string, stderr: '' });
+});
+
+test('a pipe gets neither the secrets of a change, nor a restricted value that its caller may reveal', async () => {
+  await confman('policy set shop/prod restricted=license');
+  await confman('put shop/prod license Hunter-7');
+  await confman('put shop/prod license Hunter-8');
+  const { version } = JSON.parse((await confman('set shop/prod db/password=Hunter-9 pool=size-3 -o json')).stdout) as { version: string };
+  for (const line of [`diff shop --change ${version}`, 'diff shop/prod license']) {
+    const { code, stdout } = await confman(line);
+    expect([code, stdout.includes('+********'), stdout.includes('Hunter')], line).toEqual([0, true, false]);
   }
 });
 
-test('a pipe gets them as before, with a warning that --reveal silences', async () => {
-  for (const line of LINES) {
-    const [warned, silent] = [await confman(line), await confman(`${line} --reveal`)];
-    expect([warned.code, warned.stdout, silent.stderr], line).toEqual([0, silent.stdout, '']);
-    expect([warned.stdout, warned.stderr], line).toEqual([expect.stringContaining('Hunter-2'), expect.stringMatching(/^.*--reveal.*\n$/)]);
-  }
+test('watch masks the secrets in its lines, but not in JSON', async () => {
+  await confman("put shop/prod command 'connect Hunter-2'");
+  const watch = async (options: string): Promise<string> => {
+    const stop = new AbortController();
+    const onOutput = (text: string): void => (text.includes('command') ? stop.abort() : undefined);
+    return (await confman(`watch shop/prod --since 1:3 --values ${options}`, { interrupted: stop.signal, onOutput })).stdout;
+  };
+  const masked = await watch('');
+  expect([masked.includes('Hunter'), masked.includes('size-2')]).toEqual([false, true]);
+  for (const options of ['--reveal', '-o json']) expect(await watch(options)).toContain('connect Hunter-2');
+});
+
+test('render --check masks the lines that depend on a secret, and those that they replace', async () => {
+  cli.write({
+    'a.liquid': 'pool {{ config.pool }}\n\nlogin {{ config.pin }}\n\nbasic {{ config["db/password"] | upcase }}\n',
+    'a.conf': 'pool size-1\n\nlogin Hunter-1\n\nbasic HUNTER-2\n',
+  });
+  const { code, stdout, stderr } = await confman('render -n shop/prod a.liquid:a.conf --check');
+  expect([code, stdout.split('\n').slice(3), stderr]).toEqual([
+    1,
+    ['-pool size-1', '+pool size-2', ' ', '-********', '+********', ' ', ' ********', ''],
+    expect.stringContaining('--reveal'),
+  ]);
+  expect((await confman('render -n shop/prod a.liquid:a.conf --check --reveal')).stdout).toContain('-login Hunter-1\n+login Hunter-2');
 });
 
 test('other values are neither masked nor warned of', async () => {
@@ -53,27 +90,9 @@ test('other values are neither masked nor warned of', async () => {
 
 test('a value that contains the secret of another key is masked too', async () => {
   for (const n of [1, 2]) await confman(`put shop/prod command 'connect Hunter-2 try ${n}'`);
-  for (const line of ['search command', 'history shop/prod command', 'diff shop/prod command']) {
-    expect((await confman(line, terminal)).stdout, line).not.toContain('Hunter');
-    expect((await confman(`${line} --reveal`, terminal)).stdout, line).toContain('Hunter');
-  }
-});
-
-test('ls --values masks its table on a terminal, and nothing else', async () => {
-  const masked = await confman('ls shop/prod --values', terminal);
-  expect([masked.stdout.match(/\*{8}/g)?.length, masked.stdout.includes('size-2'), masked.stderr]).toEqual([
-    3,
-    true,
-    expect.stringContaining('--reveal'),
-  ]);
-  for (const [options, process] of [
-    ['--reveal', terminal],
-    ['-o json', terminal],
-    ['-o yaml', terminal],
-    ['', {}],
-  ] as const) {
-    const { stdout, stderr } = await confman(`ls shop/prod --values ${options}`, process);
-    expect([stdout.match(/Hunter-2/g)?.length, stderr], options).toEqual([3, '']);
+  for (const line of ['search command', 'history shop/prod command', 'diff shop/prod command', 'ls shop/prod --values --prefix command']) {
+    expect((await confman(line)).stdout, line).not.toContain('Hunter');
+    expect((await confman(`${line} --reveal`)).stdout, line).toContain('Hunter');
   }
 });
 
@@ -87,7 +106,7 @@ test('ls --values masks inherited secrets for a viewer who cannot read their sou
     ['--own', 1],
     ['--prefix pin', 1],
   ] as const) {
-    const { stdout } = await confman(`ls app --values ${options}`, { terminal: true, env: { CONFMAN_KEY: secret } });
+    const { stdout } = await confman(`ls app --values ${options}`, { env: { CONFMAN_KEY: secret } });
     expect([stdout.match(/\*{8}/g)?.length, stdout.includes('Hunter')], options).toEqual([count, false]);
   }
 });

@@ -1,13 +1,13 @@
 'use client';
 
 import { useQueryClient } from '@tanstack/react-query';
-import { type ReactElement, useContext, useState } from 'react';
+import { type ReactElement, useState } from 'react';
 import { isRestrictedKey } from '../../../lib/contract/policy.ts';
 import { isMarked, isSecretKey, suggestsSecret } from '../../../lib/contract/secrets.ts';
 import { isProduction, leafOf } from '../../../lib/contract/stages.ts';
 import { usePolicyOf } from '../../policies/environment.tsx';
 import { addPattern } from '../../policies/policy-writes.ts';
-import { MasksContext } from '../../policies/secret-masking.tsx';
+import { useMasksOf } from '../../policies/secret-masking.tsx';
 import { useServiceWide } from '../../policies/use-service-wide.ts';
 import type { Visibility } from '../../policies/visibility.ts';
 import type { ConsoleApi } from '../../shell/queries/console-api.ts';
@@ -53,7 +53,7 @@ interface NewVisibility extends Pick<NewKeyRow, 'isOn' | 'onSwitch' | 'isSecret'
 export function useNewVisibility(namespaces: readonly string[], key: string, values: readonly (string | undefined)[]): NewVisibility {
   const queries = useQueryClient();
   const policyOf = usePolicyOf(namespaces);
-  const masks = useContext(MasksContext);
+  const masksIn = useMasksOf(namespaces);
   const may = useRoleCheck();
   const [chosen, setChosen] = useState<boolean | null>(null);
   const [isEverywhere, setEverywhere] = useState(false);
@@ -71,7 +71,7 @@ export function useNewVisibility(namespaces: readonly string[], key: string, val
   const isWide = isRaised && (!isMixed || isEverywhere);
   const names = namespaces.map((namespace) => ({ namespace, key }));
   const maskable = filled.filter(
-    (one) => isMarked(policyOf(one), key) === null && !isSecretKey(policyOf(one), key, values[namespaces.indexOf(one)]),
+    (one) => isMarked(policyOf(one), key) === null && !isSecretKey(masksIn(one), key, values[namespaces.indexOf(one)]),
   );
   const canMask = canSwitch && !isRaised && maskable.length > 0;
   const isMasked = canMask && wantsMask;
@@ -133,7 +133,7 @@ export function useNewVisibility(namespaces: readonly string[], key: string, val
     isSecret: isRaised || isMasked || namespaces.some(isSuggestedIn),
     visibilityIn: (one, value) => {
       if (restrictedIn.includes(one)) return 'Restricted';
-      return toMask.includes(one) || isSecretKey(masks.get(one) ?? policyOf(one), key, value) ? 'Masked' : 'Plain';
+      return toMask.includes(one) || isSecretKey(masksIn(one), key, value) ? 'Masked' : 'Plain';
     },
     isAdmin,
     isChecking,

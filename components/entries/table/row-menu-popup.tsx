@@ -3,7 +3,7 @@
 import { useQueryClient } from '@tanstack/react-query';
 import { useRouter } from 'next/navigation';
 import { type LucideIcon, ChevronRight, Clipboard, Copy, Link2, PencilLine, Pin, Share2, Trash2, Undo2 } from 'lucide-react';
-import { type ReactElement, useContext } from 'react';
+import type { ReactElement } from 'react';
 import { DELETE_LEAD, deleteLabel, deleteTitle } from '../actions/action-messages.ts';
 import { openReview } from '../review/proposal.ts';
 import { afterSteps } from '../../shell/writes/after-steps.ts';
@@ -13,7 +13,7 @@ import { addPattern, updatePolicy } from '../../policies/policy-writes.ts';
 import { useRoleCheck } from '../../shell/permissions.ts';
 import { type Edit, editId, storedContentOf } from '../../../lib/changes/edit.ts';
 import { usePolicies, usePolicyOf } from '../../policies/environment.tsx';
-import { MasksContext } from '../../policies/secret-masking.tsx';
+import { useMasksOf } from '../../policies/secret-masking.tsx';
 import { type Visibility, VISIBILITY_HINTS } from '../../policies/visibility.ts';
 import { leafOf } from '../../../lib/contract/stages.ts';
 import { paths } from '../../shell/paths.ts';
@@ -135,7 +135,7 @@ function useMarkActions({ path, entryKey: key, cells, environments = [path] }: R
   const may = useRoleCheck();
   const [{ isLoaded }, policyOf] = [usePolicies(environments), usePolicyOf(environments)];
   const router = useRouter();
-  const masks = useContext(MasksContext);
+  const masksIn = useMasksOf(environments);
   const inherited = useInherited().entries;
   if (!isLoaded) return [];
   // A pattern cannot name such a key without matching others.
@@ -155,7 +155,7 @@ function useMarkActions({ path, entryKey: key, cells, environments = [path] }: R
     const isRestricted = isRestrictedKey(policyOf(namespace), key) || (stored ?? offered)?.restricted === true;
     // No pattern unmasks a value that is restricted, or masked by its source.
     const isFixed = isRestricted || offered?.secret === true;
-    const isMasked = isFixed || isSecretKey(masks.get(namespace) ?? policyOf(namespace), key, (stored ?? offered)?.value);
+    const isMasked = isFixed || isSecretKey(masksIn(namespace), key, (stored ?? offered)?.value);
     const visibility: Visibility = isRestricted ? 'Restricted' : isMasked ? 'Masked' : 'Plain';
     return (stored ?? offered) === undefined && !isRestricted ? [] : [{ name: leafOf(namespace), visibility, isFixed }];
   });

@@ -12,7 +12,7 @@ import { changedSinceText, DELETED_SINCE } from '../review/edit-messages.ts';
 import { DraftNotice } from './draft-notice.tsx';
 import { editsOfText, toBlocks } from './text-mode.ts';
 import { useEditedText, useStoredText } from './use-text-draft.ts';
-import { useEnvironment, usePolicies } from '../../policies/environment.tsx';
+import { useMasks } from '../../policies/secret-masking.tsx';
 import { CodeEditor } from '../../ui/editor/code-editor.tsx';
 import { pendingFor } from '../../rollouts/rivals.ts';
 import { useOpenRequests } from '../../shell/queries/use-open-requests.ts';
@@ -41,7 +41,7 @@ export function TextPage({ namespace }: { readonly namespace: string }): ReactEl
   const { api } = useConsole();
   const options = allEntriesQuery(api, namespace);
   const query = useQuery(options);
-  const { isLoaded } = usePolicies([namespace]);
+  const { isLoaded } = useMasks(namespace);
   const isDeleted = useDeletion(namespace) !== null;
   // A draft stays on the page, so that it can be copied or discarded.
   const hasDraft = useStoredText(namespace)[0] !== null;
@@ -73,8 +73,8 @@ function TextEditor({
   const entries = read?.data ?? NO_ENTRIES;
   const { api } = useConsole();
   const router = useRouter();
-  const policy = useEnvironment(namespace);
-  const masks = useMemo(() => masksAmong(policy, entries), [policy, entries]);
+  const stored = useMasks(namespace);
+  const masks = useMemo(() => masksAmong(stored, entries), [stored, entries]);
   const isEditor = useHasRole('editor', namespace);
   const canWrite = isEditor && read !== undefined;
   const ownKeys = new Set(entries.map(({ key }) => key));

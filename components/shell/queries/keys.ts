@@ -23,6 +23,7 @@ export const keys = {
   openapi: () => ['openapi'] as const,
   whole: (namespace: string) => ['whole', namespace] as const,
   past: (namespace: string, at: string) => ['past', namespace, at] as const,
+  fingerprints: (namespace: string) => ['fingerprints', namespace] as const,
   policies: () => ['policies'] as const,
   /** Inherited entries and the reach of changes, which depend on several namespaces. */
   inherited: () => ['inherited'] as const,

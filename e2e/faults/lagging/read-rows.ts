@@ -33,6 +33,10 @@ export const READ_ROWS: Readonly<Record<string, Row>> = {
     async (s) => s.put('v', s.mark).then(async () => s.callLeader('DELETE', `${s.at}/config/${s.mark}`)),
     (s) => `${s.at}/deleted`,
   ),
+  listFingerprints: after(
+    async (s) => s.put('Hunter-2024', 'password'),
+    (s) => ({ path: `${s.at}/fingerprints`, shows: '"length":11' }),
+  ),
   getEntry: after(put, (s) => `${s.at}/config/k`),
   entryHistory: after(put, (s) => `${s.at}/config/k/history`),
   searchEntries: after(put, (s) => `/configs?search=${s.mark}`),

@@ -10,6 +10,7 @@ import type {
   DryRunAnswer,
   Entry,
   EntryList,
+  FingerprintList,
   History,
   PutEntryRequest,
   RestoreRequest,
@@ -117,6 +118,11 @@ export class Config extends Resource {
   ): Listing<Revision, DeletedList> {
     const { prefix, limit } = options;
     return this.listing((cursor) => `${namespacePath(namespace)}/deleted${query({ prefix, limit, cursor })}`, { options });
+  }
+
+  /** Lists the fingerprints by which the console and the CLI mask the values that contain a secret. */
+  async fingerprints(namespace: string, options: ReadOptions = {}): Promise<Answer<FingerprintList>> {
+    return this.read(`${namespacePath(namespace)}/fingerprints`, { options, expects: 'items' });
   }
 
   /** Writes the value of an old revision as a new one. Restores a deleted key too. */

@@ -84,6 +84,11 @@ const Masked = z
   .optional()
   .meta({ description: 'Whether a pattern of the source masks or exempts the key. Not set with `from`' });
 
+export const FingerprintList = z
+  .object({ items: z.array(z.object({ start: z.int(), length: z.int(), hash: z.int() })) })
+  .meta({ id: 'FingerprintList' });
+export type FingerprintList = z.infer<typeof FingerprintList>;
+
 export const InheritedList = z
   .object({
     items: z.array(Entry.extend({ overrides: Overrides, secret: Masked })),

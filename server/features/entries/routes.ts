@@ -9,6 +9,7 @@ import { entryHistory } from './entry-history.ts';
 import { type EntryRead, getEntry, getRevision } from './get-entry.ts';
 import { listDeleted } from './list-deleted.ts';
 import { listEntries } from './list-entries.ts';
+import { listFingerprints } from './list-fingerprints.ts';
 import { dryRunPut, putEntry } from './put-entry.ts';
 import { withSourcesHeader } from './sources-header.ts';
 import { restoreEntry } from './restore-entry.ts';
@@ -119,6 +120,17 @@ export const entryRoutes = [
     responses: { 200: { description: 'A page of deletions; one that is empty may still have a next', schema: entries.DeletedList } },
     handle: async ({ api, call, params, query }) =>
       readResponse(await listDeleted(api.services, call, { namespace: params.namespace, ...query })),
+  }),
+  route({
+    id: 'listFingerprints',
+    method: 'GET',
+    path: '/api/v1/namespaces/:namespace/fingerprints',
+    right: 'read',
+    kind: 'read',
+    summary: 'List the fingerprints of secrets',
+    description: 'The console and the CLI mask values with them. Restricted values have none.',
+    responses: { 200: { description: 'Those of the namespace and its sources', schema: entries.FingerprintList } },
+    handle: async ({ api, call, params }) => readResponse(await listFingerprints(api.services, call, params.namespace)),
   }),
   route<queries.GetEntryQuery>({
     id: 'getEntry',

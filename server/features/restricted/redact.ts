@@ -51,6 +51,7 @@ const REDACTORS: { readonly [N in ValueQueryName]: Redactor<N> } = {
     rows: rows.map((row) => (redaction.isRestricted(namespace, row.key) ? { key: row.key, state: 'restricted', value: null } : row)),
     current: current.filter(({ key }) => !redaction.isRestricted(namespace, key)),
   }),
+  secretCandidates: (rows, redaction, { namespace }) => rows.filter(({ key }) => !redaction.isRestricted(namespace, key)),
   changes: (page, redaction) => {
     if (page.kind !== 'ok') return page;
     const commands = page.commands.map((command) => ({

@@ -51,7 +51,7 @@ const PROBES: Readonly<Record<string, readonly Probe[]>> = {
   confirmBackup: [[403]],
   ...Object.fromEntries(
     `listDeleted listNamespaces getNamespace listAudit listNamespaceAudit listTimeline checkSchemas listChangeRequests listAllChangeRequests
-    listInherited listStops previewRollout getPolicy historyPolicy listPolicies`
+    listInherited listFingerprints listStops previewRollout getPolicy historyPolicy listPolicies`
       .split(/\s+/)
       .map((id) => [id, [[200] as const]]),
   ),

@@ -51,6 +51,7 @@ export async function callAll(baseUrl: string, key: string, namespace: string, c
   await api.getReach(namespace, {});
   await api.planUndo({ namespace, to: new Date().toISOString() });
   await api.listDeleted(namespace);
+  await api.listFingerprints(namespace);
   await api.entryHistory(namespace, 'k');
   await api.searchEntries({ search: 'x' });
   await api.putNamespace(namespace + '-beside', {});

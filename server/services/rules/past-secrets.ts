@@ -25,11 +25,20 @@ export function momentOf({ version, time }: Pick<Revision, 'version' | 'time'>):
   return { group: position?.group ?? '', index: Number(position?.index), timeMs: Date.parse(time) };
 }
 
+/** The paths whose policies can cover keys of a namespace. */
+function pathsOf(rules: Services['rules'], namespace: string): readonly string[] {
+  return [...new Set(['', ...rules.folders(namespace)].flatMap((prefix) => policyPaths(namespace, prefix)))];
+}
+
+/** The `secret` patterns that can cover keys of a namespace. */
+export function secretMarks(rules: Services['rules'], namespace: string): NonNullable<Query<'shortValues'>['marks']> {
+  return pathsOf(rules, namespace).flatMap((path) => (rules.policyOf(path)?.secret ?? []).map((pattern) => ({ path, pattern })));
+}
+
 async function readLayer(services: Services, call: Call, past: PastRestrictions, namespace: string, names: Names): Promise<PastSecrets> {
   const { reads, rules } = services;
-  const marks = [];
-  for (const path of new Set(['', ...rules.folders(namespace)].flatMap((prefix) => policyPaths(namespace, prefix))))
-    marks.push(...[...(rules.policyOf(path)?.secret ?? []), ...(await past.patternsOf(path))].map((pattern) => ({ path, pattern })));
+  const marks = [...secretMarks(rules, namespace)];
+  for (const path of pathsOf(rules, namespace)) marks.push(...(await past.patternsOf(path)).map((pattern) => ({ path, pattern })));
   const { data, group } = await reads.scan(namespace, { type: 'shortValues', namespace, names, marks }, withRestricted(call, 'omit'));
   const known = [];
   for (const { key, value, written } of [...data.current, ...data.rows]) {

@@ -69,6 +69,14 @@ export interface CompareQueries {
       readonly isPartial?: boolean | undefined;
     };
   };
+  /** The current values of the keys that have a secret's name, or match one of the `secret` patterns of a namespace. */
+  secretCandidates: {
+    readonly q: {
+      readonly namespace: string;
+      readonly marks: readonly { readonly namespace: string; readonly path: string; readonly pattern: string }[];
+    };
+    readonly a: readonly { readonly key: string; readonly value: string }[];
+  };
   /** What the rollout of a request that began at a time has offered, without values. */
   rolloutAttempt: {
     readonly q: { readonly namespace: string; readonly number: number; readonly startedMs: number };

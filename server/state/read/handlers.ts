@@ -151,6 +151,7 @@ export function prepareHandlers({ connection, group, terms, ownedRanges, searchI
     keysAt: () => featureReads.timeline.keysAt,
     linkChanges: () => featureReads.timeline.linkChanges,
     shortValues: () => featureReads.timelineValues.shortValues,
+    secretCandidates: () => featureReads.timelineValues.secretCandidates,
     rolloutAttempt: () => featureReads.timelineValues.rolloutAttempt,
     indexAt: () => featureReads.compare.indexAt,
     changeRequest: () => featureReads.requests.changeRequest,

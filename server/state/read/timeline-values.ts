@@ -1,4 +1,4 @@
-/** Reads what the rows of a timeline show beyond their audit events: the keys of a rollout, and short values. */
+/** Reads what the rows of a timeline show beyond their audit events: the keys of a rollout, short values, and the secrets that mask them. */
 import { matchesEntry } from '../../../lib/contract/coverage.ts';
 import { matchesRestricted } from '../../../lib/contract/restricted.ts';
 import { mayHaveSecretName } from '../../../lib/contract/secrets.ts';
@@ -15,14 +15,15 @@ const SHORT_BYTES_MAX = 64;
 /** Limits of the search for the secrets that a value may contain. */
 const KEYS_MAX = 20_000;
 const REVISIONS_MAX = 5000;
+const SECRET_BYTES_MAX = 4096;
 
-type QueryHandlers = { readonly [N in 'rolloutAttempt' | 'shortValues']: (query: Query<N>) => QueryResult<N> };
+type QueryHandlers = { readonly [N in 'rolloutAttempt' | 'shortValues' | 'secretCandidates']: (query: Query<N>) => QueryResult<N> };
 type ShortValue = QueryResult<'shortValues'>['rows'][number];
 
 /** A node without the encryption key still lists the timeline. */
-function shortValue(key: string, bytes: number, read: () => string): ShortValue {
+function shortValue(key: string, bytes: number, read: () => string, bytesMax = SHORT_BYTES_MAX): ShortValue {
   try {
-    if (bytes <= SHORT_BYTES_MAX) return { key, state: 'known', value: read() };
+    if (bytes <= bytesMax) return { key, state: 'known', value: read() };
   } catch (error) {
     if (!(error instanceof EncryptionError)) throw error;
   }
@@ -42,13 +43,16 @@ export function prepareTimelineValues(
       'SELECT revision FROM revisions WHERE namespace = ? AND key = ? ORDER BY revision DESC LIMIT ?',
     )
     .pluck();
+  const selectCurrent = sqlite
+    .prepare<[string], [string, number]>('SELECT key, revision FROM entries WHERE namespace = ? AND deleted = 0')
+    .raw();
 
-  function ofRevision(namespace: string, key: string, revision: number): ShortValue {
+  function ofRevision(namespace: string, key: string, revision: number, bytesMax?: number): ShortValue {
     const row = header(namespace, key, revision);
     if (revision === 0 || row?.deleted === 1) return { key, state: 'known', value: null };
     if (row === null || isPurged(row)) return { key, state: row === null ? 'unavailable' : 'purged', value: null };
     const written = { origin: row.origin, index: row.positionIndex, timeMs: row.timeMs };
-    return { ...shortValue(key, row.bytes ?? 0, () => valueOf(row)), written };
+    return { ...shortValue(key, row.bytes ?? 0, () => valueOf(row), bytesMax), written };
   }
 
   /** The values of an iteration whose keys are wanted. */
@@ -88,6 +92,15 @@ export function prepareTimelineValues(
         rollbackReason: steps.find(({ kind, step }) => kind === 'rollout-rollback' && step > start.step)?.text ?? '',
         changes: requests.changes({ namespace, number }, start.iteration).map(({ op, key, revision }) => ({ op, key, revision })),
       };
+    },
+    secretCandidates({ namespace, marks }) {
+      const isCandidate = ([key]: readonly [string, number]): boolean =>
+        mayHaveSecretName(key) || marks.some((mark) => matchesEntry(mark.pattern, mark.path, mark.namespace, key, matchesRestricted));
+      const candidates = selectCurrent.all(namespace).filter(isCandidate).slice(0, REVISIONS_MAX);
+      return candidates.flatMap(([key, revision]) => {
+        const { value } = ofRevision(namespace, key, revision, SECRET_BYTES_MAX);
+        return value === null ? [] : { key, value };
+      });
     },
     shortValues(query) {
       const { namespace, names } = query;

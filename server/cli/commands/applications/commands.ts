@@ -78,6 +78,7 @@ export const applicationCommands: readonly Declaration[] = [
       ...commonOptions,
       ['--min-uptime <duration>', 'values count as working this long after the reload (2s with a health check, else 0)'],
       ['--check', 'print what would change, write nothing, and exit with 1 if anything would'],
+      ['--reveal', 'with --check: show the lines that have secrets'],
       ['--exit-code', 'with --check: exit with 8 instead, which tells a difference from a failure'],
     ],
     examples: ['render -n shop/prod --once app.liquid:app.conf', "render -n shop/prod 'nginx.liquid:nginx.conf:nginx -s reload'"],

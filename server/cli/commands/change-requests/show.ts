@@ -1,15 +1,16 @@
 /** `requests show`: a change request with its diff and its discussion. */
 import { assumedChanges } from '../../../../lib/contract/change-requests.ts';
-import { type PolicyOf, policyInForce } from '../../../../lib/contract/policy.ts';
+import type { PolicyOf } from '../../../../lib/contract/policy.ts';
 import { masksAmong, secrecyOf } from '../../../../lib/contract/secrets.ts';
 import { type MaskedPair, maskFields } from '../../../../lib/values/mask-fields.ts';
 import type { ChangeRequest } from '../../../../lib/contract/schemas/change-requests.ts';
 import { flagOption } from '../../arguments.ts';
 import { unifiedDiff } from '../../line-diff.ts';
+import { readMasks } from '../../masking.ts';
 import type { Run } from '../../declaration.ts';
 import { readPolicies } from '../../read-policies.ts';
 import { printable } from '../../text-table.ts';
-import { NAMESPACES_AT_ONCE, readNamespace } from '../../plan/plan.ts';
+import { NAMESPACES_AT_ONCE } from '../../plan/plan.ts';
 import type { RequestName } from '../../../../lib/client/resources/change-requests.ts';
 import { mapConcurrently } from '../../../../lib/kernel/concurrently.ts';
 import { joinTruncated } from '../../../../lib/kernel/truncate.ts';
@@ -109,13 +110,9 @@ export async function show(run: Run, args: readonly string[]): Promise<void> {
   const connection = await run.connect();
   const { client, read, print } = connection;
   const restricted = flagOption(run, 'reveal') ? undefined : 'omit';
-  const [{ data }, policyOf, stored] = await Promise.all([
-    client.changeRequests.get(name, { ...read, restricted }),
-    readPolicies(client, read),
-    readNamespace({ ...connection, read: { ...read, consistency: read.consistency ?? 'eventual' } }, name.namespace, 'omit'),
-  ]);
+  const [{ data }, policyOf] = await Promise.all([client.changeRequests.get(name, { ...read, restricted }), readPolicies(client, read)]);
   const bases = data.changes.map(({ key, base }) => ({ key, value: base?.value }));
-  const masks = masksAmong(policyInForce(name.namespace, policyOf), [...stored.values(), ...data.changes, ...bases]);
+  const masks = masksAmong(await readMasks(connection, policyOf, name.namespace), [...data.changes, ...bases]);
   const mask = (change: Change): Change => {
     const { key, type, value, base } = change;
     const secrecy = secrecyOf(masks, key, value, base?.value);

@@ -22,7 +22,7 @@ export async function ls(run: Run, [text]: readonly string[]): Promise<void> {
   // Scripts take the exit code 3 for "no such namespace", and the rows for keys.
   const isForPeople = run.io.stdout.isTerminal && (connection.output ?? 'table') === 'table';
   try {
-    await listEntries(run, connection, path, isForPeople);
+    await listEntries(run, connection, path);
   } catch (error) {
     if (connection.output === 'json' || !isConfmanError(error, 'namespace-not-found')) throw error;
     const below = await belowText(connection, path);
@@ -64,7 +64,7 @@ async function listNamespaces(run: Run, { client, read, output }: Connection, pa
   });
 }
 
-async function listEntries(run: Run, connection: Connection, namespace: string, isForPeople: boolean): Promise<void> {
+async function listEntries(run: Run, connection: Connection, namespace: string): Promise<void> {
   const { client, read, output } = connection;
   const values = flagOption(run, 'values');
   if (!values) await warnOfOptions(run, ['reveal'], 'without --values');
@@ -86,7 +86,7 @@ async function listEntries(run: Run, connection: Connection, namespace: string, 
     origin === namespace ? (overrides === undefined ? '' : `overrides ${overrides[0]}`) : origin;
   await printList<Masked<Resolution<Entry>>>(run, output, {
     open,
-    prepare: isForPeople ? async (items) => maskSecrets(run, connection, items, namespace) : undefined,
+    prepare: (output ?? 'table') === 'table' ? async (items) => maskSecrets(run, connection, items, namespace) : undefined,
     get header() {
       return ['KEY', 'TYPE', 'REVISION', 'VERSION', 'CHANGED', 'BY', ...(isLinked ? ['FROM'] : []), ...(values ? ['VALUE'] : [])];
     },

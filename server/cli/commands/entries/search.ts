@@ -1,6 +1,6 @@
 import { textOption } from '../../arguments.ts';
 import { UsageError } from '../../exit.ts';
-import { MASK, type Masked, maskSecrets } from '../../masking.ts';
+import { MASK, type Masked, maskListed } from '../../masking.ts';
 import { printList } from '../../print-list.ts';
 import { preview } from '../../text-table.ts';
 import type { Run } from '../../declaration.ts';
@@ -23,7 +23,7 @@ export async function search(run: Run, [text = '']: readonly string[]): Promise<
         client.search({ ...read, restricted: 'omit', search: text, in: fields, prefix: textOption(run, 'prefix'), limit }),
       ),
     onTerminal: 100,
-    prepare: async (items) => maskSecrets(run, connection, items),
+    prepare: async (items) => maskListed(run, connection, items),
     header: ['NAMESPACE', 'KEY', 'TYPE', 'VALUE'],
     row: ({ namespace, key, type, value, restricted, masked: isMasked }) => [
       namespace,

@@ -88,7 +88,7 @@ test('history and diff mask what was restricted, and values that contain it, but
   }
   expect(await onTerminal('history NS LIC --reveal')).toContain('Old-Secret-111');
   const piped = await cli(n, 'history NS LIC --output json');
-  expect([piped.stdout, piped.stderr]).toEqual([expect.stringContaining('Old-Secret-111'), expect.stringContaining('contains secrets')]);
+  expect([piped.stdout, piped.stderr]).toEqual([expect.stringContaining('Old-Secret-111'), '']);
   expect(piped.stdout).not.toContain('"secret"');
   await cli(n, 'put NS LIC Public-Value-2');
   expect(await onTerminal('history NS LIC')).toContain('Public-Value-2');

@@ -60,6 +60,7 @@ const EMPTY_RESULTS: { readonly [N in QueryName]?: QueryResult<N> } & Readonly<R
   indexAt: 0,
   keysAt: [],
   shortValues: { rows: [], current: [] },
+  secretCandidates: [],
   rolloutAttempt: null,
   descriptionHistory: [],
   changeRequest: null,

@@ -1,7 +1,6 @@
 import { flagOption, textOption } from '../../../arguments.ts';
 import { EXIT, explain, UsageError } from '../../../exit.ts';
-import { unifiedDiff } from '../../../line-diff.ts';
-import { currentText, modeOption } from '../../../output-file.ts';
+import { modeOption } from '../../../output-file.ts';
 import { type Variables, variablesIn } from '../probes/network.ts';
 import { variablesOf } from '../run/environment.ts';
 import { type OpenOptions, openSettings } from '../subscription/open-settings.ts';
@@ -32,6 +31,7 @@ export async function render(run: Run, texts: readonly string[]): Promise<number
   const isCheck = flagOption(run, 'check');
   if (isCheck && flagOption(run, 'once')) throw new UsageError('--check reads once by itself, and writes nothing');
   if (!isCheck && flagOption(run, 'exitCode')) throw new UsageError('--exit-code works only with --check');
+  if (!isCheck && flagOption(run, 'reveal')) throw new UsageError('--reveal works only with --check');
   if (isCheck && usesStdout) throw new UsageError('--check compares files, so it cannot be used with TEMPLATE:-');
   const once = isCheck || usesStdout || flagOption(run, 'once');
   const supervision = supervisionOf(run, false);
@@ -41,7 +41,7 @@ export async function render(run: Run, texts: readonly string[]): Promise<number
     run,
     { targets, supervision, consumer: files, service: serviceOfFiles(files), once },
     async (context, validate) => {
-      if (isCheck) return printChanges(run, renderTargets(targets, context.source.first), validate);
+      if (isCheck) return (await import('./check.ts')).printChanges(run, targets, context.source.first, validate);
       if (once) return renderOnce(context, !usesStdout, io.interrupted);
       if (!checked && (reloadUrl !== null || targets.some(({ command }) => command !== null))) context.notice(UNVERIFIED_RELOAD);
       return follow(context, io.interrupted);
@@ -114,14 +114,6 @@ function probeVariables(run: Run): (desired: DesiredState) => Variables {
     }
     return cache.get(desired) ?? base;
   };
-}
-
-async function printChanges(run: Run, { files }: DesiredState['rendered'], validate: Validate): Promise<number> {
-  const changed = changedFiles(files);
-  for (const { file, text } of changed)
-    await run.io.stdout.write(`--- ${file}\n+++ ${file}\n${unifiedDiff(currentText(file) ?? '', text)}`);
-  await validate(changed);
-  return changed.length === 0 ? EXIT.ok : flagOption(run, 'exitCode') ? EXIT.drift : EXIT.other;
 }
 
 /** @param canRepeat whether the output can be written a second time */
