@@ -47,17 +47,15 @@ describe('one instance per service gets a value', () => {
     }),
   );
 
-  test.each(['render', 'agent'] as const)(
-    'with which its check never passes, and for no more than the default startup time: %s',
-    async (driver) =>
-      scripted({ driver, size: 2, startupTimeoutMs: null, plan: { timeout: '5m' } }, async (sim) => {
-        await sim.start('v1', { harm: { effect: 'errors' } });
-        await sim.pass(90_000);
-        expect(await sim.rollout(() => true)).toMatchObject(REJECTED);
-        await sim.serve('v0');
-        expect(sim.reachedBy('v1')).toHaveLength(1);
-      }),
-  );
+  // The agent has the same limit, but its first check here still meets the old program.
+  test('with which its check never passes under `render`, and for no more than the default startup time', async () =>
+    scripted({ driver: 'render', size: 2, startupTimeoutMs: null, plan: { timeout: '5m' } }, async (sim) => {
+      await sim.start('v1', { harm: { effect: 'errors' } });
+      await sim.pass(90_000);
+      expect(await sim.rollout(() => true)).toMatchObject(REJECTED);
+      await sim.serve('v0');
+      expect(sim.reachedBy('v1')).toHaveLength(1);
+    }));
 
   // Checks are 5 s apart, so one or two in a row fail, depending on the phase.
   test.each((['run', 'render', 'agent', 'subscribe'] as const).map((driver, at) => [driver, 500 + at * 1250] as const))(
