@@ -7,6 +7,7 @@ import type { ImportFormat } from '../../lib/values/documents.ts';
 const LIST_LABELS = { label: 'Lists', none: 'One key', index: 'hosts/0', brackets: 'hosts[0]' } as const;
 
 const DIALECT_LABELS = { label: 'Dialect', none: 'Common syntax', python: 'Python', git: 'git', mysql: 'MySQL', php: 'PHP' } as const;
+import { parseList } from '../../lib/kernel/parse-list.ts';
 
 /** A document, and the choices that decide which keys it has. */
 export interface ShapedDocument {
@@ -25,7 +26,8 @@ function isSpring({ format, document }: ShapedDocument): boolean {
 }
 
 export function shapeOf(source: ShapedDocument): Shape {
-  const profiles = isSpring(source) ? (source.springProfiles?.match(/[^\s,]+/g) ?? undefined) : undefined;
+  const typed = isSpring(source) ? parseList(source.springProfiles ?? '') : [];
+  const profiles = typed.length === 0 ? undefined : typed;
   return { separator: source.flatten ? '/' : null, lists: source.lists, dialect: source.dialect, springProfiles: profiles };
 }
 

@@ -1,6 +1,7 @@
 /** Converts between JSON Schemas and the form for common rules. */
 import type { EntryType } from '../../lib/contract/model.ts';
 import type { SchemaRule } from '../../lib/contract/policy.ts';
+import { parseList } from '../../lib/kernel/parse-list.ts';
 import { JSON_NUMBER } from '../../lib/values/plain-violation.ts';
 import { suggestType } from '../../lib/values/suggest-type.ts';
 
@@ -60,10 +61,7 @@ export function schemaOf({ kind, minimum, maximum, integer, values, pattern, jso
         ...(maximum === '' ? {} : { maximum: Number(maximum) }),
       };
     case 'values': {
-      const list = values
-        .split(',')
-        .map((value) => value.trim())
-        .filter(Boolean);
+      const list = parseList(values);
       const fitting = types.length > 0 ? types : [commonType(list)];
       return { enum: [...new Set(list.flatMap((value) => fitting.map((type) => dataOf(value, type))))] };
     }

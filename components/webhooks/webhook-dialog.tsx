@@ -10,7 +10,7 @@ import { FormDialog } from '../shell/writes/form-dialog.tsx';
 import type { FieldSpecs, Stored } from '../shell/writes/form-draft.ts';
 import { useForm } from '../shell/writes/use-form.ts';
 import { CheckField, FieldError, TextField, SelectField, Options } from '../ui/form-fields.tsx';
-import { parseNames } from '../identity/key-state.ts';
+import { parseList } from '../../lib/kernel/parse-list.ts';
 import { ScopeField } from '../identity/scope-field.tsx';
 import { TOPIC_LABELS, FORMAT_LABELS, eventsText } from './webhook-card.tsx';
 
@@ -53,7 +53,7 @@ export function WebhookDialog({ hook, onSaved, onClose }: WebhookDialogProps): R
     stored: hook === null ? NEW_WEBHOOK : storedOf(hook),
     read: async () => hook && storedOf((await webhooks.get(hook.name, LATEST)).data),
     write: async ({ changes: { url, format, events, batch, namespaces }, values, options }) => {
-      const scope = namespaces === undefined ? undefined : [...parseNames(namespaces)];
+      const scope = namespaces === undefined ? undefined : parseList(namespaces);
       const body = { url: url?.trim(), format, events, batch, namespaces: scope };
       onSaved((await webhooks.put(values.name.trim(), body, options)).data);
     },

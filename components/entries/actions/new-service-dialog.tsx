@@ -3,6 +3,7 @@
 import { useQueryClient } from '@tanstack/react-query';
 import { useRouter } from 'next/navigation';
 import { type ReactElement, useMemo, useState } from 'react';
+import { parseList } from '../../../lib/kernel/parse-list.ts';
 import { Review } from '../review/review.tsx';
 import { useOwnWrite } from '../review/use-own-write.ts';
 import { updatePolicy } from '../../policies/policy-writes.ts';
@@ -36,7 +37,10 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
   const { source, setSource, ...preview } = useImport(null);
   const { data: existing, notice } = useExisting(service);
   const environments = useMemo(
-    () => [...new Set(namesText.split(/[\s,/]+/).filter(Boolean))].map((name) => `${service}/${name}`).toSorted(byStage),
+    () =>
+      parseList(namesText)
+        .map((name) => `${service}/${name}`)
+        .toSorted(byStage),
     [namesText, service],
   );
   const production = environments.filter(isProduction);
@@ -54,9 +58,11 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
   const listError =
     environments.length === 0
       ? 'Name at least one environment'
-      : nameError === null
-        ? (environments.map(namespaceError).find(Boolean) ?? null)
-        : null;
+      : namesText.includes('/')
+        ? 'The name of an environment has no slash'
+        : nameError === null
+          ? (environments.map(namespaceError).find(Boolean) ?? null)
+          : null;
   const valid = nameError === null && listError === null;
   const { data: within, notice: withinNotice } = useExisting(service, { within: service, count: LISTED_MAX });
   // A pattern of the service would also change who can read the namespaces that it has already, at any depth.
