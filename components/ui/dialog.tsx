@@ -33,7 +33,7 @@ export interface DialogProps {
   readonly losesInput?: boolean | undefined;
   /** Whether closing keeps input that leaving the page would lose. Back then closes the dialog, and a reload asks first. */
   readonly keepsInput?: boolean | undefined;
-  /** Whether it shows the only copy of a secret. Every way of closing then asks first. */
+  /** Whether it shows the only copy of a secret. Every way of closing then asks first, and no other dialog covers it. */
   readonly losesSecret?: boolean | undefined;
   readonly children: ReactNode;
 }
@@ -105,7 +105,7 @@ export function Dialog({
               </div>
             ) : null}
             {children}
-            {nested === null ? null : <NestedDialogContext value={null}>{nested.dialog}</NestedDialogContext>}
+            {nested === null || losesSecret ? null : <NestedDialogContext value={null}>{nested.dialog}</NestedDialogContext>}
           </Base.Popup>
         </Base.Portal>
       </Base.Root>
