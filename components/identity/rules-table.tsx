@@ -1,5 +1,6 @@
 import type { ReactElement } from 'react';
 import type { AccessRuleDocument } from '../../lib/contract/schemas/people.ts';
+import { grantOf } from '../../lib/contract/rule-changes.ts';
 import { grantLines } from '../shell/grant-lines.ts';
 import { Ago } from '../ui/time.tsx';
 import { Badge } from '../ui/badge.tsx';
@@ -38,8 +39,7 @@ export function RulesTable({ rules, onChange }: RulesTableProps): ReactElement {
               {stored.removedUser === undefined ? null : <Badge tone="warn">names a removed user: grants nothing</Badge>}
             </Td>
             <Td>
-              {grantLines([{ role: stored.rule.role, scope: stored.rule.namespaces ?? null }])}
-              {stored.rule.reveal === true ? ', may reveal' : null}
+              {grantLines([grantOf(stored.rule)])}
               {stored.rule.manageRules === true ? ', may grant access' : null}
             </Td>
             <Td className="text-ink-soft max-lg:hidden">
