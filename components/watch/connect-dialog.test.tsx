@@ -34,20 +34,22 @@ for (const reveal of [false, true])
     await expectNoDialog();
   });
 
-test('the default key of Connect reveals an inherited password', async ({ as, api, namespace }) => {
-  const [prod, shared] = [`${namespace}/prod`, `${namespace}/shared`];
-  await api.fill(shared, { DB_PASSWORD: 'hunter2' });
-  await api.fill(prod, { POOL: 5 });
-  await api.client.policies.put(shared, { sharedWith: [prod], restricted: ['DB_PASSWORD'] });
-  await api.client.policies.put(prod, { inherits: [shared] });
-  await as('admin', paths.namespace(prod));
+test('the default key of Connect reveals an inherited password, and none of another environment', async ({ as, api, namespace }) => {
+  const [dev, prod] = [`${namespace}/dev`, `${namespace}/prod`];
+  await api.fill(namespace, { DB_PASSWORD: 'hunter2' });
+  await api.fill(dev, { POOL: 5 });
+  await api.fill(prod, { DB_PASSWORD: 'of production' });
+  await api.client.policies.put(namespace, { sharedWith: [dev], restricted: ['DB_PASSWORD'] });
+  await api.client.policies.put(dev, { inherits: [namespace] });
+  await as('admin', paths.namespace(dev));
   await press('Connect');
   const secret = await createKey();
   expect(command()).not.toHaveTextContent('--skip-restricted');
   let password: unknown;
-  const view = await api.clientOf(secret).subscribe(prod, { apply: ({ entries }) => void (password = entries.get('DB_PASSWORD')?.value) });
+  const view = await api.clientOf(secret).subscribe(dev, { apply: ({ entries }) => void (password = entries.get('DB_PASSWORD')?.value) });
   onTestFinished(() => view.close());
   await eventually(() => expect(password).toBe('hunter2'));
+  await expect(api.clientOf(secret).config.get(prod, 'DB_PASSWORD')).rejects.toMatchObject({ code: 'forbidden' });
 });
 
 test('Connect names a secret that only another environment masks, and admits what it has not checked', async ({ as, api, namespace }) => {

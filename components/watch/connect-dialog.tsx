@@ -22,7 +22,7 @@ import { Notice } from '../ui/notice.tsx';
 import { Tabs } from '../ui/tabs.tsx';
 import { useHydrated } from '../ui/use-hydrated.ts';
 import { keyPrefixBelow } from '../../lib/contract/coverage.ts';
-import { mayReveal } from '../../lib/contract/restricted.ts';
+import { mayRevealInherited, revealFields } from '../../lib/contract/restricted.ts';
 import { useIsClusterAdmin } from '../shell/permissions.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
 import { joinTruncated } from '../../lib/kernel/truncate.ts';
@@ -76,7 +76,7 @@ export function ConnectDialog({ environments, onClose }: ConnectDialogProps): Re
         // A retry needs the same name.
         const name = `${namespace.replaceAll('/', '-').slice(-40)}-${options.idempotencyKey.slice(0, 8)}`;
         return fullClient(client).keys.create(
-          { name, role: 'viewer', scope: [namespace], ...(reveals === true ? { reveal: true, scope: [namespace, ...sources] } : {}) },
+          { name, role: 'viewer', scope: [namespace], ...(reveals === true ? revealFields({ reveal: true, revealSources: sources }) : {}) },
           options,
         );
       });
@@ -107,7 +107,7 @@ export function ConnectDialog({ environments, onClose }: ConnectDialogProps): Re
           <RevealOffer
             patterns={restricted}
             sources={sources}
-            hasPermission={[namespace, ...sources].every((one) => mayReveal(session.grants, one))}
+            hasPermission={[namespace, ...sources].every((one) => mayRevealInherited(session.grants, namespace, one))}
             reveals={reveals}
             locked={create.isPending || create.data === key}
             onChange={isAdmin ? setReveals : null}
@@ -143,7 +143,7 @@ export function ConnectDialog({ environments, onClose }: ConnectDialogProps): Re
         </div>
         <MissingSecrets namespace={namespace} />
         {create.error === null ? null : <Notice variant="bad" live="assertive" title={create.error.message} />}
-        {create.data === key ? <Notice variant="info" live="polite" title={newKeyHint(reveals, sources)} /> : null}
+        {create.data === key ? <Notice variant="info" live="polite" title={newKeyHint(reveals)} /> : null}
         <CodeBlock name="credentials" code={snippets.credentials} onCopied={() => setUncopied(uncopied.filter((one) => one !== key))} />
         <h3 className="mt-2 -mb-2 font-semibold">2. Read the configuration</h3>
         <Snippets snippets={snippets} namespace={namespace} />
@@ -155,7 +155,7 @@ export function ConnectDialog({ environments, onClose }: ConnectDialogProps): Re
 interface Reveal {
   /** Patterns that restrict keys of the namespace or of its sources. */
   readonly restricted: readonly string[];
-  /** Its sources that restrict keys. An API key needs the reveal permission there too. */
+  /** Its sources that restrict keys. An API key has to name them. */
   readonly sources: readonly string[];
   /** Whether its API key is to have the reveal permission; null if nothing is restricted. */
   readonly reveals: boolean | null;
@@ -192,19 +192,17 @@ interface RevealOfferProps extends Pick<Reveal, 'sources'> {
 }
 
 function RevealOffer({ patterns, sources, reveals, hasPermission, locked, onChange }: RevealOfferProps): ReactElement {
+  const naming = sources.length === 0 ? '' : `, and name the sources ${sources.join(', ')}`;
   const advice = hasPermission
-    ? 'Select “May reveal restricted values” when you create the token. Without that, the application cannot start.'
+    ? `When you create the token, select “May reveal restricted values”${naming}. Without that, the application cannot start.`
     : 'You lack the reveal permission, which the application needs to start. Ask an administrator for an API key that has it.';
   return (
     <Notice
-      variant={reveals && hasPermission && sources.length === 0 ? 'info' : 'warn'}
+      variant={reveals && hasPermission ? 'info' : 'warn'}
       className="wrap-anywhere"
       title={`Restricted here: ${joinTruncated(patterns, PATTERNS_SHOWN_MAX)}`}
     >
       {onChange === null ? advice : reveals ? null : 'The application starts without these keys: the code below leaves them out.'}
-      {reveals && sources.length > 0 ? (
-        <p>The key also needs access to {sources.join(', ')}. It can then read every restricted value there and in all namespaces below.</p>
-      ) : null}
       {onChange === null ? null : (
         <fieldset disabled={locked}>
           <CheckField checked={reveals} onChange={onChange}>
@@ -268,9 +266,8 @@ function CodeBlock({ name, code, onCopied }: Readonly<{ name: string; code: stri
   );
 }
 
-function newKeyHint(reveals: boolean | null, sources: readonly string[]): string {
-  const more = reveals === true && sources.length > 0 ? ` It can also read everything in and below ${sources.join(', ')}.` : '';
-  return `This key is shown only once. It can read this environment${
+function newKeyHint(reveals: boolean | null): string {
+  return `This key is shown only once. It can read this environment and any namespace below it${
     reveals === null ? '' : `, ${reveals ? 'including' : 'except'} its restricted values`
-  }, and can be revoked under API keys.${more}`;
+  }, and can be revoked under API keys.`;
 }
