@@ -67,6 +67,13 @@ export function expectedEpoch(request: ApiRequest): number | null {
   return Number(condition.tag);
 }
 
+/** Entity tag that an existing resource must have for a change; null for no condition. */
+export function expectedTag(request: ApiRequest): string | null {
+  const condition = conditionOf(request, '"4f2a9c"');
+  if (condition.kind === 'absent') throw invalidHeaderError('If-None-Match', 'this request creates nothing: use If-Match');
+  return condition.kind === 'tag' ? condition.tag : null;
+}
+
 /** Whether `If-None-Match` of a read names this entity tag, so that the caller already has the representation. */
 export function isUnchanged(ifNoneMatch: string | undefined, tag: string): boolean {
   if (ifNoneMatch === undefined) return false;

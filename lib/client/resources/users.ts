@@ -12,7 +12,7 @@ import type {
   RemovedUser,
   ResetUserRequest,
 } from '../../contract/schemas/users.ts';
-import type { Answer, ReadOptions, WriteOptions } from '../types.ts';
+import type { Answer, ConditionalWriteOptions, ReadOptions, WriteOptions } from '../types.ts';
 import { Resource } from './resource.ts';
 
 const USERS = '/api/v1/users';
@@ -33,8 +33,8 @@ export class Users extends Resource {
     return this.write('POST', path, { body, options, expects: 'username', repeatable: 'key' });
   }
 
-  /** Changes the display name or the groups, and keeps what is omitted. */
-  async update(username: string, body: ResetUserRequest, options: WriteOptions = {}): Promise<Answer<ChangedUser>> {
+  /** Changes the display name or the groups, and keeps what is omitted. `ifMatch` takes the user's `etag`. */
+  async update(username: string, body: ResetUserRequest, options: ConditionalWriteOptions = {}): Promise<Answer<ChangedUser>> {
     const path = `${USERS}/${encodeURIComponent(username)}`;
     return this.write('PUT', path, { body, options, expects: 'username', repeatable: 'key' });
   }

@@ -36,6 +36,8 @@ export interface CommandInput extends Pick<WriteToCheck, 'right' | 'pointerTo'> 
   readonly body: CommandBody;
   /** Whether the command frees space or is needed for that, like the sign-in of an approver. It is accepted when storage is nearly full. */
   readonly frees: boolean;
+  /** Runs before each attempt, once its epoch is fixed. What it finds holds for the command, if a change of that begins a new epoch. */
+  readonly check?: (() => Promise<void>) | undefined;
 }
 
 /** Deadline of a write on the monotonic clock, milliseconds. */
@@ -70,6 +72,7 @@ export async function writeCommand(
       namespace === null
         ? { epoch: clusterWriteEpoch(services, call), body: input.body }
         : await checkWrite(services, call, { namespace, body: wanted, right, pointerTo, attempt });
+    await input.check?.();
     const placement = await placementOfWrite(services, namespace, call, deadlineMs);
     const { group } = placement;
     const encryptionKeyId = namespace === null ? null : rules.encryptionKeyId;
