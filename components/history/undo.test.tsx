@@ -66,12 +66,13 @@ test('a revert keeps only the entry that has changed since, and reaches failing 
   expect(await api.values(dev)).toEqual({ pool: '7', ttl: '60' });
 });
 
-test('a restore names the running rollout first, rolls it back, and says what returns', async ({ as, api, namespace }) => {
+test('a restore names the running rollout first, rolls it back, and keeps a rotated secret', async ({ as, api, namespace }) => {
   const { config, changeRequests } = api.client;
   await api.fill(namespace, { pool: 40 });
   await api.fill(`${namespace}/eu`, { pool: 40 });
   const { version } = (await config.put(namespace, 'password', { value: 'leaked' })).data;
   await config.put(namespace, 'password', { value: 'fresh', message: 'Rotate' });
+  await config.put(namespace, 'level', { value: 'debug', message: 'Log' });
   let pool: unknown;
   await runInstances(api, namespace, ['web-1'], { apply: ({ entries }) => void (pool = entries.get('pool')?.value) });
   const { data } = await changeRequests.create(namespace, { title: 'Shrink', operations: [{ op: 'put', key: 'pool', value: '0' }] });
@@ -79,9 +80,11 @@ test('a restore names the running rollout first, rolls it back, and says what re
   await expect.poll(() => pool).toBe('0');
   await as('editor', paths.changes(namespace, version));
   await press(/^Restore all/);
-  await expectText(dialog, /Rolls back the running rollout.*secrets.*password.*"Rotate".*not restored: \S+\/eu/);
+  await expectText(dialog, /Rolls back the running rollout.*password in \S+ is a secret.*"Log".*not restored: \S+\/eu/);
+  await click(the('checkbox', /^Undo the rest/));
   await submitDialog();
   await expect.poll(() => pool).toBe('40');
+  await expect.poll(async () => api.values(namespace)).toEqual({ password: 'fresh', pool: '40' });
 });
 
 test('History cancels a waiting rollout, and a later undo does not warn of a rolled-back request', async ({ as, api, namespace }) => {

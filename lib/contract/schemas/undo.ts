@@ -38,7 +38,10 @@ export const UndoTarget = z
       z.strictObject({
         namespace: NamespaceName,
         to: z.string().max(TOKEN_BYTES_MAX).meta({ description: 'Version, version token or RFC 3339 time of the state to restore' }),
-        keys: z.array(KeyName).optional().meta({ description: 'Restores only these keys' }),
+        keys: z
+          .array(KeyName)
+          .optional()
+          .meta({ description: 'Restores only these keys. Without it, no secret gets an earlier value back' }),
         keep,
       }),
       z.strictObject({
@@ -82,15 +85,21 @@ const UndoEdit = z.object({
   warning: z.string().optional().meta({ description: 'Set if this keeps the key for a consumer. Write it before the others' }),
 });
 
-const OBSTACLES = ['changed', 'purged', 'expired', 'consumer', 'forbidden', 'restricted'] as const;
+const OBSTACLES = ['changed', 'purged', 'expired', 'consumer', 'forbidden', 'restricted', 'secret'] as const;
 
-const Obstacle = z.object({ namespace: NamespaceName.optional(), key: KeyName, reason: z.enum(OBSTACLES), detail: z.string() });
+const revision = z
+  .int()
+  .optional()
+  .meta({ description: 'Of a `secret`: the revision to restore by itself. Omitted if its key is no longer restricted' });
+
+const Obstacle = z.object({ namespace: NamespaceName.optional(), key: KeyName, reason: z.enum(OBSTACLES), detail: z.string(), revision });
 
 const KeptEntry = z.object({
   namespace: NamespaceName,
   key: KeyName,
   reason: z.enum([...OBSTACLES, 'requested', 'outside', 'linked']),
   detail: z.string(),
+  revision,
 });
 export type KeptEntry = z.infer<typeof KeptEntry>;
 

@@ -64,9 +64,10 @@ test('no restricted value is sent, and only those who may reveal it learn that i
   const n = await make({ restricted: ['pin'] });
   const target = { namespace: n.name, to: (await write(n, put('pin', '1'))).version };
   await write(n, put('pin', '2'));
-  expect(await plan(n, target)).toEqual(['pin=']);
+  const named = { ...target, keys: ['pin'] };
+  expect([await plan(n, target), await plan(n, named)]).toEqual([['pin secret'], ['pin=']]);
   await write(n, put('pin', '1'));
-  expect([await plan(n, target), await plan(n, target, 'ann')]).toEqual([[], ['pin=']]);
+  expect([await plan(n, target), await plan(n, named, 'ann')]).toEqual([[], ['pin=']]);
 });
 
 test.each([null, 'default'])('a consumer gets back a value that was moved over %s', async (replaced) => {

@@ -93,6 +93,7 @@ export async function planUndo(
     endsRequests: target.keep !== undefined,
     keep: target.keep ?? [],
     keys: target.keys,
+    returnsSecrets: !('to' in target) || target.keys !== undefined,
     kept: new Map(),
     writtenOutside: new Map(),
     notes: new Set(),

@@ -52,6 +52,8 @@ export interface Planner {
   readonly keep: NonNullable<UndoTarget['keep']>;
   /** The only keys to undo; undefined for all. */
   readonly keys: readonly string[] | undefined;
+  /** Whether the target names the change or the keys, so that secrets get their earlier values back. */
+  readonly returnsSecrets: boolean;
   /** The entries that stay, by `entryId`. */
   readonly kept: Map<string, KeptEntry>;
   /** By `entryId`, the last revision that the change gave each entry outside the named paths. */

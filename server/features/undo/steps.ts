@@ -1,12 +1,14 @@
 /** Decides for each entry, regardless of links, whether it is undone already, can be undone, or stays. */
+import { liftedReason } from '../../../lib/contract/restricted.ts';
 import type { KeptEntry } from '../../../lib/contract/schemas/undo.ts';
-import { isSecretKey } from '../../../lib/contract/secrets.ts';
+import { isSecretKey, masksAmong, secrecyOf } from '../../../lib/contract/secrets.ts';
 import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
+import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { NOW, type Past, type Value, isAfter, justBefore, revisionAt } from './past.ts';
-import { CONCURRENT_READS, type Goal, type Planner, type Step, isKeepRequested, keepEntry, may } from './planner.ts';
+import { CONCURRENT_READS, type Goal, type Planner, type Step, entryId, isKeepRequested, may } from './planner.ts';
 
-type Reason = Pick<KeptEntry, 'reason' | 'detail'>;
+type Reason = Pick<KeptEntry, 'reason' | 'detail' | 'revision'>;
 /** There is no step if the earlier value is gone. */
 type Outcome = { readonly goal: Goal; readonly step: Step | null; readonly obstacle: Reason | null };
 
@@ -94,12 +96,40 @@ function reasonToKeep(planner: Planner, { goal, step, obstacle }: Outcome): Reas
   return { reason: 'restricted', detail: `the earlier value of ${name} is restricted: restoring it needs the reveal permission` };
 }
 
+/** The steps that would bring back a secret, or a text that contains one. A document with a secret field is none. */
+function secretSteps({ services }: Planner, steps: readonly Step[]): ReadonlySet<Step> {
+  const returning = steps.filter(({ revision, before, after }) => revision !== undefined && !isSame(before, after));
+  const found = new Set<Step>();
+  for (const [namespace, some] of groupBy(returning, (step) => step.namespace)) {
+    const masks = masksAmong(
+      services.rules.inForce(namespace),
+      some.flatMap(({ after }) => after ?? []),
+    );
+    for (const step of some) {
+      const { key, after, wasRestricted } = step;
+      if (after === null) continue;
+      const secrecy = wasRestricted === true || after.restricted === true ? 'whole' : secrecyOf(masks, key, after.value);
+      if (secrecy === 'whole' || (secrecy === 'fields' && after.type !== 'json' && after.type !== 'yaml')) found.add(step);
+    }
+  }
+  return found;
+}
+
+function secretReason({ namespace, key, revertsTo, wasRestricted }: Step): Reason {
+  if (wasRestricted === true) return { reason: 'secret', detail: liftedReason({ namespace, key }) };
+  const detail = `${key} in ${namespace} is a secret: its revision ${revertsTo} comes back only if you restore it by name`;
+  return { reason: 'secret', detail, revision: revertsTo };
+}
+
 /** Returns the steps in the order of their goals, and adds the entries that stay to `planner.kept`. */
 export async function planSteps(planner: Planner, goals: readonly Goal[]): Promise<readonly Step[]> {
   const outcomes = await mapConcurrently(goals, CONCURRENT_READS, async (goal) => readOutcome(planner, goal));
+  const steps = outcomes.flatMap(({ step }) => step ?? []);
+  const secrets = secretSteps(planner, planner.returnsSecrets ? [] : steps);
   for (const outcome of outcomes) {
-    const found = reasonToKeep(planner, outcome);
-    if (found !== null) keepEntry(planner, outcome.goal, found.reason, found.detail);
+    const { goal, step } = outcome;
+    const found = reasonToKeep(planner, outcome) ?? (step !== null && secrets.has(step) ? secretReason(step) : null);
+    if (found !== null) planner.kept.set(entryId(goal), { namespace: goal.namespace, key: goal.key, ...found });
   }
-  return outcomes.flatMap(({ step }) => step ?? []);
+  return steps;
 }

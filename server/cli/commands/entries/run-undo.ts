@@ -25,9 +25,10 @@ import { confirmPlan, failOnErrors, writePlan } from '../import-export/apply.ts'
 import { checkPlan } from '../import-export/check-plan.ts';
 import { SUGGESTED_REASON, closeReplaced, hurryRollbacks, mayUseEmergency } from './undo-emergency.ts';
 import { UndoRequests, requestLine, say } from './undo-requests.ts';
-import { hint, requestHint, nodeText } from '../../hints.ts';
+import { givenOptions, hint, keyedWords, requestHint, nodeText } from '../../hints.ts';
 
-const KEEP_HINTS_MAX = 10;
+/** The API takes no more. */
+const KEEP_HINTS_MAX = 1000;
 const NOTHING_WRITTEN = 'nothing was written';
 const REST_REFUSED = 'the rest was not undone';
 
@@ -57,17 +58,33 @@ function keepOf(run: Run): UndoTarget['keep'] {
   return [...listOption(run, 'keep').map((key) => ({ key })), ...places];
 }
 
-function obstacleError({ obstacles }: UndoPlan, outcome: string): CommandError {
+/** The commands that give secrets their earlier values back. */
+function returnLines({ obstacles }: UndoPlan): readonly string[] {
+  return obstacles.flatMap(({ namespace, key, revision }) =>
+    namespace === undefined || revision === undefined
+      ? []
+      : `to get the earlier ${key} back: ${hint('restore', namespace, ...keyedWords([key, String(revision)]))}`,
+  );
+}
+
+function keepAdvice({ command }: Undo, { obstacles }: UndoPlan): string {
   const flags = new Set(
     obstacles.map(({ namespace, key, reason }) => {
-      if (namespace === undefined) return `--keep=${shellWord(key)}`;
-      return `--keep-in ${reason === 'forbidden' ? namespace : shellWord(`${namespace}:${key}`)}`;
+      if (namespace === undefined || reason === 'secret') return `--keep=${key}`;
+      return `--keep-in=${reason === 'forbidden' ? namespace : `${namespace}:${key}`}`;
     }),
   );
-  const advice = flags.size > KEEP_HINTS_MAX ? '--keep KEY or --keep-in NAMESPACE[:KEY], or confirm in a terminal' : [...flags].join(' ');
-  const lines = [outcome, ...new Set(obstacles.map(({ detail }) => detail)), `to undo the rest, add ${advice}`];
+  if (flags.size > KEEP_HINTS_MAX) return 'to undo the rest, add --keep-in NAMESPACE, or confirm in a terminal';
+  if (command === null) return `to undo the rest, add ${[...flags].map(shellWord).join(' ')}`;
+  const given = givenOptions(command.startsWith('restore') ? 'restore' : 'revert', 'to', 'request', 'yes');
+  return `to undo the rest: ${hint(command, '--yes', ...given, ...flags)}`;
+}
+
+function obstacleError(undo: Undo, data: UndoPlan, outcome: string): CommandError {
+  const { obstacles } = data;
+  const lines = [outcome, ...new Set(obstacles.map(({ detail }) => detail)), keepAdvice(undo, data), ...returnLines(data)];
   const has = (...reasons: readonly string[]): boolean => obstacles.some(({ reason }) => reasons.includes(reason));
-  const exitCode = has('changed', 'consumer') ? EXIT.conflict : has('purged', 'expired') ? EXIT.notFound : EXIT.denied;
+  const exitCode = has('changed', 'consumer', 'secret') ? EXIT.conflict : has('purged', 'expired') ? EXIT.notFound : EXIT.denied;
   return new CommandError(lines.map(printable).join('\n'), exitCode);
 }
 
@@ -77,6 +94,7 @@ function notesOf(data: UndoPlan): readonly string[] {
     ...returningSecrets(data).map((name) => `the secret ${name} gets an earlier value back`),
     ...leftLines({ ...data, notes: data.notes.map((note) => nodeText(note, data.commands)) }),
     ...new Set(data.obstacles.map(({ detail }) => `not undone: ${detail}`)),
+    ...returnLines(data),
   ];
 }
 
@@ -199,7 +217,8 @@ interface CheckedPlan {
 async function checkedPlan(run: Run, connection: Connection, undo: Undo, data: UndoPlan, outcome: string): Promise<CheckedPlan> {
   const { command, path } = undo;
   // Only a user who is asked can accept obstacles. A script has to name what it keeps.
-  if (data.obstacles.length > 0 && !(isAsked(run) && (data.edits.length > 0 || endsAnything(data)))) throw obstacleError(data, outcome);
+  if (data.obstacles.length > 0 && !(isAsked(run) && (data.edits.length > 0 || endsAnything(data))))
+    throw obstacleError(undo, data, outcome);
   const draft = await draftPlan(connection, data, path);
   const validation = isProposing(run) || flagOption(run, 'dryRun') ? 'propose' : 'server';
   const linked = await readLinked(connection, draft);

@@ -43,14 +43,14 @@ test.for([put('pin', 'unused'), { op: 'delete', key: 'pin' }])('every undo of $o
   expect(await n.entries()).toEqual(['pin=hunter2@3']);
 });
 
-test.for(['the route', 'revert NS --request 1 --yes --propose', 'restore NS --to BEFORE --yes --when-approved'])(
+test.for(['the route', 'revert NS --request 1 --yes --propose'])(
   'the request of "%s" is published only while its key is restricted',
   async (line) => {
     const n = await make({ restricted: ['pin'] });
-    const before = await replaceSecret(n, put('pin', 'unused'));
+    await replaceSecret(n, put('pin', 'unused'));
     await n.setPolicy({ restricted: ['pin'], review: { approvals: 1 } });
     if (line === 'the route') expect(await revertByRoute(n)).toBe('open');
-    else expect(await cli(n, line.replace('BEFORE', before))).toMatchObject({ code: 0 });
+    else expect(await cli(n, line)).toMatchObject({ code: 0 });
     await n.setPolicy({});
     expect(await n.act('ann', '2/publish')).toBe('not-restricted');
     await n.setPolicy({ restricted: ['pin'] });
@@ -92,4 +92,27 @@ test('history and diff mask what was restricted, and values that contain it, but
   expect(piped.stdout).not.toContain('"secret"');
   await cli(n, 'put NS LIC Public-Value-2');
   expect(await onTerminal('history NS LIC')).toContain('Public-Value-2');
+});
+
+test('restore --to returns no secret, and prints the commands that keep and return it', async () => {
+  const n = await make({ restricted: ['pin'] });
+  const secrets = (word: string): string => `pin=${word} DB_PASSWORD=${word}-Pw1 LOGIN=app/${word}-Pw1 DSN=postgres://app:${word}@db`;
+  await cli(n, 'put NS doc {"password":"a"} --type json');
+  const version = /\d+:\d+/.exec((await cli(n, `set NS pool=1 ${secrets('leaked')}`)).stdout)?.[0];
+  await cli(n, `set NS pool=0 doc={"password":"b"} ${secrets('rotated')}`);
+  await cli(n, 'rm NS DSN');
+  const before = await n.entries();
+  const { code, stdout, stderr } = await cli(n, `restore NS --to ${version} --yes -m Outage`);
+  expect([code, await n.entries()]).toEqual([4, before]);
+  expect(stdout + stderr).not.toMatch(/leaked|rotated/);
+  const commandAfter = (words: string): string => new RegExp(`${words}: \\S+ (.*)`).exec(stderr)?.[1]?.replaceAll("'", '') ?? '';
+  expect(commandAfter('to undo the rest')).toContain('--message Outage');
+  for (const words of ['to undo the rest', 'earlier pin back']) expect(await cli(n, commandAfter(words))).toMatchObject({ code: 0 });
+  expect(await n.entries()).toEqual([
+    'DB_PASSWORD=rotated-Pw1@2',
+    'LOGIN=app/rotated-Pw1@2',
+    'doc={"password":"a"}@3',
+    'pin=leaked@3',
+    'pool=1@3',
+  ]);
 });

@@ -55,8 +55,8 @@ test('a conflict, a missing version or a missing confirmation writes nothing', a
 
 test('a restricted value needs the permission, and is not printed', async () => {
   const n = await make({ restricted: ['k'] });
-  const command = `restore NS --to ${versionIn(await ok(n, 'put NS k hunter2'))} --yes`;
-  await ok(n, 'put NS k other');
+  await ok(n, 'put NS k hunter2');
+  const command = `revert NS ${versionIn(await ok(n, 'put NS k other'))} --yes`;
   expect(await cli(n, command, { user: 'ann' })).toMatchObject(failure(6, 'reveal'));
   expect(await ok(n, command)).not.toContain('hunter2');
   expect(await n.entries()).toEqual(['k=hunter2@3']);
