@@ -1,13 +1,15 @@
 import { expect } from 'vitest';
 import { paths } from '../shell/paths.ts';
 import { consoleTest } from '../testing/console-test.ts';
-import { all, click, dialog, expectNoDialog, expectText, find, main, press, the } from '../testing/page.ts';
+import { all, click, dialog, expectNoDialog, expectText, find, main, press, row, the } from '../testing/page.ts';
+import { submitDialog } from '../testing/steps.ts';
 
 const test = consoleTest();
 
 test('promotes five values from staging to production in one change, unless somebody was faster', async ({ as, api, namespace }) => {
   const [staging, production] = [`${namespace}/staging`, `${namespace}/prod`];
   const five = ['db/pool', 'feature/a', 'feature/b', 'feature/c', 'timeout'];
+  await api.fill(staging, { 'db/pool': 'old' });
   await api.fill(staging, { ...Object.fromEntries(five.map((key) => [key, 'new'])), 'db/url': 'staging', same: 'x' });
   await api.fill(production, { 'db/pool': 'old', 'db/url': 'production', same: 'x', 'left/over': 'y' });
   await api.client.policies.put(production, { label: 'production', colour: 'red', own: ['db/url'] });
@@ -60,3 +62,38 @@ test('a promotion skips detected secrets, and its review hides only the secret f
   await expectText(dialog, 'password: ******** (changed)');
   expect(dialog()).not.toHaveTextContent('hunter');
 });
+
+test('select all leaves out what the target has set or deleted, and the page says why', async ({ as, api, namespace }) => {
+  const [staging, prod] = [`${namespace}/staging`, `${namespace}/prod`];
+  for (const one of [staging, prod]) await api.fill(one, { debug: 'on', host: 'staging-db', pool: '5' });
+  await api.fill(prod, { host: 'prod-db' });
+  await api.fill(staging, { pool: '20' });
+  await as('editor', paths.compare(staging, prod));
+  await expectText(row('host'), 'prod-dbset here');
+  await api.client.config.delete(prod, 'debug');
+  await expectText(row('debug'), 'deleted here');
+  await expectText(main, `Select all skips 2 keys that ${prod} has set or deleted: history does not show`);
+  await click(the('checkbox', 'Select all differences shown'));
+  await press('Promote 1 change to prod');
+  await submitDialog();
+  expect(await api.values(prod)).toEqual({ host: 'prod-db', pool: '20' });
+  await click(the('checkbox', 'Select host'));
+  await press('Promote 1 change to prod');
+  await expectText(dialog, 'staging-db');
+});
+
+test.for([
+  ['admin', '1 difference ·', 'Values differ'],
+  ['editor', '2 not compared ·', 'Not compared'],
+] as const)(
+  'Compare and the table of a service tell an %s the same about restricted values',
+  async ([role, summary, mark], { as, api, namespace }) => {
+    await api.client.policies.put(namespace, { restricted: ['pin', 'code'] });
+    for (const name of ['staging', 'prod']) await api.fill(`${namespace}/${name}`, { pin: name, code: 'equal' });
+    const tab = await as(role, paths.compare(`${namespace}/staging`, `${namespace}/prod`));
+    await expectText(main, summary);
+    expect(main()).not.toHaveTextContent('No differences');
+    await tab.visit(paths.service(namespace));
+    await expectText(row('pin'), mark);
+  },
+);

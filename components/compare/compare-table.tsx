@@ -8,7 +8,7 @@ import { MASK } from '../policies/secret-masking.tsx';
 import { cx } from '../ui/cx.ts';
 import { type Selection, useRowKeys } from '../ui/row-keys.ts';
 import { SelectCell, VirtualTable } from '../ui/virtual-table.tsx';
-import { type ComparedRow, isPromotable } from '../../lib/changes/promotion.ts';
+import { type ComparedRow, isPromotable, skipReason } from '../../lib/changes/promotion.ts';
 import { type Sides, isInSelectAll, stateText, renamedHint } from './sides.ts';
 import { StateTag } from './state-tag.tsx';
 import { RestrictedTag } from '../restricted/restricted-tag.tsx';
@@ -83,7 +83,7 @@ export function CompareTable({ sides, rows, chosen, onChoose, onOpen }: CompareT
   );
 }
 
-/** Checkbox that selects all visible differences. Between namespaces it leaves out deletions, secrets, inherited and environment-specific keys. */
+/** Checkbox that selects all visible differences. `isInSelectAll` says which it leaves out. */
 function ChooseAll({ sides, rows, chosen, onChoose }: Pick<CompareTableProps, 'sides' | 'rows'> & Selection): ReactElement {
   const selectableKeys = rows.filter((row) => isInSelectAll(row, sides)).map(({ key }) => key);
   const isAllChosen = selectableKeys.length > 0 && selectableKeys.every((key) => chosen.has(key));
@@ -150,6 +150,9 @@ function Line({ row, sides, index, chosen, tabIndex, onFocus, onChoose, onOpen }
         <td key={at} className={cell}>
           <span className="flex items-center justify-between gap-3 max-md:*:not-first:hidden">
             <Value side={side} secret={row.secret} />
+            {at === 1 && skipReason(row) === 'diverged' ? (
+              <span className="shrink-0 text-xs text-warn">{side === null ? 'deleted here' : 'set here'}</span>
+            ) : null}
             {side?.origin === undefined ? null : (
               <Origin consumer={at === 0 ? sides.from : sides.to} entry={{ namespace: side.origin, key: row.key }} tabIndex={tabIndex} />
             )}

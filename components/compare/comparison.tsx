@@ -69,7 +69,7 @@ export function Comparison({ sides, at, hasRollout, view, onView }: ComparisonPr
   const isRestore = sides.kind === 'times';
   const sameTitle = isRestore ? samePastTitle(hasRollout) : 'Both are the same';
   const sameLead = isRestore ? 'Inherited values and links are not compared.' : 'Every key has the same value and type in both namespaces.';
-  // An earlier state of a namespace is restored completely, unless the user selects some keys.
+  // An earlier state of a namespace is restored as a whole, unless the user selects some keys.
   const isAll = isRestore && chosen.size === 0;
   const picked = useMemo(() => (rows ?? []).filter((row) => (isAll || chosen.has(row.key)) && isPromotable(row)), [rows, chosen, isAll]);
   const choose = (keys: readonly string[], on: boolean): void => setChosen((before) => withKeys(before, keys, on));
@@ -108,6 +108,7 @@ export function Comparison({ sides, at, hasRollout, view, onView }: ComparisonPr
         )}
       </div>
       {notices}
+      {rows === null ? null : <DivergedNote sides={sides} rows={rows} />}
       {isRestore && isLinked ? (
         <p className="border-b px-4 py-1.5 text-xs text-ink-soft">
           Only the values set here are compared and restored. Revert an inherited change in the timeline.
@@ -198,13 +199,28 @@ function KeyDetails({ sides, row, onPromote, onClose }: KeyDetailsProps): ReactE
   );
 }
 
+function DivergedNote({
+  sides: { from, to },
+  rows,
+}: {
+  readonly sides: Sides;
+  readonly rows: readonly ComparedRow[];
+}): ReactElement | null {
+  const count = rows.filter((row) => skipReason(row) === 'diverged').length;
+  return count === 0 ? null : (
+    <p className="border-b px-4 py-1.5 text-xs text-ink-soft">
+      {`Select all skips ${pluralize(count, 'key', 'keys')} that ${to} has set or deleted: history does not show that ${from} did so first.`}
+    </p>
+  );
+}
+
 function Summary({ rows, chosen }: { readonly rows: readonly ComparedRow[]; readonly chosen: ReadonlySet<string> | null }): ReactElement {
   const skippedSecrets = rows.filter((row) => row.secret && isDifference(row) && chosen?.has(row.key) === false).length;
   const inherited = rows.filter((row) => skipReason(row) === 'inherited' && !row.secret && chosen?.has(row.key) === false).length;
   const { own } = countStates(rows);
   return (
     <output className="tnum text-xs text-ink-faint">
-      {differencesText(rows.filter(isDifference).length)}
+      {differencesText(rows)}
       {chosen === null ? ' in own values' : null}
       {own === 0 ? null : ` · ${formatNumber(own)} environment-specific`}
       {` · ${pluralize(rows.length, 'key', 'keys')}`}
@@ -225,6 +241,11 @@ function restoreLabel(n: number, all: boolean): string {
   return all ? `Restore all ${pluralize(n, 'key', 'keys')}` : `Restore ${pluralize(n, 'key', 'keys')}`;
 }
 
-function differencesText(n: number): string {
-  return n === 0 ? 'No differences' : pluralize(n, 'difference', 'differences');
+function differencesText(rows: readonly ComparedRow[]): string {
+  const [different, unknown] = [rows.filter(isDifference).length, rows.filter(({ state }) => state === 'unknown').length];
+  const parts = [
+    different === 0 ? [] : pluralize(different, 'difference', 'differences'),
+    unknown === 0 ? [] : `${formatNumber(unknown)} not compared`,
+  ];
+  return parts.flat().join(' · ') || 'No differences';
 }

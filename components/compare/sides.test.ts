@@ -8,6 +8,7 @@ test.each([
   [{ secret: true }, 'secret'],
   [{ state: 'unknown' }, 'secret'],
   [{ own: true }, 'environment-specific'],
+  [{ diverged: true }, 'changed in the target'],
   [{ state: 'only-right' }, 'a deletion'],
 ] as const)('a key that has become %o is promoted only if it was shown so', (change, label) => {
   const latest = [row(change)];

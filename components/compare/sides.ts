@@ -27,6 +27,7 @@ const SKIP_LABELS = {
   own: 'environment-specific',
   inherited: 'inherited',
   secret: 'secret',
+  diverged: 'changed in the target',
 } as const;
 
 /** The two sides of a comparison. Copying selected values makes the second side equal to the first. */
@@ -71,9 +72,9 @@ export function stateText({ state, own }: Pick<ComparedRow, 'state' | 'own'>, { 
   return typeof label === 'string' ? label : label(names.to);
 }
 
-/** Whether "select all" includes a row. An earlier state of a namespace is restored completely, with deletions and secrets. */
+/** Whether "select all" includes a row. A restore includes deletions, but brings no secret back. */
 export function isInSelectAll(row: ComparedRow, { kind }: Sides): boolean {
-  return kind === 'times' ? row.state !== 'same' : skipReason(row) === null;
+  return kind === 'times' ? row.state !== 'same' && !(row.secret && row.left !== null) : skipReason(row) === null;
 }
 
 /** Returns the latest rows of the picked keys. It drops and names those with a skip reason that the user has not seen. */

@@ -1,7 +1,7 @@
 'use client';
 
 import { useQuery } from '@tanstack/react-query';
-import { type ReactElement, useMemo } from 'react';
+import { type ReactElement, useMemo, useState } from 'react';
 import { useConsole } from '../shell/console-provider.tsx';
 import { ReadNotices, type ReadNoticesProps } from '../shell/reads/read-notices.tsx';
 import { readState } from '../shell/reads/read-state.ts';
@@ -11,7 +11,9 @@ import { type PolicyInForce, policyInForce } from '../../lib/contract/policy.ts'
 import { usePolicyOf, usePolicies } from '../policies/environment.tsx';
 import { isConfmanError } from '../../lib/client/errors.ts';
 import type { AnswerMeta } from '../../lib/client/types.ts';
-import { type ComparedEntry, compareEntries } from '../../lib/changes/compare.ts';
+import { type ComparedEntry, type ComparedKey, compareEntries } from '../../lib/changes/compare.ts';
+import { type Verdicts, readVerdicts, withVerdicts } from '../../lib/changes/verdicts.ts';
+import { UNCHANGING } from '../shell/queries/depends-on.ts';
 import { resolvedEntries } from '../../lib/changes/resolved-entries.ts';
 import { useMayRead } from '../inheritance/origin.tsx';
 import { POLL_MS, inheritedQuery } from '../inheritance/queries.ts';
@@ -22,6 +24,7 @@ import { PoliciesNotice } from '../policies/policies-notice.tsx';
 import { latestPolicies } from '../policies/queries.ts';
 
 const NO_ENTRIES: readonly ComparedEntry[] = [];
+const ALL_VERDICTS = { inherited: true, history: true } as const;
 
 export interface ComparisonState {
   /** Rows of the comparison; null until both sides are loaded. */
@@ -39,6 +42,8 @@ interface Side extends Pick<ReadNoticesProps, 'state' | 'queryKey'> {
   readonly entries: readonly ComparedEntry[] | undefined;
   readonly data: { readonly meta: AnswerMeta } | undefined;
   readonly error: Error | null;
+  /** When the entries were last read or patched. */
+  readonly updatedAt: number;
   readonly readLatest: (policies: LoadedPolicies) => Promise<readonly ComparedEntry[]>;
 }
 
@@ -62,6 +67,7 @@ function useSide(namespace: string, at: string | null, isRestore: boolean): Side
     queryKey,
     data: query.data,
     error: query.error,
+    updatedAt: query.dataUpdatedAt,
     readLatest: async (policies) => {
       if ((policies.get(namespace)?.inherits ?? []).length === 0) return (await allEntries(api, namespace, LATEST_LISTED)).data;
       const { data } = await api.client.inheritance.list(namespace, { ...LATEST_LISTED, layers: true });
@@ -70,30 +76,63 @@ function useSide(namespace: string, at: string | null, isRestore: boolean): Side
   };
 }
 
+function useComparedKeys(left: Side['entries'], right: Side['entries']): readonly ComparedKey[] | null {
+  return useMemo(() => (left === undefined || right === undefined ? null : compareEntries(left, right)), [left, right]);
+}
+
+/**
+ * Asks a node about the keys whenever a side has been updated. Meanwhile the earlier verdicts stay, which apply only to their versions.
+ *
+ * @param compared null if there is nothing to ask about
+ */
+function useVerdicts(
+  { from, to }: Sides,
+  compared: readonly ComparedKey[] | null,
+  sides: readonly Side[],
+): Pick<Side, 'state' | 'queryKey' | 'error'> & { readonly verdicts: Verdicts | null | undefined } {
+  const { api } = useConsole();
+  const latest = sides.map(({ updatedAt }) => updatedAt).join();
+  const [askedAt, setAskedAt] = useState(latest);
+  const queryKey = ['verdicts', from, to, askedAt];
+  const query = useQuery<Verdicts | null>({
+    queryKey,
+    queryFn: async ({ signal }) => readVerdicts(api.client, [from, to], compared ?? [], { ...api.options(), ...ALL_VERDICTS, signal }),
+    meta: UNCHANGING,
+    enabled: compared !== null && askedAt === latest,
+    gcTime: 0,
+    placeholderData: (earlier, its) => (its?.queryKey[1] === from && its.queryKey[2] === to ? earlier : undefined),
+  });
+  // A read is never cancelled for a newer one, or none would finish while somebody keeps writing.
+  if (askedAt !== latest && !query.isFetching) setAskedAt(latest);
+  return { verdicts: query.data, state: readState(query, null), queryKey, error: query.error };
+}
+
 /** Compares both sides key by key, and updates the result when one of them changes. */
-export function useComparison({ kind, from, to }: Sides, at: string | null): ComparisonState {
+export function useComparison(sides: Sides, at: string | null): ComparisonState {
+  const { kind, from, to } = sides;
   const { api } = useConsole();
   const isRestore = kind === 'times';
   const [left, right] = [useSide(from, at, isRestore), useSide(to, null, isRestore)];
   const [shown, shownPolicyOf] = [usePolicies([from, to]), usePolicyOf([from, to])];
-  const compare = (
-    before: readonly ComparedEntry[],
-    after: readonly ComparedEntry[],
-    policyOf: (namespace: string) => PolicyInForce,
-  ): readonly ComparedRow[] => {
+  const rowsOf = (compared: readonly ComparedKey[], policyOf: (namespace: string) => PolicyInForce): readonly ComparedRow[] => {
     const override = isRestore ? { own: [] } : {};
-    return comparedRows(compareEntries(before, after), { ...policyOf(from), ...override }, { ...policyOf(to), ...override });
+    return comparedRows(compared, { ...policyOf(from), ...override }, { ...policyOf(to), ...override });
   };
   // A namespace that did not exist at one of the two times had no entries then.
   const isEmpty = (error: unknown): boolean => isRestore && isConfmanError(error, 'namespace-not-found');
   const [before, after] = [left, right].map(({ entries, error }) => (isEmpty(error) ? NO_ENTRIES : entries));
+  const compared = useComparedKeys(before, after);
+  const asked = useVerdicts(sides, isRestore ? null : compared, [left, right]);
+  const verdicts = isRestore ? null : asked.verdicts;
   const rows = useMemo(
     // oxlint-disable-next-line react/memo-dependencies -- as below
-    () => (!shown.isLoaded || before === undefined || after === undefined ? null : compare(before, after, shownPolicyOf)),
-    // oxlint-disable-next-line react/exhaustive-deps -- `compare` changes only with the sides
-    [before, after, shown, shownPolicyOf, from, to, isRestore],
+    () => (!shown.isLoaded || compared === null || verdicts === undefined ? null : rowsOf(withVerdicts(compared, verdicts), shownPolicyOf)),
+    // oxlint-disable-next-line react/exhaustive-deps -- `rowsOf` changes only with the sides
+    [compared, verdicts, shown, shownPolicyOf, from, to, isRestore],
   );
-  const unreadySides = [left, right].filter(({ state, error }) => (state.waiting !== null || state.failure !== null) && !isEmpty(error));
+  const unreadySides = [left, right, asked].filter(
+    ({ state, error }) => (state.waiting !== null || state.failure !== null) && !isEmpty(error),
+  );
   // Both sides usually fail for the same reason, which is said once.
   const failedSide = unreadySides.find(({ state }) => state.failure !== null);
   const noticeSide = failedSide ?? unreadySides[0];
@@ -102,7 +141,9 @@ export function useComparison({ kind, from, to }: Sides, at: string | null): Com
     latestRows: async () => {
       const policies = await latestPolicies(api, [from, to]);
       const entries = await Promise.all([left.readLatest(policies), right.readLatest(policies)]);
-      return compare(...entries, (namespace) => policyInForce(namespace, (path) => policies.get(path)));
+      const latest = compareEntries(...entries);
+      const found = await readVerdicts(api.client, [from, to], latest, { ...LATEST_LISTED, ...ALL_VERDICTS });
+      return rowsOf(withVerdicts(latest, found), (namespace) => policyInForce(namespace, (path) => policies.get(path)));
     },
     notices:
       noticeSide === undefined ? (

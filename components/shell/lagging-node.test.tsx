@@ -210,8 +210,8 @@ test('shows a restore, a deletion and a new namespace that its node has not appl
 
 test('a promotion and a text edit compare the latest values, whatever the page shows', async ({ as, api, namespace }) => {
   const [staging, prod] = [`${namespace}/staging`, `${namespace}/prod`];
+  for (const one of [staging, prod]) await api.fill(one, { pool: 'first', gone: 'b', host: 'b', zone: 'b' });
   await api.fill(staging, { pool: 'bad', gone: 'a', host: 'a', zone: 'a' });
-  await api.fill(prod, { pool: 'first', gone: 'b', host: 'b', zone: 'b' });
   const tab = await as('editor', paths.compare(staging, prod));
   await click(the('checkbox', 'Select all differences shown'));
   await click(first('button', strip));

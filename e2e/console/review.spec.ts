@@ -5,15 +5,14 @@ import { expect, expectAccessible, test } from '../support/fixtures.ts';
 test('a promotion shows what differs, skips detected secrets, and can be undone', async ({ as, api, namespace }) => {
   const [staging, prod] = [`${namespace}/staging`, `${namespace}/prod`];
   const url = `https://example.com/${'path/'.repeat(40)}`;
+  for (const one of [staging, prod]) await api.fill(one, { url: `${url}green`, region: 'eu-west-1', port: '80', gone: 'x' });
   await api.fill(staging, {
     url: `${url}blue`,
     region: 'eu-west-1 ',
     port: 80,
     dsn: 'postgres://app:hunter2@db',
     STRIPE_API_KEY: 'hunter2',
-    gone: 'x',
   });
-  await api.fill(prod, { url: `${url}green`, region: 'eu-west-1', port: '80', gone: 'x' });
   await api.client.config.delete(prod, 'gone');
   const page = await as('editor', { at: paths.compare(staging, prod) });
   const { dialog } = new ConfigPages(page);
@@ -24,6 +23,7 @@ test('a promotion shows what differs, skips detected secrets, and can be undone'
   await page.keyboard.press('Escape');
 
   await page.getByRole('checkbox', { name: 'Select all differences shown' }).click();
+  await page.getByRole('checkbox', { name: 'Select gone' }).check();
   await expect(page.getByRole('main')).toContainText('2 secrets not selected');
   await expect(page.getByRole('main')).not.toContainText('hunter2');
   await page.getByRole('button', { name: 'Promote 4 changes to prod' }).click();

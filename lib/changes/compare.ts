@@ -1,6 +1,7 @@
 /** Compares the entries of two namespaces. */
+import { type Comparable, differenceOf } from '../contract/difference.ts';
 import type { Entry } from '../contract/model.ts';
-import { type Withheld, haveSameSource, withheldOf } from '../contract/restricted.ts';
+import { type Withheld, withheldOf } from '../contract/restricted.ts';
 
 /** The entry of a key in one of the two namespaces. */
 export interface ComparedSide extends Withheld, Pick<Entry, 'type' | 'version' | 'revision' | 'updatedAt' | 'updatedBy' | 'description'> {
@@ -15,8 +16,8 @@ export interface ComparedSide extends Withheld, Pick<Entry, 'type' | 'version' |
 export type ComparedEntry = Entry & Pick<ComparedSide, 'origin' | 'secret'>;
 
 /**
- * Result of comparing a key. `only-left`, `only-right`: the other side has no such key. `type`: the values are equal and their types
- * differ. `unknown`: a value is restricted.
+ * Result of comparing a key. `only-left`, `only-right`: the other side has no such key. `type`: the types differ, and perhaps the values.
+ * `unknown`: a value is restricted, and no node has compared it for this caller.
  */
 export type ComparedState = 'same' | 'unknown' | 'value' | 'type' | 'only-left' | 'only-right';
 
@@ -27,6 +28,8 @@ export interface ComparedKey {
   readonly right: ComparedSide | null;
   /** Key with the same value that exists only on the other side. It may be the same entry with another name. */
   readonly renamed: string | null;
+  /** Set if history does not show that the left side had the right side's value, or its deletion, first. See `withVerdicts`. */
+  readonly diverged?: boolean | undefined;
 }
 
 /** Length from which equal values are unlikely to be a coincidence. */
@@ -37,13 +40,14 @@ function sideOf(entry: ComparedEntry): ComparedSide {
   return { value, type, version, revision, updatedAt, updatedBy, description, origin, secret, ...withheldOf(entry) };
 }
 
+function comparable(side: ComparedSide | null): Comparable | undefined {
+  return side === null ? undefined : { type: side.type, source: side.source, print: side.restricted === true ? null : side.value };
+}
+
 function stateOf(left: ComparedSide | null, right: ComparedSide | null): ComparedState {
-  if (left === null) return 'only-right';
-  if (right === null) return 'only-left';
-  if ((left.restricted === true || right.restricted === true) && !haveSameSource(left, right))
-    return left.type === right.type ? 'unknown' : 'value';
-  if (left.value !== right.value) return 'value';
-  return left.type === right.type ? 'same' : 'type';
+  const difference = differenceOf([comparable(left), comparable(right)]);
+  if (difference === 'missing') return left === null ? 'only-right' : 'only-left';
+  return difference === 'different' ? 'value' : difference;
 }
 
 /** Returns keys by their values, for values that are long enough to identify an entry; null for a value that several keys have. */

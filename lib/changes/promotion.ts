@@ -6,7 +6,9 @@ import type { Edit } from './edit.ts';
 
 /** A key that was compared between two sides. */
 export interface ComparedRow extends ComparedKey {
-  /** Whether the values are environment-specific. */
+  /** Whether a policy marks the key as environment-specific. */
+  readonly isMarkedOwn: boolean;
+  /** Whether that excuses the difference, which needs the key on both sides with the same type. */
   readonly own: boolean;
   /** Whether the values are masked until the user asks to see them. */
   readonly secret: boolean;
@@ -25,18 +27,15 @@ export function comparedRows(
   return keys.map((compared) => {
     const isMasked = compared.left?.secret === true || compared.right?.secret === true;
     const secrecies = masks.map((one) => (isMasked ? 'whole' : secrecyOf(one, compared.key, compared.left?.value, compared.right?.value)));
+    const isMarkedOwn = isOwnKey(left, compared.key) || isOwnKey(right, compared.key);
     return {
       ...compared,
-      own: differsInValueOnly(compared) && (isOwnKey(left, compared.key) || isOwnKey(right, compared.key)),
+      own: isMarkedOwn && compared.state === 'value',
+      isMarkedOwn,
       secret: secrecies.some((secrecy) => secrecy !== 'none'),
       byFields: secrecies.every((secrecy) => secrecy === 'fields'),
     };
   });
-}
-
-/** Whether both sides have the key with the same type. Marking a key as environment-specific excuses only this kind of difference. */
-function differsInValueOnly({ state, left, right }: ComparedKey): boolean {
-  return state === 'value' && left?.type === right?.type;
 }
 
 /** Whether a row is a difference that somebody may have overlooked. */
@@ -44,15 +43,19 @@ export function isDifference({ state, own }: ComparedRow): boolean {
   return state !== 'same' && state !== 'unknown' && !own;
 }
 
+export type SkipReason = 'same' | 'deletion' | 'own' | 'inherited' | 'secret' | 'diverged';
+
 /** Returns why a promotion skips a row unless the user selects its key; null if it includes the row. */
-export function skipReason({ state, own, secret, left, right }: ComparedRow): 'same' | 'deletion' | 'own' | 'inherited' | 'secret' | null {
+export function skipReason({ state, own, isMarkedOwn, diverged, secret, left, right }: ComparedRow): SkipReason | null {
   if (state === 'same') return 'same';
   if (state === 'only-right') return 'deletion';
   if (own) return 'own';
   // The environments have sources of their own, whose values are not meant to be copied or overridden.
   if (left?.origin !== undefined || right?.origin !== undefined) return 'inherited';
   // A restricted value is a secret even if the policy was read before it said so.
-  return secret || state === 'unknown' ? 'secret' : null;
+  if (secret || state === 'unknown' || left?.restricted === true || right?.restricted === true) return 'secret';
+  if (diverged !== true) return null;
+  return isMarkedOwn ? 'own' : 'diverged';
 }
 
 /** Whether an edit of the right side can remove a difference. A key that it only inherits cannot be deleted there. */

@@ -100,7 +100,7 @@ describe('other commands on entries', () => {
     expect(stdout).toMatch(/^old +only in prod +y/m);
     expect(stdout).toMatch(/^pool +different +40 +20/m);
     expect(stdout).not.toContain('tok-');
-    expect((await confman(['promote', 'staging', 'prod'])).stderr).toContain('--yes');
+    expect((await confman(['promote', 'staging', 'prod'])).stderr).toContain('promote staging prod new --yes');
     expect((await confman(['promote', 'staging', 'prod', 'pool', 'new', '--yes'])).stdout).toContain('prod: 2 keys promoted from staging');
     expect(fixture.api.entries('prod').map(({ key, value }) => [key, value])).toEqual(
       expect.arrayContaining([

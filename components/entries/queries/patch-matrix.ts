@@ -1,3 +1,4 @@
+import { differenceOf } from '../../../lib/contract/difference.ts';
 import type { Revision } from '../../../lib/contract/model.ts';
 import { previewOf } from '../../../lib/contract/preview.ts';
 import type { ComparedCell, ComparedRow, Comparison } from '../../../lib/contract/schemas/compare.ts';
@@ -83,8 +84,9 @@ function categoryOf({ own, state }: ComparedRow): keyof Matrix['data']['counts']
 
 /** Compares cells by their previews, which cannot prove that long or restricted values are equal. */
 function stateOf(cells: readonly ComparedCell[]): ComparedRow['state'] {
-  if (cells.some(({ state }) => state === 'missing')) return 'missing';
-  if (new Set(cells.map(({ type }) => type)).size > 1) return 'type';
-  if (new Set(cells.flatMap(({ preview }) => preview ?? [])).size > 1) return 'different';
-  return cells.length === 1 || cells.every(({ truncated }) => truncated === false) ? 'same' : 'unknown';
+  return differenceOf(
+    cells.map(({ state, type, preview = null, truncated }) =>
+      state === 'missing' ? undefined : { type, print: preview, isPartial: truncated !== false },
+    ),
+  );
 }

@@ -1,6 +1,6 @@
 'use client';
 
-import { ArrowRight, ChevronRight, EqualNot, GitPullRequest, Pin, TriangleAlert } from 'lucide-react';
+import { ArrowRight, ChevronRight, EqualNot, GitPullRequest, Lock, Pin, TriangleAlert } from 'lucide-react';
 import { type KeyboardEvent, type ReactElement, type ReactNode, useEffect, useLayoutEffect, useMemo, useRef, useState } from 'react';
 import type { ComparedRow } from '../../../lib/contract/schemas/compare.ts';
 import { MATRIX_STEP, type Matrix } from '../queries/matrix.ts';
@@ -265,6 +265,8 @@ function MatrixRow(props: MatrixRowProps): ReactElement {
             <StatusIcon Icon={Pin} label="Environment-specific" />
           ) : state === 'different' ? (
             <StatusIcon Icon={EqualNot} label="Values differ" />
+          ) : state === 'unknown' && row.cells.some((cell) => (cell.restricted ?? cell.inherited?.restricted) === true) ? (
+            <StatusIcon Icon={Lock} label="Not compared" />
           ) : null}
           {renderActions(key, cells, tabIndex)}
         </span>

@@ -1,5 +1,6 @@
 /** Schemas for the comparison of namespaces. */
 import * as z from 'zod';
+import { DIFFERENCES } from '../difference.ts';
 import { PrefixQuery } from './queries.ts';
 import { EntryType, NamespaceName, NextCursor, Time, Version, Restricted } from './common.ts';
 
@@ -25,6 +26,11 @@ export const CompareQuery = PrefixQuery.extend({
     .meta({
       description: '`true`: keys and their states include inherited values. Cells describe own entries, and their `inherited` the others',
     })
+    .transform((text) => text === 'true'),
+  history: z
+    .enum(['true', 'false'], { error: 'it must be true or false' })
+    .optional()
+    .meta({ description: '`true`: with two namespaces, find the keys that have `diverged` in the second' })
     .transform((text) => text === 'true'),
   previews: z
     .enum(['true', 'false'], { error: 'it must be true or false' })
@@ -76,11 +82,15 @@ export const ComparedRow = z
   .object({
     key: z.string(),
     state: z
-      .enum(['missing', 'type', 'different', 'unknown', 'same'])
+      .enum(DIFFERENCES)
       .meta({ description: 'The greatest difference between any two; `unknown` if the caller may not reveal a value' }),
     own: z
       .boolean()
       .meta({ description: 'The key is environment-specific: different values are not counted, but a missing key or another type is' }),
+    diverged: z.boolean().optional().meta({
+      description:
+        'With `history=true`: history does not show that the first namespace had the different value of the second, or its deletion, before it',
+    }),
     cells: z.array(ComparedCell).meta({ description: 'In the order of `namespaces`' }),
   })
   .meta({ id: 'ComparedRow' });

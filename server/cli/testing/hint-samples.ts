@@ -45,10 +45,14 @@ const IN_FILE: Readonly<Record<string, Samples>> = {
   'change-requests/edit.ts': { currentRevision: [1] },
   'change-requests/requests.ts': { command: ['rollout start', 'requests publish'] },
   'entries/diff-env.ts': { from: [NAMESPACE], to: ['shop/new'] },
+  'entries/diverged.ts': { from: [NAMESPACE], to: ['shop/new'], assignment: ['own=k,db/*', `own=${JSON.stringify(KEYS)}`] },
   'entries/pending.ts': { rollsOut: [() => true, () => false] },
   'entries/run-undo.ts': {
     command: [`revert ${NAMESPACE} ${CHANGE}`, `revert ${NAMESPACE} --request 1`, `restore ${NAMESPACE} --to 1:3`],
     options: [KEYS.map((key) => `--keep=${shellWord(key)}`)],
+    flags: [KEYS.flatMap((key) => [`--keep=${key}`, `--keep-in=${NAMESPACE}:${key}`])],
+    given: [[]],
+    revision: [1],
   },
   'entries/undo.ts': {
     run: [null],

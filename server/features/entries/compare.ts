@@ -2,22 +2,25 @@
  * Compares namespaces key by key: states, types, revisions and previews. One page compares one state of each namespace; the next page may
  * compare later ones.
  */
+import { type Comparable, differenceOf } from '../../../lib/contract/difference.ts';
 import { resolveLayers } from '../../../lib/contract/inheritance.ts';
 import { isMarked } from '../../../lib/contract/secrets.ts';
 import { isOwnKey } from '../../../lib/contract/policy.ts';
 import { missingKeys } from '../../../lib/contract/required.ts';
 import type { ComparedCell, ComparedRow, Comparison, CompareQuery } from '../../../lib/contract/schemas/compare.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
+import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
 import type { FingerprintRow, RevisionRow, QueryResult } from '../../state/types.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { timeOf } from '../../services/rows.ts';
-import { keysIn } from '../../services/lists/read-layer.ts';
+import { keysIn, withMinVersion } from '../../services/lists/read-layer.ts';
 import { readLayers } from '../../services/lists/layers.ts';
 import { readWithLinks } from '../../services/rules/links.ts';
 import { mergeReadFacts } from '../../services/lists/fan-out.ts';
+import { type KeyWrite, hasDiverged, readWrites } from './diverged.ts';
 
 /** Maximum number of entries, and of bytes of values, that one scan returns. */
 const PAGE_ROWS = 5_000;
@@ -26,6 +29,7 @@ const PAGE_BYTES = 32 * 1024 * 1024;
 const ENTRIES_MAX = 100_000;
 /** Shortest value that counts as renamed if another key has it. Shorter values can be equal by chance. */
 const RENAMED_LENGTH_MIN = 16;
+const HISTORIES_AT_ONCE = 8;
 
 type Fingerprint = FingerprintRow & { readonly namespace: string; readonly group: string };
 type InheritedFingerprint = Fingerprint & { readonly secret: boolean | undefined };
@@ -35,10 +39,15 @@ type Deletion = RevisionRow & { readonly group: string };
 interface Layer {
   readonly namespace: string;
   readonly rows: () => readonly Fingerprint[];
+  /** Reads no older state of the namespace. */
+  readonly call: Call;
 }
 
 interface Side {
+  readonly namespace: string;
   readonly read: ReadResult<unknown>;
+  /** Reads no older state of the own entries. */
+  readonly call: Call;
   readonly entries: ReadonlyMap<string, Fingerprint>;
   /** The entries of the sources; empty unless inherited values are compared. */
   readonly inherited: ReadonlyMap<string, InheritedFingerprint>;
@@ -61,7 +70,7 @@ async function readFingerprints(services: Services, call: Call, namespace: strin
       throw new ServiceError('namespace-not-found', `there is no namespace ${namespace}`, {}, { read });
     if (asOfGone) throw new ServiceError('cursor-expired', `${namespace} changed too much while it was read: try again`, {}, { read });
     for (const row of rows) fingerprints.push({ ...row, namespace, group: row.group ?? read.group });
-    if (!more) return { ...read, data: { namespace, rows: () => fingerprints } };
+    if (!more) return { ...read, data: { namespace, rows: () => fingerprints, call: withMinVersion(call, read) } };
     if (fingerprints.length >= ENTRIES_MAX)
       throw new ServiceError('invalid-parameter', `${namespace} has more than ${ENTRIES_MAX} entries: compare a part of them, by prefix`);
     asOf ??= read.applied.index;
@@ -97,16 +106,13 @@ async function sideOf(services: Services, call: Call, namespace: string, input: 
   }
   const inheritedKeys = input.inherited ? inherited.keys() : await keysIn(services, call, rules.sources(namespace));
   const lacks = missingKeys(namespace, rules.policyOf, [...entries.keys(), ...inheritedKeys]).map(({ value }) => value);
-  return { read, entries, inherited, keysOf, lacks: new Set(lacks.filter((key) => key.startsWith(input.prefix))) };
+  const required = new Set(lacks.filter((key) => key.startsWith(input.prefix)));
+  return { namespace, read, call: read.data.at(-1)?.call ?? call, entries, inherited, keysOf, lacks: required };
 }
 
-function stateOf(cells: readonly (FingerprintRow | undefined)[]): ComparedRow['state'] {
-  const [first] = cells;
-  if (first === undefined || cells.includes(undefined)) return 'missing';
-  if (cells.some((cell) => cell?.type !== first.type)) return 'type';
-  const fingerprints = cells.flatMap((cell) => cell?.print ?? []);
-  if (fingerprints.some((fingerprint) => fingerprint !== fingerprints[0])) return 'different';
-  return cells.length > 1 && fingerprints.length < cells.length ? 'unknown' : 'same';
+function comparable({ entries, inherited }: Side, key: string): Comparable | undefined {
+  const entry = entries.get(key) ?? inherited.get(key);
+  return entry && { type: entry.type, print: entry.print, source: entry };
 }
 
 /** The key under which a namespace seems to have a value that it lacks under `key`. The other namespaces do not have that key. */
@@ -144,17 +150,22 @@ function cellOf(side: Side, sides: readonly Side[], key: string, deletion: Delet
 }
 
 /** Deletions of the keys that a namespace lacks but once had. */
-async function deletionsOf(
-  services: Services,
-  call: Call,
-  namespace: string,
-  side: Side,
-  keys: readonly string[],
-): Promise<ReadonlyMap<string, Deletion>> {
+async function deletionsOf(services: Services, side: Side, keys: readonly string[]): Promise<ReadonlyMap<string, Deletion>> {
+  const { namespace, call } = side;
   const missing = keys.filter((key) => !side.entries.has(key));
   if (missing.length === 0) return new Map();
   const { data, group } = await services.reads.scan(namespace, { type: 'lastDeletions', namespace, keys: missing }, call);
   return new Map(data.map((row) => [row.key, { ...row, group: row.group ?? group }]));
+}
+
+/** Only own entries have a history here, because a link grants none. */
+async function withDivergence(services: Services, sides: readonly Side[], row: ComparedRow): Promise<ComparedRow> {
+  const [source, target] = row.cells;
+  if (row.state === 'same' || source?.state !== 'present' || target?.revision === null) return { ...row, diverged: false };
+  const read = async ({ call, namespace }: Side, at: number): Promise<readonly KeyWrite[]> =>
+    readWrites(services, call, namespace, row.key, row.cells[at]?.revision ?? 0);
+  const [sourceWrites = [], targetWrites = []] = await Promise.all(sides.map(read));
+  return { ...row, diverged: targetWrites.length === 0 || hasDiverged(sourceWrites, targetWrites) };
 }
 
 /** All keys, with the required ones, in the order of their UTF-8 bytes like every list of keys. */
@@ -180,6 +191,7 @@ export async function compareNamespaces(services: Services, call: Call, input: C
   for (const namespace of namespaces) requireNamespace(call.principal, 'read', namespace);
   const duplicate = namespaces.find((namespace, at) => namespaces.indexOf(namespace) !== at);
   if (duplicate !== undefined) throw new ServiceError('invalid-parameter', `${duplicate} is named twice: choose different namespaces`);
+  if (input.history && namespaces.length !== 2) throw new ServiceError('invalid-parameter', 'history=true needs exactly two namespaces');
   const sides = await Promise.all(namespaces.map((namespace) => sideOf(services, call, namespace, input)));
   const policies = namespaces.map((namespace) => services.rules.inForce(namespace));
 
@@ -190,7 +202,7 @@ export async function compareNamespaces(services: Services, call: Call, input: C
   let total = 0;
   const compared = allKeys(sides);
   for (const key of compared) {
-    const state = stateOf(sides.map(({ entries, inherited }) => entries.get(key) ?? inherited.get(key)));
+    const state = differenceOf(sides.map((side) => comparable(side, key)));
     const own = policies.some((policy) => isOwnKey(policy, key));
     const category = own && state === 'different' ? 'own' : state;
     counts[category] = (counts[category] ?? 0) + 1;
@@ -200,11 +212,12 @@ export async function compareNamespaces(services: Services, call: Call, input: C
   }
   const shown = pageRows.slice(0, limit);
   const keys = shown.map(({ key }) => key);
-  const deletions = await Promise.all(sides.map((side, at) => deletionsOf(services, call, namespaces[at] ?? '', side, keys)));
-  const items = shown.map((row): ComparedRow => ({
+  const deletions = await Promise.all(sides.map((side) => deletionsOf(services, side, keys)));
+  const rows = shown.map((row): ComparedRow => ({
     ...row,
     cells: sides.map((side, at) => cellOf(side, sides, row.key, deletions[at]?.get(row.key))),
   }));
+  const items = input.history ? await mapConcurrently(rows, HISTORIES_AT_ONCE, async (row) => withDivergence(services, sides, row)) : rows;
   const nextCursor = pageRows.length > limit ? (keys.at(-1) ?? null) : null;
   const linked = namespaces.map((namespace) => [...services.rules.sources(namespace)]);
   const sources = linked.some(({ length }) => length > 0) ? linked : undefined;
@@ -212,6 +225,6 @@ export async function compareNamespaces(services: Services, call: Call, input: C
     keys: compared.filter((key) => !entries.has(key) && !inherited.has(key)).length,
     required: lacks.size,
   }));
-  const data = { namespaces: [...namespaces], sources, items, counts, lacking, total, nextCursor };
+  const data = { namespaces: [...namespaces], sources, items: [...items], counts, lacking, total, nextCursor };
   return { ...mergeReadFacts(newestOfGroups(sides)), data };
 }

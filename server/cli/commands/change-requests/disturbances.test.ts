@@ -88,7 +88,9 @@ test.each([
   ['import', `import ${pipeline.SOURCE} --yes`],
   ['promote', 'promote shop/dev shop/prod --yes'],
 ])('the server refuses %s if a key is stopped after the plan', async (_, line) => {
-  await pipeline.start({ 'dev.yaml': 'a: 1\nb: 1\n', ...FIRST }, 'review.approvals=1 review.except=shop/prod');
+  await pipeline.start({ 'dev.yaml': 'a: 0\nb: 1\n', ...FIRST }, 'review.approvals=1 review.except=shop/prod');
+  await pipeline.ok('root', 'put shop/dev a 1 --emergency Setup');
+  await pipeline.ok('root', 'rollout lift shop/dev a');
   pipeline.commit({ 'dev.yaml': 'a: 1\nb: 1\n', 'prod.yaml': 'a: 1\nb: 1\n' });
   pipeline.before(
     ({ method, path }) => method === 'POST' && !path.includes('dryRun'),

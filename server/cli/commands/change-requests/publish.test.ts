@@ -54,7 +54,7 @@ test.each([
   'rm NS --recursive --yes',
   'restore NS a 1',
   'revert NS VERSION --yes',
-  'promote NS-dev NS --yes',
+  'promote NS-dev NS a --yes',
   'import - --from env -n NS --yes',
   APPLY,
 ])('"%s" has its change id, directly and with a required rollout', async (line) => {

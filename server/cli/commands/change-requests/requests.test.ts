@@ -30,6 +30,7 @@ test.each([
 ])('"%s" under review takes --propose and --emergency', async (line, after) => {
   const n = await reviewed({});
   for (const [suffix, value] of [
+    ['-dev', 'old'],
     ['-dev', 'new'],
     ['', 'new'],
     ['', 'old'],

@@ -1,6 +1,7 @@
 import { isConfmanError } from '../../../../lib/client/errors.ts';
 import { type ComparedSide, type ComparedEntry, compareEntries } from '../../../../lib/changes/compare.ts';
 import { resolvedEntries } from '../../../../lib/changes/resolved-entries.ts';
+import { readVerdicts, withVerdicts } from '../../../../lib/changes/verdicts.ts';
 import { mapConcurrently } from '../../../../lib/kernel/concurrently.ts';
 import { countOf } from '../../../../lib/kernel/count-of.ts';
 import { readLayers, resolvedEntry } from '../../inherited.ts';
@@ -9,7 +10,7 @@ import { hazardsOf } from '../../plan/hazards.ts';
 import { type PlanStops, agree, readStops, rollsOut, skippedError, stopCondition, stopNotes } from '../../plan/stops.ts';
 import { readPreview } from '../../plan/preview.ts';
 import { previewText } from '../../plan/show-preview.ts';
-import { policyInForce } from '../../../../lib/contract/policy.ts';
+import { type PolicyOf, policyInForce } from '../../../../lib/contract/policy.ts';
 import { requireOneBatch } from '../../plan/batches.ts';
 import { ChangeExecutor } from '../../../../lib/changes/executor.ts';
 import { operationOf } from '../../../../lib/changes/operation.ts';
@@ -25,20 +26,19 @@ import { confirmOption, flagOption, keyArgument, namespaceArgument, textOption }
 import type { Connection } from '../../connect.ts';
 import { CommandError, EXIT, UsageError, withHint } from '../../exit.ts';
 import { confirm } from '../../confirm.ts';
-import { type Table } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
-import { preview, printable } from '../../text-table.ts';
+import { printable } from '../../text-table.ts';
 import { awaitDryRun, isProposing, propose } from '../change-requests/propose.ts';
 import { readPolicies } from '../../read-policies.ts';
 import { givenOptions, hint, keyedWords } from '../../hints.ts';
 import { isAttended } from '../../likely-mistake.ts';
 import { checkNewNamespaces, reportCreated } from '../../new-namespace.ts';
 import { failWithNamespace } from '../../resolve-namespace.ts';
-import { RESTRICTED } from '../../restricted.ts';
 import { connectToSupported } from '../../supported-cluster.ts';
+import { tableOf, tableText } from './compared-table.ts';
+import { divergedError, hasDiverged, promoteHint, settleDiverged } from './diverged.ts';
 
 const READS_AT_ONCE = 16;
-const VALUE_CHARS = 40;
 const NAMED_ONLY = { secret: 'secrets are', inherited: 'keys that either side inherits are' };
 
 interface Comparison {
@@ -48,6 +48,7 @@ interface Comparison {
   readonly rows: readonly ComparedRow[];
   /** Whether `to` does not exist. */
   readonly isNew: boolean;
+  readonly policyOf: PolicyOf;
 }
 
 /** Compares two namespaces. Environment-specific values are no drift. */
@@ -58,8 +59,8 @@ export async function diffEnv(run: Run, args: readonly string[]): Promise<number
   return flagOption(run, 'exitCode') && rows.some(isDifference) ? EXIT.drift : EXIT.ok;
 }
 
-/** Copies differences to the second namespace. Deletions, secrets, inherited and environment-specific values are included only if they are named. */
-export async function promote(run: Run, args: readonly string[]): Promise<undefined> {
+/** Copies differences to the second namespace: those of the named keys, or those that `skipReason` allows. */
+export async function promote(run: Run, args: readonly string[]): Promise<void> {
   const hasKeys = args.length > 2;
   // A pipeline with a mistyped target has to fail, or it would report a release that has reached nobody.
   const comparison = await readComparison(run, args, flagOption(run, 'create') || isAttended(run) ? 'create' : 'promote');
@@ -74,18 +75,29 @@ export async function promote(run: Run, args: readonly string[]): Promise<undefi
     throw new CommandError(
       `${to} inherits ${printable(unpromotable.key)} from ${unpromotable.right?.origin}, so it can be deleted only there; nothing was changed`,
     );
-  const chosen = rows.filter((row) => (hasKeys ? row.state !== 'same' : skipReason(row) === null));
-  await promoteRows(run, { ...comparison, rows: chosen }, hasKeys ? null : await stopsOfPromotion(run, comparison, chosen));
+  if (hasKeys) return promoteRows(run, { ...comparison, rows: rows.filter(({ state }) => state !== 'same') }, null);
+  const wanted = { ...comparison, rows: rows.filter((row) => skipReason(row) === null || hasDiverged(row)) };
+  const stops = await stopsOfPromotion(run, comparison, wanted.rows);
+  // A stop is reported first, because the commands that replace a diverged key would overrule it.
+  if (stops.skipped.stops.length > 0) return promoteRows(run, wanted, stops);
+  if (flagOption(run, 'dryRun') && wanted.rows.some(hasDiverged)) {
+    await connection.print(wanted.rows.map(rowJson), () => '');
+    throw divergedError(wanted);
+  }
+  await promoteRows(run, { ...comparison, rows: await settleDiverged(run, wanted) }, stops);
 }
 
 /** Without named keys, a promotion covers the own entries that it would copy if they differed. */
-async function stopsOfPromotion(run: Run, { connection, to, rows }: Comparison, chosen: readonly ComparedRow[]): Promise<PlanStops> {
+async function stopsOfPromotion(
+  run: Run,
+  { connection, to, rows, policyOf }: Comparison,
+  chosen: readonly ComparedRow[],
+): Promise<PlanStops> {
   const equal = rows.filter((row) => row.state === 'same' && skipReason({ ...row, state: 'value' }) === null);
   const outcomes = new Map([
     ...equal.map(({ key, right }) => [key, right?.revision] as const),
     ...chosen.map(({ key }) => [key, 'changed'] as const),
   ] as (readonly [string, number | 'changed' | undefined])[]);
-  const policyOf = await readPolicies(connection.client, connection.read);
   const hasRollout = rollsOut(
     run,
     policyOf,
@@ -105,7 +117,8 @@ async function readComparison(
   const keys = keyTexts.map(keyArgument);
   if (from === to) throw new UsageError('name two different namespaces');
   const connection = await (purpose === 'compare' ? run.connect() : connectToSupported(run));
-  const { rows, absence } = await compare(connection, from, to, flagOption(run, 'own'));
+  const options = { inherited: !flagOption(run, 'own'), history: purpose !== 'compare' && keys.length === 0 };
+  const { rows, absence, policyOf } = await compare(connection, from, to, options);
   if (absence !== null && purpose !== 'create')
     await failWithNamespace(connection, to, absence).catch((error: unknown) => {
       if (purpose === 'compare' || connection.output === 'json') throw error;
@@ -116,14 +129,8 @@ async function readComparison(
     });
   const unknown = keys.find((key) => !rows.some((row) => row.key === key));
   if (unknown !== undefined) throw new CommandError(`neither ${from} nor ${to} has the key ${unknown}`, EXIT.notFound);
-  return { connection, from, to, isNew: absence !== null, rows: keys.length === 0 ? rows : rows.filter(({ key }) => keys.includes(key)) };
-}
-
-function tableOf(from: string, to: string, rows: readonly ComparedRow[]): Table {
-  return {
-    header: ['KEY', 'DIFFERENCE', from, to],
-    rows: rows.map((row) => [row.key, differenceText(row, to), valueCell(row, row.left), valueCell(row, row.right)]),
-  };
+  const named = new Set(keys);
+  return { connection, from, to, policyOf, isNew: absence !== null, rows: rows.filter(({ key }) => named.size === 0 || named.has(key)) };
 }
 
 /** If `to` does not exist, it counts as empty, and `absence` is the node's error. */
@@ -131,13 +138,13 @@ async function compare(
   connection: Connection,
   from: string,
   to: string,
-  isOwnOnly: boolean,
-): Promise<{ readonly rows: readonly ComparedRow[]; readonly absence: unknown }> {
+  options: { readonly inherited: boolean; readonly history: boolean },
+): Promise<Pick<Comparison, 'rows' | 'policyOf'> & { readonly absence: unknown }> {
   const { client, read } = connection;
   const listOptions = { ...read, values: true, limit: 1000, restricted: 'omit' } as const;
   const policyOf = await readPolicies(client, read);
   const entriesOf = async (namespace: string): Promise<readonly ComparedEntry[]> =>
-    isOwnOnly || policyOf(namespace)?.inherits === undefined
+    !options.inherited || policyOf(namespace)?.inherits === undefined
       ? client.config.list(namespace, listOptions).all()
       : resolvedEntries(namespace, await readLayers(client, namespace, listOptions));
   let absence: unknown = null;
@@ -149,7 +156,13 @@ async function compare(
       return [];
     }),
   ]);
-  return { rows: comparedRows(compareEntries(left, right), policyInForce(from, policyOf), policyInForce(to, policyOf)), absence };
+  const keys = compareEntries(left, right);
+  const verdicts = absence === null ? await readVerdicts(client, [from, to], keys, { ...read, ...options }) : null;
+  return {
+    rows: comparedRows(withVerdicts(keys, verdicts), policyInForce(from, policyOf), policyInForce(to, policyOf)),
+    absence,
+    policyOf,
+  };
 }
 
 /** Reads the value that a row promotes, if it is restricted. A link grants no history, so an inherited one has to be unchanged. */
@@ -203,11 +216,20 @@ async function promoteRows(run: Run, { connection, from, to, rows, isNew }: Comp
       .join('') + text;
   const question = isNew ? `Create the namespace ${to} with these keys?` : `Change these keys of ${to}?`;
   const stopped = stops && skippedError(stops.skipped);
-  if (stopped !== null && !flagOption(run, 'yes')) throw stopped;
-  if (!flagOption(run, 'yes') && !(await confirm(run, `${question}\n${list}`)))
-    throw new CommandError(run.io.stdin.isTerminal ? 'nothing was changed' : 'without a terminal, promoting needs --yes');
+  const refused = `it would change:\n${tableText(from, to, rows)}`;
+  if (stops !== null && stopped !== null) {
+    if (flagOption(run, 'yes')) await agree(run, connection, stops);
+    throw new CommandError(`${stopped.message}\n${refused}`, stopped.exitCode);
+  }
+  if (!flagOption(run, 'yes') && !(await confirm(run, `${question}\n${list}`))) {
+    const command = promoteHint(from, to, stops === null ? rows.map(({ key }) => key) : []);
+    throw new CommandError(
+      run.io.stdin.isTerminal
+        ? 'nothing was changed'
+        : `without a terminal, promoting needs --yes; ${refused}\nto promote that: ${command}`,
+    );
+  }
   if (stops !== null) await agree(run, connection, stops);
-  if (stopped !== null) throw stopped;
   if (isProposing(run)) return propose(run, connection, to, operations, { title: body.message, skipped: stops?.skipped });
   const summary = `${to}: ${countOf(operations.length, 'key')} promoted from ${from}`;
   await new ChangeExecutor(client, 'cli', connection.capabilities).run(
@@ -232,7 +254,7 @@ function hintLine({ key, secret, left, right }: ComparedRow): string {
   return hints.length === 0 ? '' : `${printable(key)}: ${hints.join(', ')}\n`;
 }
 
-function rowJson({ key, state, own, left, right, renamed }: ComparedRow): unknown {
+function rowJson({ key, state, own, diverged, left, right, renamed }: ComparedRow): unknown {
   const sideJson = (side: ComparedSide | null): unknown =>
     side === null
       ? null
@@ -244,24 +266,5 @@ function rowJson({ key, state, own, left, right, renamed }: ComparedRow): unknow
           updatedBy: side.updatedBy,
           origin: side.origin,
         };
-  return { key, state, own, renamed, from: sideJson(left), to: sideJson(right) };
-}
-
-function differenceText({ state, own, renamed }: ComparedRow, to: string): string {
-  if (own) return 'environment-specific';
-  const label = {
-    same: 'same',
-    unknown: 'unknown',
-    value: 'different',
-    type: 'other type',
-    'only-left': `missing in ${to}`,
-    'only-right': `only in ${to}`,
-  }[state];
-  return renamed === null ? label : `${label}, perhaps renamed: ${renamed}`;
-}
-
-function valueCell({ secret }: ComparedRow, side: ComparedSide | null): string {
-  if (side === null) return '';
-  const value = side.restricted === true ? RESTRICTED : secret ? '********' : preview(side.value, VALUE_CHARS);
-  return side.origin === undefined ? value : `${value} (from ${side.origin})`;
+  return { key, state, own, diverged, renamed, from: sideJson(left), to: sideJson(right) };
 }

@@ -53,9 +53,10 @@ test('promote leaves detected secrets alone, lists its keys, and copies a descri
   await confman('put staging DB_PASSWORD staging-only');
   await confman('put staging DB_LOGIN shop/staging-only');
   await confman('put staging new 1 --description Copied');
-  await confman('put staging pool 20 --description Theirs');
+  await confman('put staging pool 10');
   await confman('put prod APP_KEY own');
   await confman('put prod pool 10 --description Own');
+  await confman('put staging pool 20 --description Theirs');
   const { stdout, stderr } = await confman('promote staging prod --yes');
   expect(stderr).toContain('skipped: APP_KEY, DB_LOGIN, DB_PASSWORD');
   expect(stdout).toMatch(/^prod: 2 keys promoted from staging, version \S+\n {2}\+ new\n {2}~ pool\n$/);

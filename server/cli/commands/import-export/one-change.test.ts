@@ -14,7 +14,7 @@ const typeOf = (namespace: string, key: string): unknown => cli.api.entries(name
 test('import and promote are atomic up to the limit, and a larger import says first that it is not', async () => {
   cli.write({ 'a.env': keys(BATCH_OPERATIONS_MAX, 'a'), 'b.env': keys(BATCH_OPERATIONS_MAX + 1, 'b') });
   expect(await cli.confman('import a.env -n dev')).toMatchObject({ code: 0, stderr: 'confman: created the namespace dev\n' });
-  await p.ok('root', 'put prod k0 old');
+  await p.ok('root', 'put prod other old');
   await p.ok('root', 'promote dev prod --yes');
   expect(writes()).toHaveLength(2);
   const unconfirmed = await cli.confman('import b.env -n dev');

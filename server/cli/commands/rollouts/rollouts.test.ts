@@ -22,7 +22,7 @@ test.each([
   'put NS a new --bake 5m',
   'rm NS a --rollout',
   'apply - --from env -n NS --yes --rollout',
-  'promote NS-dev NS --yes --rollout',
+  'promote NS-dev NS a --yes --rollout',
 ])('"%s" waits, and exits with 7 after a rollback', async (line) => {
   const r = await prepared({ rollout: { required: true, bake: '5m' } });
   await r.ns.fixture.api.put(`${r.ns.path}-dev/config/a`, { value: 'new' });

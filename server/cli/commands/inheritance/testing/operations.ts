@@ -157,7 +157,10 @@ const promote: Operation = ({ random, cli, model, check }) => {
       const sides = [STAGING, PROD].map((namespace) => before.resolved(namespace)[row.key] !== undefined);
       check(`rule 2: the sides of ${row.key} in promote`, [row.from !== null, row.to !== null], sides);
     }
-    await cli(...words, '--yes');
+    const { code, stderr } = await cli(...words, '--yes');
+    // The model has no history, so it replaces the values that have diverged.
+    const keys = /to replace them: \S+ promote \S+ \S+ (.*) --yes/.exec(stderr)?.[1];
+    if (code === 4 && keys !== undefined) await cli(...words, ...keys.split(' '), '--yes');
   };
   return [`promote ${key}`, run];
 };
@@ -173,7 +176,7 @@ const undo: Operation = (world) => {
   const run = async (): Promise<void> => {
     const start = model.copy();
     const { code, stdout, stderr } = await cli(...words, '--yes', '--allow-unrestricted', '-o', 'json', ...(proposes ? ['--propose'] : []));
-    if (code !== 0) return check(`the refusal ${stderr}`, /would lose| since|two steps/.test(stderr), true);
+    if (code !== 0) return check(`the refusal ${stderr}`, /would lose| since|two steps|is a secret|was restricted/.test(stderr), true);
     await publishAll(world, (JSON.parse(stdout) as { requests?: RequestReceipt[] }).requests ?? []);
     model.entries = world.stored().entries;
     check('the undone entry', model.entries.get(`${namespace} ${key}`), before.entries.get(`${namespace} ${key}`));
