@@ -14,6 +14,7 @@ import type { AnswerMeta } from '../../lib/client/types.ts';
 import { type ComparedEntry, type ComparedKey, compareEntries } from '../../lib/changes/compare.ts';
 import { type Verdicts, readVerdicts, withVerdicts } from '../../lib/changes/verdicts.ts';
 import { UNCHANGING } from '../shell/queries/depends-on.ts';
+import { keys } from '../shell/queries/keys.ts';
 import { resolvedEntries } from '../../lib/changes/resolved-entries.ts';
 import { useMayRead } from '../inheritance/origin.tsx';
 import { POLL_MS, inheritedQuery } from '../inheritance/queries.ts';
@@ -93,7 +94,7 @@ function useVerdicts(
   const { api } = useConsole();
   const latest = sides.map(({ updatedAt }) => updatedAt).join();
   const [askedAt, setAskedAt] = useState(latest);
-  const queryKey = ['verdicts', from, to, askedAt];
+  const queryKey = keys.verdicts(from, to, askedAt);
   const query = useQuery<Verdicts | null>({
     queryKey,
     queryFn: async ({ signal }) => readVerdicts(api.client, [from, to], compared ?? [], { ...api.options(), ...ALL_VERDICTS, signal }),

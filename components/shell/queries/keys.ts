@@ -45,6 +45,7 @@ export const keys = {
     ['readers', namespace, key, minVersion] as const,
   readerTotals: (sets: readonly (readonly string[])[]) => ['reader-totals', sets] as const,
   restarts: (namespace: string | undefined) => ['readers', namespace, { restarts: true }] as const,
+  verdicts: (from: string, to: string, askedAt: string) => ['verdicts', from, to, askedAt] as const,
   pastChange: (namespace: string, version: string) => ['past-change', namespace, version] as const,
   matrices: () => ['matrix'] as const,
   matrix: (namespaces: readonly string[], view: object) => ['matrix', namespaces, view] as const,
