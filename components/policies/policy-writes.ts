@@ -3,6 +3,7 @@ import type { PolicyWriteOptions } from '../../lib/client/resources/policies.ts'
 import type { PatternField } from '../../lib/contract/policy.ts';
 import type { Policy } from '../../lib/contract/schemas/policies.ts';
 import { LATEST, type ConsoleApi } from '../shell/queries/console-api.ts';
+import { conditionOf } from '../shell/writes/form-draft.ts';
 
 export async function updatePolicy(
   { client }: ConsoleApi,
@@ -15,7 +16,7 @@ export async function updatePolicy(
   const next = update(policy ?? {});
   // A job that resumes repeats its steps.
   if (JSON.stringify(next) === JSON.stringify(policy)) return;
-  await client.policies.put(path, next, { ...options, ...(policy === null ? { ifNoneMatch: '*' } : { ifMatch: String(own?.revision) }) });
+  await client.policies.put(path, next, { ...options, ...conditionOf(own?.revision ?? null) });
 }
 
 /** Adds a pattern to a list of a policy, and removes the opposite one. */

@@ -2,6 +2,8 @@
 import { isWithin } from '../../lib/contract/hierarchy.ts';
 import { POLICY_COLOURS } from '../../lib/contract/policy.ts';
 import type { Policy } from '../../lib/contract/schemas/policies.ts';
+import { addedShallow, shallowReason } from '../../lib/contract/shallow-patterns.ts';
+import { leafOf } from '../../lib/contract/stages.ts';
 import { parseLimit, parseStages } from '../policies/plan-input.ts';
 import { type RuleForm, formOf, schemaOf, typeError } from '../schemas/rule-form.ts';
 
@@ -33,7 +35,13 @@ function parseList(typed: string, stored: readonly string[] = []): string[] | un
 }
 
 function parsePaths(typed: string, path: string): string[] | undefined {
-  return parseList(typed)?.map((name) => (path === '' || isWithin(name, path) ? name : `${path}/${name}`));
+  return parseList(typed)?.map((name) => {
+    if (name === path || name === leafOf(path))
+      throw new Error(
+        `The policy of ${path} can only exempt paths below it, written in full. To exempt ${name} itself, edit a policy above`,
+      );
+    return path === '' || isWithin(name, path) ? name : `${path}/${name}`;
+  });
 }
 
 function parseWholeNumber(text: string): number {
@@ -179,7 +187,15 @@ export const FIELDS = {
     write: (policy, text) => ({ ...policy, schemas: schemasOf(JSON.parse(text) as RuleForm[], policy) }),
   },
   required: keyList('required', 'Required keys'),
-  restricted: keyList('restricted', 'Restricted keys'),
+  restricted: {
+    ...keyList('restricted', 'Restricted keys'),
+    write: (policy, text) => {
+      const restricted = parseList(text, policy.restricted);
+      const [shallow] = addedShallow(restricted ?? [], policy.restricted);
+      if (shallow !== undefined) throw new Error(shallowReason(shallow));
+      return { ...policy, restricted };
+    },
+  },
   secret: secretList('Secret keys', ''),
   unmasked: secretList('Unmasked keys', '!'),
   own: keyList('own', 'Environment-specific keys'),

@@ -12,15 +12,25 @@ import { Button } from '../ui/button.tsx';
 import { Link } from '../ui/link.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { toast } from '../ui/toast.ts';
-import { withSettingsLabels } from '../policies/settings-terms.ts';
+import { refusalText } from '../policies/refusal-text.ts';
+import { errorAt, errorText } from '../shell/field-errors.ts';
+import { FIELDS } from './policy-fields.ts';
+import { pathText } from './rules.ts';
+import type { EditedPolicy } from './use-policy-drafts.ts';
 import { isConfmanError } from '../../lib/client/errors.ts';
 import { isWithin } from '../../lib/contract/hierarchy.ts';
 
+/** Names a wrong field by its label. */
+function reasonOf({ path, changed }: EditedPolicy, error: Error): string {
+  const name = changed.find((one) => errorAt(error, FIELDS[one].pointer) !== null);
+  return name === undefined ? refusalText(error, path) : `${FIELDS[name].label}: ${errorAt(error, FIELDS[name].pointer)}`;
+}
+
 /** Why the policy of a path is refused. If a source has to change first, it offers that step. */
-export function Refusal({ path, error }: { readonly path: string; readonly error: Error }): ReactElement {
+export function Refusal({ edited, error }: { readonly edited: EditedPolicy; readonly error: Error }): ReactElement {
   const { api } = useConsole();
   const [queries, may] = [useQueryClient(), useRoleCheck()];
-  const { message } = error;
+  const { path } = edited;
   const link = isConfmanError(error, 'link-conflict') ? error.problem?.link : undefined;
   const { consumer = 'another namespace', requirement = 'the same rules' } = link ?? {};
   const [unsharedSource, weakerSource] = ['not-shared', 'weaker-source'].map((reason) =>
@@ -53,7 +63,7 @@ export function Refusal({ path, error }: { readonly path: string; readonly error
         title={`${unsharedSource} is not shared with ${path}`}
         actions={isSourceAdmin ? action : undefined}
       >
-        {share.error?.message ??
+        {(share.error && errorText(share.error)) ??
           (isSourceAdmin
             ? `Sharing takes effect at once. Once they are linked, readers of ${path} see its values.`
             : `Check the name, or ask its administrator to add ${path} under “Shared with” in its Settings.`)}
@@ -61,7 +71,11 @@ export function Refusal({ path, error }: { readonly path: string; readonly error
     );
   }
   if (weakerSource === undefined)
-    return <Notice variant="bad" live="polite" title={withSettingsLabels(message.startsWith(path) ? message : `${path}: ${message}`)} />;
+    return (
+      <Notice variant="bad" live="polite" title={`The settings of ${pathText(path)} cannot be saved`}>
+        {reasonOf(edited, error)}
+      </Notice>
+    );
   const step = `${requirement} in ${weakerSource}`;
   const title = isWithin(weakerSource, path) ? (
     `Also require ${step}`

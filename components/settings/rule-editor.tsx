@@ -7,7 +7,7 @@ import { Button } from '../ui/button.tsx';
 import { CellContent } from './cell-content.tsx';
 import { RuleFields } from './rule-fields.tsx';
 import type { CellAddress } from './rules-table.tsx';
-import { RULES, cellsOf, pathText } from './rules.ts';
+import { type Cells, RULE_NAMES, RULES, cellsOf, pathText } from './rules.ts';
 import type { PolicyDrafts } from './use-policy-drafts.ts';
 import type { Preview } from './use-policy-save.ts';
 
@@ -16,10 +16,19 @@ export interface OpenCell extends CellAddress {
   readonly target: string | null;
 }
 
+/** The policies from which an environment can be exempted: first those above it with a rule in force there, then that of its service. */
+function exemptingPaths(column: string, cells: Cells): readonly string[] {
+  const ruling = new Set(RULE_NAMES.flatMap((rule) => (RULES[rule].isExemptable ? cells[rule].map(({ from }) => from) : [])));
+  const above = policyPaths(column).slice(1);
+  return [...above.filter((path) => ruling.has(path)), ...above.filter((path) => path !== '').slice(0, 1)];
+}
+
 /** Returns a cell with the policy that it edits at first: its nearest source that the user administers, or else that of its column. */
-export function withTarget(cell: CellAddress, { policyOf, mayEdit }: PolicyDrafts): OpenCell {
-  const sources = cellsOf(cell.column, policyOf)[cell.rule].map(({ from }) => from);
-  return { ...cell, target: [...sources, cell.column].find(mayEdit) ?? null };
+export function withTarget(cell: CellAddress, { policyOf, mayEdit, isEnvironment }: PolicyDrafts): OpenCell {
+  const { rule, column } = cell;
+  const cells = cellsOf(column, policyOf);
+  const exempting = rule === 'exemptions' && isEnvironment(column) ? exemptingPaths(column, cells) : [];
+  return { ...cell, target: [...cells[rule].map(({ from }) => from), ...exempting, column].find(mayEdit) ?? null };
 }
 
 interface RuleEditorProps {

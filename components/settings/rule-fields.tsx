@@ -13,7 +13,7 @@ import { deriveSchema, formOf, type RuleForm } from '../schemas/rule-form.ts';
 import { SchemaFields } from '../schemas/schema-fields.tsx';
 import { errorAt } from '../shell/field-errors.ts';
 import { TextInput } from '../ui/field.tsx';
-import { CheckField, NameField, Field, TextArea, SelectField } from '../ui/form-fields.tsx';
+import { CheckField, NameField, Field, FieldError, TextArea, SelectField } from '../ui/form-fields.tsx';
 import { Button } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
 import { toast } from '../ui/toast.ts';
@@ -22,7 +22,6 @@ import { type FieldName, FIELDS, type LabelRule, type MetricForm, ON } from './p
 import type { PolicyDrafts } from './use-policy-drafts.ts';
 import type { Preview } from './use-policy-save.ts';
 import { useSchemaHelp } from './use-schema-help.ts';
-import { withSettingsLabels } from '../policies/settings-terms.ts';
 import { MetricRows } from './metric-rows.tsx';
 import { RULES, type RuleName, pathText } from './rules.ts';
 
@@ -88,7 +87,7 @@ function Matches({ preview, name }: ControlProps): ReactElement {
         .map((one) => (
           <span key={one.pattern} className={one.count === 0 ? 'text-warn' : 'text-ink-soft'}>
             <span className="font-mono font-medium">{name === 'unmasked' ? one.pattern.slice(1) : one.pattern}</span> matches{' '}
-            {withSettingsLabels(countText(one, complete))}
+            {countText(one, complete, 'key')}
             {one.count === 0 ? null : `: ${namesText(one)}`}
           </span>
         ))}
@@ -123,15 +122,10 @@ function Check({ path, drafts, name }: ControlProps): ReactElement {
 
 /** Rows that make up one field, with its error and its matches. */
 function Rows({ children, ...props }: ControlProps & { readonly children: ReactNode }): ReactElement {
-  const error = errorOf(props);
   return (
     <div className="col-span-full flex flex-col gap-2">
       {children}
-      {error === null ? null : (
-        <p role="alert" className="text-xs text-bad">
-          {error}
-        </p>
-      )}
+      <FieldError error={errorOf(props)} />
       <Matches {...props} />
     </div>
   );

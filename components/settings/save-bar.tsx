@@ -1,11 +1,14 @@
 'use client';
 
 import type { ReactElement, ReactNode } from 'react';
+import { isConfmanError } from '../../lib/client/errors.ts';
+import { errorText } from '../shell/field-errors.ts';
+import { type Conflict, ConflictNotice, type TheirChange } from '../shell/writes/conflict-notice.tsx';
 import { OutageNotice } from '../shell/writes/outage-notice.tsx';
 import { Button } from '../ui/button.tsx';
 import { Notice } from '../ui/notice.tsx';
-import { FIELD_NAMES, type FieldName, FIELDS } from './policy-fields.ts';
-import type { EditedPolicy, PolicyDrafts } from './use-policy-drafts.ts';
+import { FIELD_NAMES, FIELDS } from './policy-fields.ts';
+import type { PolicyDrafts } from './use-policy-drafts.ts';
 import type { PolicySave } from './use-policy-save.ts';
 import { TypedName } from '../ui/typed-name.tsx';
 import { Refusal } from './refusal.tsx';
@@ -15,37 +18,19 @@ import { TextField } from '../ui/form-fields.tsx';
 
 const TEXT_CHARS_MAX = 200;
 
-function Conflict({
-  edited: { path, stored },
-  name,
-  drafts,
-}: {
-  readonly edited: EditedPolicy;
-  readonly name: FieldName;
-  readonly drafts: PolicyDrafts;
-}): ReactElement {
-  const theirText = drafts.storedText(path, name);
-  const shownText = name === 'schemas' ? JSON.stringify(stored.schemas ?? []) : theirText;
-  const actions = (
-    <>
-      <Button size="sm" onClick={() => drafts.set(path, name, theirText)}>
-        Take theirs
-      </Button>
-      <Button size="sm" onClick={() => drafts.set(path, name, drafts.textOf(path, name), true)}>
-        Keep mine
-      </Button>
-    </>
+/** What somebody else has saved in the fields that the user has changed too. */
+function conflictOf(drafts: PolicyDrafts): Conflict | null {
+  const changes = drafts.edited.flatMap(({ path, stored, conflicts }) =>
+    conflicts.map((name): TheirChange => {
+      const theirs = drafts.storedText(path, name);
+      return {
+        label: `${FIELDS[name].label} in ${pathText(path)}`,
+        text: (name === 'schemas' ? JSON.stringify(stored.schemas ?? []) : theirs).slice(0, TEXT_CHARS_MAX),
+        choose: (side) => drafts.set(path, name, side === 'mine' ? drafts.textOf(path, name) : theirs, true),
+      };
+    }),
   );
-  return (
-    <Notice
-      variant="warn"
-      live="assertive"
-      title={`Somebody else has also changed “${FIELDS[name].label}” in ${pathText(path)}`}
-      actions={actions}
-    >
-      <span className="break-words">It is now: {shownText.slice(0, TEXT_CHARS_MAX) || 'not set'}</span>
-    </Notice>
-  );
+  return changes.length === 0 ? null : { changes };
 }
 
 interface SaveBarProps {
@@ -58,23 +43,24 @@ interface SaveBarProps {
 /** The review of unsaved settings: lists them with their reach, conflicts, errors and effects, and saves them. */
 export function SaveBar({ drafts, saving, children }: SaveBarProps): ReactElement {
   const { edited } = drafts;
-  const { previews, findings, error, isPending, isBlocked, emergency, confirmations, save } = saving;
+  const { previews, findings, error, isOvertaken, isPending, isBlocked, emergency, confirmations, save } = saving;
   const messages = [
     ...edited.flatMap(({ path, errors }) =>
       FIELD_NAMES.flatMap((name) => (errors[name] === undefined ? [] : [`Correct “${FIELDS[name].label}” in ${pathText(path)} first.`])),
     ),
-    ...(error === null ? [] : [error.message]),
+    ...(error === null ? [] : [errorText(error)]),
   ];
   return (
     <section aria-label="Unsaved settings" className="flex shrink-0 flex-col gap-2 border-t border-accent/30 bg-surface px-4 py-2">
       {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- the list must scroll by keyboard too */}
       <div tabIndex={0} className="scroll-thin flex max-h-[30dvh] flex-col gap-2 overflow-auto empty:hidden">
         <OutageNotice />
-        {edited.flatMap((one) =>
-          one.conflicts.map((name) => <Conflict key={`${one.path} ${name}`} edited={one} name={name} drafts={drafts} />),
-        )}
+        <ConflictNotice conflict={conflictOf(drafts) ?? (isOvertaken ? { changes: [] } : null)} />
         {previews.map(
-          (one) => one.error && !lacksLeader(one.error) && <Refusal key={one.edited.path} path={one.edited.path} error={one.error} />,
+          (one) =>
+            one.error &&
+            !lacksLeader(one.error) &&
+            !isConfmanError(one.error, 'version-conflict') && <Refusal key={one.edited.path} edited={one.edited} error={one.error} />,
         )}
         {messages.length === 0 ? null : <Notice variant={error === null ? 'warn' : 'bad'} live="polite" title={messages.join(' ')} />}
         <ul aria-label="Reach of the edits" className="text-sm">
@@ -84,7 +70,7 @@ export function SaveBar({ drafts, saving, children }: SaveBarProps): ReactElemen
           <Notice variant="warn" live="polite" title="Check this before saving">
             <ul className="list-inside list-disc break-words">
               {findings.map((finding, at) => (
-                <li key={at}>{finding.replace(/^these /, 'These ')}</li>
+                <li key={at}>{finding}</li>
               ))}
             </ul>
           </Notice>

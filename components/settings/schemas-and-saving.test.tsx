@@ -3,7 +3,22 @@ import { leafOf } from '../../lib/contract/stages.ts';
 import { paths } from '../shell/paths.ts';
 import { consoleTest } from '../testing/console-test.ts';
 import { refusal, respond } from '../testing/faults.ts';
-import { all, body, editCell, expectText, field, fill, find, press, row, select, the, user } from '../testing/page.ts';
+import {
+  all,
+  body,
+  editCell,
+  expectNo,
+  expectText,
+  field,
+  fill,
+  find,
+  isDisabled,
+  press,
+  row,
+  select,
+  the,
+  user,
+} from '../testing/page.ts';
 import {
   confirmSettings,
   expectOf,
@@ -99,4 +114,63 @@ test('a schema from the form fits the type of its key', async ({ as, api, namesp
   await expect
     .poll(async () => (await api.client.policies.get(namespace)).data.own?.policy?.schemas?.map(({ schema }) => schema))
     .toEqual([{ enum: [true, false] }, { enum: ['true', 'false'] }, { enum: [5, 6] }]);
+});
+
+test('a refused field is named by its label', async ({ as, api, namespace }) => {
+  await api.fill(`${namespace}/prod`, { pool: 20 });
+  await as('admin', paths.settings(namespace));
+  await fillSetting('Rollout in prod', 'soon', 'Bake time per stage');
+  await expectText(unsavedSettings, /cannot be saved.*Bake time per stage: .*from 1s to 6h/);
+  expect(unsavedSettings()).not.toHaveTextContent('/rollout');
+});
+
+test.for([
+  ['Keep mine', 'mine'],
+  ['Use theirs', 'theirs'],
+])('a concurrent edit of a setting is shown, and "%s" decides', async ([choice, label], { as, api, namespace }) => {
+  const prod = `${namespace}/prod`;
+  await api.fill(prod, { pool: 20 });
+  await as('admin', paths.settings(prod));
+  await fillSetting('Label in prod', 'mine');
+  await toggleSetting('Deletion protection in prod', 'Protect against deletions');
+  await api.client.policies.put(prod, { label: 'theirs', own: ['pool'] });
+  await expectText(unsavedSettings, `Label in ${prod} is now: theirs`);
+  expect(isDisabled(the('button', 'Save'))).toBe(true);
+  await press(`${choice}: Label in ${prod}`);
+  await press('Save');
+  await expectNo('region', 'Unsaved settings');
+  expect((await api.client.policies.get(prod)).data.own?.policy).toEqual({ label, own: ['pool'], protected: true });
+});
+
+test('a save that a colleague overtakes overwrites nothing', async ({ as, api, namespace }) => {
+  const prod = `${namespace}/prod`;
+  await api.fill(prod, { pool: 20 });
+  await as('admin', paths.settings(prod));
+  await fillSetting('Label in prod', 'mine');
+  const heal = respond(/^PUT (?!.*dryRun).*\/policy/, async (send) => {
+    heal();
+    await api.client.policies.put(prod, { own: ['pool'] });
+    return send();
+  });
+  await press('Save');
+  await expectText(unsavedSettings, 'somebody else has changed this meanwhile');
+  await expectText(setting('Environment-specific keys in prod'), 'pool');
+  await press('Save');
+  await expectNo('region', 'Unsaved settings');
+  expect((await api.client.policies.get(prod)).data.own?.policy).toEqual({ label: 'mine', own: ['pool'] });
+});
+
+test('confirming a finding about db1 does not confirm one about db2', async ({ as, api, namespace }) => {
+  const prod = `${namespace}/prod`;
+  await api.fill(prod, { db1: 'a' });
+  await api.client.policies.put(prod, { restricted: ['db**'] });
+  await as('admin', paths.settings(prod));
+  await fillSetting('Restricted keys in prod', '');
+  await expectText(unsavedSettings, `${prod} db1`);
+  await api.client.config.delete(prod, 'db1');
+  await api.fill(prod, { db2: 'b' });
+  await press('Confirm and save');
+  await expectText(unsavedSettings, `${prod} db2`);
+  expect((await api.client.policies.get(prod)).data.own?.policy).toEqual({ restricted: ['db**'] });
+  await confirmSettings(`${prod} db2`);
 });

@@ -45,9 +45,12 @@ test('Settings takes commas, lists what each pattern matches, and names what a r
   const restricted = async (): Promise<unknown> => (await api.client.policies.get(namespace)).data.own?.policy?.restricted;
   await as('admin', paths.settings(namespace));
   await fillSetting(`Restricted keys in ${leafOf(namespace)}`, 'db/password, payments/api-key\n*token*');
+  await expectText(main, '*token* would not restrict nested keys, such as db/token: use **token**');
+  expect(isDisabled(the('button', 'Save'))).toBe(true);
+  await fill('Restricted keys', 'db/password, payments/api-key\n**token**');
   await expectText(main, `payments/api-key matches 1 key: ${namespace}/prod payments/api-key`);
-  await confirmSettings('restricted *token* matches no key');
-  expect(await restricted()).toEqual(['db/password', 'payments/api-key', '*token*']);
+  await confirmSettings('restricted **token** matches no key');
+  expect(await restricted()).toEqual(['db/password', 'payments/api-key', '**token**']);
 
   await fillSetting(`Restricted keys in ${leafOf(namespace)}`, 'payments/api-key');
   await expectText(unsavedSettings, `1 key becomes readable without the reveal permission: ${namespace}/prod db/password`);
@@ -226,6 +229,38 @@ test('the reach of an edit in several services is counted, and listed by service
 test('too few approvers are reported once', async ({ as, namespace }) => {
   await as('admin', paths.settings(namespace));
   await toggleSetting('Approval in prod', 'Require approval');
-  await expectText(unsavedSettings, `could approve in ${namespace}/prod, but 2 are needed`);
+  await expectText(unsavedSettings, new RegExp(String.raw`In ${namespace}/prod, \d users? could approve, but 2 are needed`));
   expect(unsavedSettings().textContent.match(/could approve/g)).toHaveLength(1);
+});
+
+test('administrators are warned of a stored restriction that misses nested keys, until it is widened', async ({ as, api, namespace }) => {
+  await api.client.policies.put(namespace, { restricted: ['*password*'] });
+  await as('admin', paths.settings(`${namespace}/prod`));
+  await expectText(main, `misses nested keys, which every viewer can read: ${namespace}/prod db/password; use **password**`);
+  await fillSetting('Restricted keys in prod', '*password*\npool');
+  await expectText(unsavedSettings, 'misses nested keys');
+  await fill('Restricted keys', '**password**');
+  await expectText(main, '**password** matches 1 key');
+  expect(unsavedSettings()).not.toHaveTextContent('Weaker');
+  await press(/^(?:Confirm and save|Save)$/);
+  await eventually(() => expect(main()).not.toHaveTextContent('misses nested keys'));
+});
+
+test('the exempt paths of an environment are those of the policy above it', async ({ as, api, namespace }) => {
+  await api.client.policies.put(namespace, { protected: true, review: { approvals: 1 } }, { confirm: true });
+  await as('admin', paths.settings(namespace));
+  await openSetting('Exempt paths in prod', `${namespace}/prod`);
+  await fill('Exempt paths', 'prod');
+  await expectText(main, 'To exempt prod itself, edit a policy above');
+  await press('Discard');
+  await press('Done');
+  await fillSetting('Exempt paths in prod', 'prod');
+  await confirmSettings('“Paths without approval” exempts a path from approval alone');
+  expect((await api.client.policies.get(namespace)).data.own?.policy?.except).toEqual([`${namespace}/prod`]);
+});
+
+test('sharing a key with other services opens Shared with', async ({ as, namespace }) => {
+  await as('admin', paths.service(namespace));
+  await choose('Actions for pool', 'Share with other services');
+  await expectOf(field('Shared with')).toHaveFocus();
 });

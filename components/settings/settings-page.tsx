@@ -3,6 +3,7 @@
 import { useQuery } from '@tanstack/react-query';
 import { type ReactElement, useEffect, useEffectEvent, useState } from 'react';
 import { covers } from '../../lib/contract/scope.ts';
+import { restrictionFor } from '../../lib/contract/shallow-patterns.ts';
 import { environmentsOf } from '../../lib/contract/stages.ts';
 import { PathHeader } from '../entries/path-header.tsx';
 import { VersionLine } from '../entries/version-line.tsx';
@@ -16,6 +17,7 @@ import { lacksLeader } from '../shell/writes/write-failure.ts';
 import { formatNumber } from '../ui/format.ts';
 import { Notice } from '../ui/notice.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
+import { MissedKeys } from './missed-keys.tsx';
 import { ReachList } from './reach-list.tsx';
 import { type OpenCell, RuleEditor, withTarget } from './rule-editor.tsx';
 import { type CellAddress, RulesTable, cellId } from './rules-table.tsx';
@@ -27,15 +29,16 @@ import { usePolicySave } from './use-policy-save.ts';
 
 const ENVIRONMENTS_MAX = 50;
 
-/** Opens the cell that a link names: `?restrict=KEY` also adds the key to it, and `#shared-values` is that of the last column. */
+/** Opens the cell that a link names: `?restrict=KEY` also adds the key to it, and `#shared-values` shares the last column. */
 function useLinkedCell(path: string, lastColumn: string | undefined, drafts: PolicyDrafts, open: (cell: OpenCell) => void): void {
   const { query, write } = useAddress();
   const key = query.get('restrict');
   const isReady = lastColumn !== undefined && drafts.isEditable(path);
   const follow = useEffectEvent((added: string | null) => {
-    if (location.hash === '#shared-values') open(withTarget({ rule: 'inherits', column: lastColumn ?? path }, drafts));
+    if (location.hash === '#shared-values') open(withTarget({ rule: 'sharedWith', column: lastColumn ?? path }, drafts));
     if (added === null) return;
-    drafts.set(path, 'restricted', [...new Set([...drafts.textOf(path, 'restricted').split('\n'), added])].filter(Boolean).join('\n'));
+    const patterns = new Set([...drafts.textOf(path, 'restricted').split('\n'), restrictionFor(added)]);
+    drafts.set(path, 'restricted', [...patterns].filter(Boolean).join('\n'));
     write(paths.settings(path));
     open({ rule: 'restricted', column: path, target: path });
   });
@@ -86,6 +89,7 @@ export function SettingsPage({ path }: { readonly path: string }): ReactElement 
       <div ref={scroller} className="scroll-thin @container relative min-h-0 flex-1 scroll-pt-9 scroll-pb-2 overflow-auto bg-surface">
         <div className="flex flex-col gap-2 p-4 empty:hidden">
           <PoliciesNotice policies={drafts.listed} />
+          <MissedKeys page={path} columns={columns} drafts={drafts} />
           {error === null ? null : <Notice variant="bad" live="assertive" title={error.message} />}
           {drafts.listed.isLoaded || columns.length > 0 ? null : <SkeletonLines />}
           {names !== undefined && readable.length === 0 ? <Notice variant="warn" title={`You may read no environment of ${path}`} /> : null}

@@ -25,6 +25,8 @@ export interface PolicyDrafts {
   readonly mayEdit: (path: string) => boolean;
   /** Whether the policy of a path has been read for editing. */
   readonly isEditable: (path: string) => boolean;
+  /** Whether a column of the page has no namespaces below it. */
+  readonly isEnvironment: (path: string) => boolean;
   /** The stored policies of the path, its ancestors and its environments. */
   readonly listed: Policies;
   /** Whether all policies with a draft are loaded. */
@@ -90,6 +92,7 @@ export function usePolicyDrafts(page: string, environments: readonly string[], t
     listed,
     mayEdit,
     isEditable: (path) => ownPolicies.get(path) !== undefined,
+    isEnvironment: (path) => !environments.some((one) => one.startsWith(`${path}/`)),
     isComplete: listed.isLoaded && reads.every(({ data }) => data !== undefined),
     error: reads.find(({ error }) => error !== null)?.error ?? null,
     edited: merged.filter(({ changed }) => changed.length > 0),

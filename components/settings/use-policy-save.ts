@@ -3,26 +3,23 @@
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
 import { useEffect, useState } from 'react';
 import { isConfmanError } from '../../lib/client/errors.ts';
-import { linkChangeText } from '../../lib/contract/reach-text.ts';
 import type { PolicyChange } from '../../lib/contract/schemas/policies.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { keys } from '../shell/queries/keys.ts';
 import { afterSteps } from '../shell/writes/after-steps.ts';
+import { conditionOf } from '../shell/writes/form-draft.ts';
 import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
 import { lacksLeader } from '../shell/writes/write-failure.ts';
 import { pluralize } from '../ui/format.ts';
 import { toast } from '../ui/toast.ts';
+import { type ShownFinding, shownFindings } from './findings.ts';
 import type { EditedPolicy, PolicyDrafts } from './use-policy-drafts.ts';
 import { pathText } from './rules.ts';
-import { truncateList } from '../../lib/kernel/truncate.ts';
-import { withSettingsLabels } from '../policies/settings-terms.ts';
 import { FOR_INPUT } from '../shell/queries/depends-on.ts';
 
 /** Pause in typing before a dry run. */
 const DEBOUNCE_MS = 400;
 const RETRY_MS = 2000;
-/** Start of the server's warning of too few approvers. */
-const SHORTAGE = /^\d+ users? could approve/;
 
 /** The result of a policy's dry run. */
 export type Preview = { readonly edited: EditedPolicy } & (
@@ -37,6 +34,8 @@ export interface PolicySave {
   readonly findings: readonly string[];
   readonly isPending: boolean;
   readonly isBlocked: boolean;
+  /** Whether somebody else has saved just before the last attempt. */
+  readonly isOvertaken: boolean;
   readonly error: Error | null;
   /** The reason for a change of links that bypasses a review; null if none is needed. */
   readonly emergency: { readonly reason: string; readonly set: (reason: string) => void } | null;
@@ -45,39 +44,8 @@ export interface PolicySave {
   readonly save: () => void;
 }
 
-function findingsOf({ edited, change }: Preview): readonly string[] {
-  if (change === undefined) return [];
-  const { weaker, warnings = [], approvers, mismatches } = change;
-  const findings = [
-    ...weaker.map((what) => (/ (?:is shared with|is unlinked from|no longer gives) /.test(what) ? what : `Weaker: ${what}`)),
-    ...warnings.map((text) => text.replace(SHORTAGE, (start) => `${start} in ${pathText(edited.path)}`)),
-  ].map(withSettingsLabels);
-  const hasShortage = warnings.some((text) => SHORTAGE.test(text));
-  if (approvers !== undefined && !hasShortage && JSON.stringify(edited.policy.review) !== JSON.stringify(edited.stored.review))
-    findings.push(
-      `${pluralize(approvers, 'user', 'users')} could approve in ${pathText(edited.path)}. The author of a request does not count`,
-    );
-  if (mismatches === undefined || (mismatches.count === 0 && mismatches.complete)) return findings;
-  const count = pluralize(mismatches.count, 'stored value does', 'stored values do');
-  return [
-    ...findings,
-    `${mismatches.complete ? '' : 'At least '}${count} not match. Such values stay readable, but their next write must match`,
-    ...mismatches.items.map(
-      ({ namespace, key, errors }) =>
-        `${namespace} ${key}: ${errors.map(({ valuePointer, detail }) => `${valuePointer} ${detail}`.trim()).join('; ')}`,
-    ),
-  ];
-}
-
-function valueChangesOf({ edited, change }: Preview): readonly string[] {
-  const { count = 0, emergency, changes = [] } = change?.links ?? {};
-  const lines = changes.map(linkChangeText);
-  return count === 0
-    ? []
-    : [
-        `${pluralize(count, 'value changes', 'values change')} in ${edited.path}${emergency === true ? ', without review' : ''}:`,
-        ...truncateList(lines, lines.length, count),
-      ];
+function findingsOf({ edited, change }: Preview): readonly ShownFinding[] {
+  return change === undefined ? [] : shownFindings(edited, change);
 }
 
 interface Confirmation {
@@ -92,8 +60,13 @@ function confirmationOf({ edited: { path }, change }: Preview): readonly Confirm
   return change?.links?.protected === true ? [{ path, why: `${path} is protected, and loses many keys` }] : [];
 }
 
-function conditionOf({ revision }: EditedPolicy): { readonly ifNoneMatch: '*' } | { readonly ifMatch: string } {
-  return revision === null ? { ifNoneMatch: '*' } : { ifMatch: String(revision) };
+function useDebounced(content: string): string {
+  const [debounced, setDebounced] = useState('');
+  useEffect(() => {
+    const timer = setTimeout(() => setDebounced(content), DEBOUNCE_MS);
+    return () => clearTimeout(timer);
+  }, [content]);
+  return debounced;
 }
 
 /** Previews drafts while they are edited, and saves them. Only findings that the page has shown are confirmed. */
@@ -103,16 +76,15 @@ export function usePolicySave({ edited, isComplete, discard }: PolicyDrafts): Po
   const isValid =
     isComplete && edited.length > 0 && edited.every(({ errors, conflicts }) => Object.keys(errors).length + conflicts.length === 0);
   const content = JSON.stringify(edited.map(({ path, policy, revision }) => [path, policy, revision]));
-  const [debounced, setDebounced] = useState('');
-  useEffect(() => {
-    const timer = setTimeout(() => setDebounced(content), DEBOUNCE_MS);
-    return () => clearTimeout(timer);
-  }, [content]);
+  const debounced = useDebounced(content);
   const reload = async (): Promise<void> => queries.invalidateQueries({ queryKey: keys.policies() });
   const dryRun = async (one: EditedPolicy): Promise<Preview> => {
     const unlink = one.changed.includes('sharedWith') || undefined;
     try {
-      return { edited: one, change: (await policies.put(one.path, one.policy, { ...conditionOf(one), dryRun: true, unlink })).data };
+      return {
+        edited: one,
+        change: (await policies.put(one.path, one.policy, { ...conditionOf(one.revision), dryRun: true, unlink })).data,
+      };
     } catch (error) {
       if (isConfmanError(error, 'version-conflict')) void reload();
       return { edited: one, error: error as Error };
@@ -136,18 +108,15 @@ export function usePolicySave({ edited, isComplete, discard }: PolicyDrafts): Po
   const isReady = isValid && emergency !== '' && confirmations.every(({ path }) => typedNames.get(path) === path);
   const mutation = useMutation({
     mutationFn: async () => {
-      // Entries and other policies may have changed since the preview. Counts alone do not matter: scans have a time limit.
-      const kindsOf = (results: readonly Preview[]): readonly string[] => [
-        ...results.flatMap(findingsOf).map((text) => text.replaceAll(/\d+/g, '')),
-        ...results.flatMap(valueChangesOf),
-      ];
-      const shownKinds = new Set(kindsOf(previews));
+      // Entries and other policies may have changed since the preview.
+      const idsOf = (results: readonly Preview[]): readonly string[] => results.flatMap(findingsOf).flatMap(({ ids }) => ids);
+      const shownIds = new Set(idsOf(previews));
       const latestPreviews = await queries.query({ ...dryRuns, staleTime: 0 });
       // The previews show every other error themselves.
-      for (const { error } of latestPreviews) if (error !== undefined && lacksLeader(error)) throw error;
+      for (const { error } of latestPreviews)
+        if (error !== undefined && (lacksLeader(error) || isConfmanError(error, 'version-conflict'))) throw error;
       if (latestPreviews.some(({ error }) => error !== undefined)) return;
-      if (!kindsOf(latestPreviews).every((kind) => shownKinds.has(kind)))
-        return toast({ title: 'Not saved yet: check the new findings first' });
+      if (!idsOf(latestPreviews).every((id) => shownIds.has(id))) return toast({ title: 'Not saved yet: check the new findings first' });
       const laggingGroups = new Set<string>();
       const savedPaths: string[] = [];
       // A rule that moves between paths is added before it is removed.
@@ -157,8 +126,8 @@ export function usePolicySave({ edited, isComplete, discard }: PolicyDrafts): Po
         const isConfirmedByName = confirmations.some(({ path }) => path === one.path);
         const unlink = (isConfirmedByName && change?.unlinked !== undefined) || undefined;
         const write = policies.put(one.path, one.policy, {
-          ...conditionOf(one),
-          confirm: isConfirmedByName ? one.path : shownKinds.size > 0,
+          ...conditionOf(one.revision),
+          confirm: isConfirmedByName ? one.path : shownIds.size > 0,
           emergency,
           unlink,
         });
@@ -180,10 +149,16 @@ export function usePolicySave({ edited, isComplete, discard }: PolicyDrafts): Po
     },
     onError: () => void reload(),
   });
-  const isConflict = isConfmanError(mutation.error, 'version-conflict');
+  // The error of discarded changes does not concern the next ones.
+  const { reset } = mutation;
+  const isErrorObsolete = edited.length === 0 && mutation.isError;
+  useEffect(() => {
+    if (isErrorObsolete) reset();
+  }, [isErrorObsolete, reset]);
+  const isOvertaken = isConfmanError(mutation.error, 'version-conflict');
   return {
     previews,
-    findings: previews.flatMap((one) => [...findingsOf(one), ...valueChangesOf(one)]),
+    findings: previews.flatMap(findingsOf).map(({ text }) => text),
     isPending: mutation.isPending,
     isBlocked: !isReady || mutation.isPending,
     confirmations: confirmations.map(({ path, why }) => ({
@@ -193,9 +168,8 @@ export function usePolicySave({ edited, isComplete, discard }: PolicyDrafts): Po
       set: (name) => setTypedNames(new Map(typedNames).set(path, name.trim())),
     })),
     emergency: isEmergency ? { reason, set: setReason } : null,
-    error: isConflict
-      ? new Error('Somebody else has just saved. Their changes are now shown with yours: check them, then save again.')
-      : mutation.error,
+    isOvertaken,
+    error: isOvertaken ? null : mutation.error,
     save: () => (isReady && !mutation.isPending ? mutation.mutate() : undefined),
   };
 }

@@ -21,7 +21,7 @@ test('unsaved settings survive a reload and a concurrent change, and errors stan
   await expect(settings.field('Bake time per stage')).toHaveAccessibleDescription(/from 1s to 6h/);
   await settings.fill('Rollout in shop', 'Bake time per stage', '1m');
   await api.client.policies.put(service, { label: 'theirs', required: ['pool'], rollout: { timeout: '9m' } });
-  await expect(settings.unsaved).toContainText('It is now: theirs');
+  await expect(settings.unsaved).toContainText('is now: theirs');
   await expectUsableEverywhere(page);
   await page.getByRole('button', { name: 'Keep mine' }).click();
   await page.getByRole('button', { name: 'Save', exact: true }).click();

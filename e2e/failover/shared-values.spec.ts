@@ -64,7 +64,7 @@ test('values of three services move into a source, also under review, and no pro
   const page = await as('admin');
   const [settings, { dialog, save }] = [new SettingsPage(page), new ServicePage(page)];
   const choose = async (key: string, action: string): Promise<void> => {
-    await page.getByRole('button', { name: action.startsWith('Move') ? `Menu of ${key} in prod` : `Actions for ${key}` }).click();
+    await page.getByRole('button', { name: `Menu of ${key} in prod` }).click();
     await page.getByRole('menuitem', { name: action }).click();
   };
   const reviewer = new RequestPage(awaitingHydration(await (await browser.newContext({ baseURL: api.cluster.node('n1').url })).newPage()));
@@ -72,9 +72,8 @@ test('values of three services move into a source, also under review, and no pro
     await expect.poll(starts).toEqual(consumers.map(() => ['amqp://one redis://one']));
     await test.step('link the services', async () => {
       for (const name of SERVICES) {
-        await page.goto(paths.service(`shop/${name}`));
-        await choose('BROKER', 'Share with other services');
-        await settings.field('Inherits from').fill(SOURCE);
+        await page.goto(paths.settings(`shop/${name}`));
+        await settings.fill('Inherits from in prod', 'Inherits from', SOURCE);
         await click(page, `Share ${SOURCE} with shop/${name}/prod`);
         await expect(settings.unsaved).not.toContainText('is not shared');
         await click(page, name === 'cart' ? 'Confirm and save' : 'Save');

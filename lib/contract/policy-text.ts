@@ -4,8 +4,21 @@ import type { PatternMatch, PolicyChange } from './schemas/policies.ts';
 
 type MatchedEntries = Pick<PatternMatch, 'count' | 'items'>;
 
-export function countText({ count }: MatchedEntries, complete: boolean): string {
-  return `${complete ? '' : 'at least '}${count} ${count === 1 ? 'entry' : 'entries'}`;
+/** The API counts entries, and the console keys. */
+type Noun = 'entry' | 'key';
+const PLURALS = { entry: 'entries', key: 'keys' } as const;
+
+export function countText({ count }: MatchedEntries, complete: boolean, noun: Noun = 'entry'): string {
+  return `${complete ? '' : 'at least '}${count} ${count === 1 ? noun : PLURALS[noun]}`;
+}
+
+export function unmatchedText(field: string, pattern: string, complete: boolean, noun: Noun): string {
+  return `${field} ${pattern} matches no ${noun}${complete ? '' : ' among those that could be scanned'}`;
+}
+
+export function exposedText(exposed: MatchedEntries, complete: boolean, noun: Noun): string {
+  const become = exposed.count === 1 ? 'becomes' : 'become';
+  return `${countText(exposed, complete, noun)} ${become} readable without the reveal permission: ${namesText(exposed)}`;
 }
 
 export function namesText({ count, items }: MatchedEntries): string {

@@ -41,7 +41,7 @@ import type { AnswerMeta } from '../../../lib/client/types.ts';
 import { isConfmanError } from '../../../lib/client/errors.ts';
 import type { Policy } from '../../../lib/contract/schemas/policies.ts';
 import { useOwnWrite } from '../review/use-own-write.ts';
-import { withSettingsLabels } from '../../policies/settings-terms.ts';
+import { refusalText } from '../../policies/refusal-text.ts';
 
 const IS_SOURCE_ERROR = 'Other namespaces inherit from this one, so it cannot be renamed. Duplicate it, and link them to the copy.';
 const UNDER_REVIEW_ERROR = 'A namespace cannot be renamed from or to a path that requires approval or rollouts. Duplicate it instead.';
@@ -242,8 +242,7 @@ async function validateLinks(api: ConsoleApi, target: string, update: (policy: P
   await updatePolicy(api, target, update, { dryRun: true }).catch((error: unknown) => {
     if (!isConfmanError(error, 'link-conflict')) throw error;
     const link = error.problem?.link;
-    if (link?.reason !== 'missing-namespace' || link.namespace !== target)
-      throw new Error(withSettingsLabels(error.message), { cause: error });
+    if (link?.reason !== 'missing-namespace' || link.namespace !== target) throw new Error(refusalText(error, target), { cause: error });
   });
 }
 

@@ -5,7 +5,7 @@ import { keys } from '../../shell/queries/keys.ts';
 import { refreshAfterWrite } from '../review/submit.ts';
 import { useOwnWrite } from '../review/use-own-write.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
-import { withSettingsLabels } from '../../policies/settings-terms.ts';
+import { refusalText } from '../../policies/refusal-text.ts';
 
 /** State of a mutation. */
 export interface MutationState<T> {
@@ -47,5 +47,5 @@ export function useDeleteNamespace(namespace: string, onDone: () => void): Mutat
       void queries.invalidateQueries({ queryKey: keys.namespaces() });
     },
   });
-  return { pending: mutation.isPending, error: mutation.error && withSettingsLabels(mutation.error.message), run: () => mutation.mutate() };
+  return { pending: mutation.isPending, error: mutation.error && refusalText(mutation.error), run: () => mutation.mutate() };
 }

@@ -25,6 +25,11 @@ export interface PolicyWriteOptions extends ConditionalWriteOptions {
   readonly unlink?: boolean | undefined;
 }
 
+interface PolicyListOptions extends ReadOptions, PolicyFilters {
+  /** Also reports the nested keys that `restricted` misses, for the policies that the caller administers. */
+  readonly check?: boolean | undefined;
+}
+
 /** The empty path stands for the whole cluster. */
 function policyPath(path: string): string {
   return path === '' ? '/api/v1/policy' : `${namespacePath(path)}/policy`;
@@ -33,14 +38,15 @@ function policyPath(path: string): string {
 /** Methods of `/policies` and `/namespaces/{path}/policy`: settings that apply to a path and everything below it. */
 export class Policies extends Resource {
   /** Lists the policies that concern any namespace the caller may read. */
-  async list({ paths, namespaces, consumersOf, sharedWith, ...options }: ReadOptions & PolicyFilters = {}): Promise<Answer<PolicyList>> {
+  async list({ paths, namespaces, consumersOf, sharedWith, check, ...options }: PolicyListOptions = {}): Promise<Answer<PolicyList>> {
     const filters = {
       paths: paths?.join(),
       namespaces: namespaces?.join(),
       consumersOf: consumersOf?.join(),
       sharedWith: sharedWith?.join(),
+      check,
     };
-    return this.read(`/api/v1/policies${query(filters)}`, { options, expects: 'items', cacheable: true });
+    return this.read(`/api/v1/policies${query(filters)}`, { options, expects: 'items', cacheable: check !== true });
   }
 
   /** Lists the stored entries of a namespace that do not match their schemas. */

@@ -7,6 +7,7 @@ import { Message, NamespaceName, NextCursor, Time, Version } from './common.ts';
 import { OriginChange } from './inheritance.ts';
 import { ScopePattern } from './people.ts';
 import { RolloutRule } from './rollouts.ts';
+import { FINDING_CODES } from '../finding-codes.ts';
 import { FILTER_PATHS_MAX } from '../policy-selection.ts';
 import { commandsIn } from './commands.ts';
 
@@ -171,6 +172,10 @@ export const PoliciesQuery = z.strictObject({
   namespaces: pathList('The policies above, at and below these namespaces and their sources'),
   consumersOf: pathList('Like `namespaces`, for these sources and their consumers'),
   sharedWith: pathList('The policies of the sources that are shared with these namespaces'),
+  check: z
+    .stringbool({ truthy: ['true'], falsy: ['false'] })
+    .optional()
+    .meta({ description: 'Also reports the nested keys that `restricted` misses, for the listed policies that the caller administers' }),
 });
 export type PoliciesQuery = z.infer<typeof PoliciesQuery>;
 
@@ -182,7 +187,40 @@ export interface PoliciesEvent {
   readonly version: string;
 }
 
-export const PolicyList = z.object({ items: z.array(PolicyRevision) }).meta({ id: 'PolicyList' });
+const PatternMatch = z.object({
+  field: z.string().meta({ description: 'Field of the policy that has the pattern', examples: ['restricted', 'review.except'] }),
+  pattern: z.string(),
+  count: z.int().meta({ description: 'Entries that it matches, in the namespaces that the caller may read' }),
+  items: z.array(z.object({ namespace: NamespaceName, key: z.string() })).meta({ description: 'The first 10 of them' }),
+});
+export type PatternMatch = z.infer<typeof PatternMatch>;
+
+export const PolicyFinding = z
+  .object({
+    code: z.enum(FINDING_CODES),
+    weakens: z.boolean().meta({ description: 'Whether the change makes something less strict' }),
+    text: z.string().meta({ description: 'For display' }),
+    advice: z.string().optional(),
+    subjects: z.array(z.string()).optional().meta({
+      description: 'What it is about, if the text has counts or readings that differ between two checks of the same policy',
+    }),
+    path: z.string().optional().meta({ description: 'Path of the policy that has the pattern' }),
+    field: PatternMatch.shape.field.optional(),
+    pattern: z.string().optional(),
+    entries: PatternMatch.pick({ count: true, items: true })
+      .extend({ complete: z.boolean() })
+      .optional()
+      .meta({ description: 'pattern-unmatched, values-exposed, nested-keys-missed: what the scan has found' }),
+  })
+  .meta({ id: 'PolicyFinding' });
+export type PolicyFinding = z.infer<typeof PolicyFinding>;
+
+export const PolicyList = z
+  .object({
+    items: z.array(PolicyRevision),
+    findings: z.array(PolicyFinding).optional().meta({ description: 'Present with `check`' }),
+  })
+  .meta({ id: 'PolicyList' });
 export type PolicyList = z.infer<typeof PolicyList>;
 
 export const PolicyHistory = z.object({ items: z.array(PolicyRevision), nextCursor: NextCursor }).meta({ id: 'PolicyHistory' });
@@ -222,14 +260,6 @@ export const SchemaImpact = z
   .meta({ id: 'SchemaImpact' });
 export type SchemaImpact = z.infer<typeof SchemaImpact>;
 
-const PatternMatch = z.object({
-  field: z.string().meta({ description: 'Field of the policy that has the pattern', examples: ['restricted', 'review.except'] }),
-  pattern: z.string(),
-  count: z.int().meta({ description: 'Entries that it matches, in the namespaces that the caller may read' }),
-  items: z.array(z.object({ namespace: NamespaceName, key: z.string() })).meta({ description: 'The first 10 of them' }),
-});
-export type PatternMatch = z.infer<typeof PatternMatch>;
-
 const LinkChange = z.object({
   altered: z.array(z.string()).meta({ description: 'The first 100 keys whose resolved values change' }),
   count: z.int(),
@@ -267,6 +297,7 @@ export const PolicyChange = z
         'Patterns and schema keywords without effect, a shortage of approvers, who loses or gains access to values, and requests that are no longer published automatically',
     }),
     commands: commandsIn('warnings'),
+    findings: z.array(PolicyFinding).optional().meta({ description: '`weaker` and `warnings`, with codes and fields' }),
     approvers: z.int().optional().meta({ description: 'With `review`: how many users could approve' }),
     matches: z
       .object({

@@ -54,9 +54,10 @@ export const Refusal = z.object({ code: Code, detail: z.string(), key: z.string(
 export type Refusal = z.infer<typeof Refusal>;
 
 const LinkConflict = z.object({
-  reason: z.enum(['not-shared', 'weaker-source', 'missing-namespace']),
-  namespace: z.string().meta({ description: 'The source that has to change, or the namespace that is missing' }),
+  reason: z.enum(['not-shared', 'weaker-source', 'missing-namespace', 'has-sources', 'has-consumers']),
+  namespace: z.string().meta({ description: 'The namespace that has to change, is missing, or still has links' }),
   consumer: z.string().optional().meta({ description: 'weaker-source: the stricter namespace, if the caller may read it' }),
+  linked: z.string().optional().meta({ description: 'has-sources, has-consumers: those namespaces, for display' }),
   requirement: z.string().optional().meta({ description: 'weaker-source: what the source lacks, for display' }),
 });
 

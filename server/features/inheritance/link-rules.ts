@@ -33,19 +33,23 @@ export function describeConsumers({ principal }: Call, consumers: readonly strin
   return joinTruncated([...(hiddenCount === 0 ? [] : [`${countOf(hiddenCount, 'namespace')} that you cannot read`]), ...names], NAMED_MAX);
 }
 
+const conflict = (detail: string, extras?: ProblemExtras): ServiceError => new ServiceError('link-conflict', detail, extras);
+
 /** @throws ServiceError `link-conflict` if the namespace is a source or a consumer. A deletion would change resolved values unchecked. */
 export function requireUnlinked({ rules }: Rules, call: Call, namespace: string): void {
   const [sources, consumers] = [rules.sources(namespace), rules.consumers(namespace)];
-  if (sources.length > 0)
-    throw new ServiceError('link-conflict', `${namespace} inherits from ${sources.join(', ')}: remove inherits from its policy first`);
+  if (sources.length > 0) {
+    const linked = sources.join(', ');
+    throw conflict(`${namespace} inherits from ${linked}: remove inherits from its policy first`, {
+      link: { reason: 'has-sources', namespace, linked },
+    });
+  }
   if (consumers.length === 0) return;
-  throw new ServiceError(
-    'link-conflict',
-    `${namespace} is inherited by ${describeConsumers(call, consumers)}: remove it from their inherits first`,
-  );
+  const linked = describeConsumers(call, consumers);
+  throw conflict(`${namespace} is inherited by ${linked}: remove it from their inherits first`, {
+    link: { reason: 'has-consumers', namespace, linked },
+  });
 }
-
-const conflict = (detail: string, extras?: ProblemExtras): ServiceError => new ServiceError('link-conflict', detail, extras);
 
 function requireLinkable({ rules }: Rules, consumer: string, source: string): void {
   const others = rules.consumers(source).filter((one) => one !== consumer);
@@ -135,6 +139,7 @@ export function requireValidLinks(services: Rules, call: Call, edit: LinkEdit, s
     throw new ServiceError(
       'link-conflict',
       `${path} has to stay shared with ${describeConsumers(call, dropped)}: remove it from their inherits first, or take the values away from them with --unlink (?unlink=true)`,
+      { link: { reason: 'has-consumers', namespace: path, linked: describeConsumers(call, dropped) } },
     );
   const policyOf = policiesAfter(services, edit);
   for (const { consumer, source, folder } of linkedFolders(services, edit)) {

@@ -1,9 +1,11 @@
 /** Lists the policies of all paths, or those that concern some of them. */
 import { overlap } from '../../../lib/contract/scope.ts';
-import type { PolicyList } from '../../../lib/contract/schemas/policies.ts';
+import type { PoliciesQuery, PolicyList } from '../../../lib/contract/schemas/policies.ts';
+import { hasRightIn, mayAdminister } from '../../auth/principal.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { requireRight } from '../../services/guards.ts';
+import { missedKeys } from './missed-keys.ts';
 import { revisionOf } from './policies.ts';
 import { type PolicyFilters, PolicyIndex } from '../../../lib/contract/policy-selection.ts';
 
@@ -31,7 +33,7 @@ async function readSelected(
 }
 
 /** The policies that apply to namespaces which the caller may read, including those of the paths above them. */
-export async function listPolicies(services: Services, call: Call, filters: PolicyFilters): Promise<ReadResult<PolicyList>> {
+export async function listPolicies(services: Services, call: Call, { check, ...filters }: PoliciesQuery): Promise<ReadResult<PolicyList>> {
   requireRight(call.principal, 'read');
   const { scope } = call.principal;
   const isVisible = (path: string): boolean => path === '' || scope === null || scope.some((one) => overlap(one, path) !== null);
@@ -50,5 +52,12 @@ export async function listPolicies(services: Services, call: Call, filters: Poli
               labels: one.policy.labels?.filter(({ namespaces }) => isVisible(namespaces)),
             },
     }));
-  return { ...read, data: { items } };
+  if (check !== true) return { ...read, data: { items } };
+  const { grants } = call.principal;
+  const administered = items
+    .map(({ path }) => path)
+    .filter((path) => (path === '' ? mayAdminister(grants) : hasRightIn(grants, 'admin', path)));
+  const listed = new Map(read.data.map(({ path, policy }) => [path, policy ?? {}]));
+  const findings = await missedKeys(services, call, administered, (path) => listed.get(path) ?? services.rules.policyOf(path));
+  return { ...read, data: { items, findings: [...findings] } };
 }

@@ -1,10 +1,10 @@
 /** Finds the stored entries that the patterns of a policy match, and those whose restriction it lifts. */
 import { isDeepStrictEqual } from 'node:util';
-import { isBelow, matchesEntry, policyPaths } from '../../../lib/contract/coverage.ts';
+import { isBelow, matchesEntry } from '../../../lib/contract/coverage.ts';
 import type { EntryName } from '../../../lib/contract/paths.ts';
 import { matchesPattern } from '../../../lib/contract/patterns.ts';
-import { POLICY_SCAN_MS_MAX, type PolicyContent } from '../../../lib/contract/policy.ts';
-import { type Restriction, isRestricted, matchesRestricted } from '../../../lib/contract/restricted.ts';
+import { POLICY_SCAN_MS_MAX, type PolicyContent, type PolicyOf, isRestrictedKey } from '../../../lib/contract/policy.ts';
+import { isRestricted, matchesRestricted } from '../../../lib/contract/restricted.ts';
 import type { PatternMatch } from '../../../lib/contract/schemas/policies.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
@@ -15,7 +15,7 @@ import type { PolicyEdit } from './weakened.ts';
 
 const LISTED_MAX = 10;
 /** Each entry of a page is compared with hundreds of patterns at worst, while the event loop waits. */
-const PAGE_ENTRIES = 200;
+export const PAGE_ENTRIES = 200;
 
 const FIELDS: Readonly<Record<string, (policy: PolicyContent) => readonly string[] | undefined>> = {
   restricted: ({ restricted }) => restricted,
@@ -26,7 +26,7 @@ const FIELDS: Readonly<Record<string, (policy: PolicyContent) => readonly string
   'review.except': ({ review }) => review?.except,
 };
 
-type Tally = Pick<PatternMatch, 'count' | 'items'>;
+export type Tally = Pick<PatternMatch, 'count' | 'items'>;
 
 interface PatternTally extends PatternMatch {
   /** A wider pattern, and a key that it would match. */
@@ -40,9 +40,18 @@ export interface Matches {
   readonly complete: boolean;
 }
 
-function addToTally(tally: Tally, name: EntryName): void {
+export function addToTally(tally: Tally, name: EntryName): void {
   tally.count += 1;
   if (tally.items.length < LISTED_MAX) tally.items.push(name);
+}
+
+export function subjectsOf({ items }: Tally): string[] {
+  return items.map(({ namespace, key }) => `${namespace} ${key}`);
+}
+
+/** Only the policies above the entry are asked, because there may be one for each service. */
+export function isRestrictedBy(policyOf: PolicyOf, { namespace, key }: EntryName): boolean {
+  return isRestrictedKey({ origin: { namespace, policyOf } }, key);
 }
 
 function tallyIfMatching({ path, after }: PolicyEdit, tally: PatternTally, name: EntryName): void {
@@ -75,16 +84,13 @@ export async function findMatches(services: Services, call: Call, edit: PolicyEd
     );
   const liftedRestrictions = [{ path, patterns: restrictedOnlyBy(before, after) }];
   const policyOf = policiesAfter(services, edit);
-  // Only the policies above an entry are asked, because there may be one for each service.
-  const remaining = (namespace: string, key: string): readonly Restriction[] =>
-    policyPaths(namespace, key).map((one) => ({ path: one, patterns: policyOf(one)?.restricted ?? [] }));
   const exposed: Tally = { count: 0, items: [] };
   if (patterns.length === 0 && liftedRestrictions[0]?.patterns.length === 0) return { patterns, exposed, complete: true };
   const scan = { values: false, limit: PAGE_ENTRIES, deadlineMs: services.sources.monotonicMs() + POLICY_SCAN_MS_MAX };
   const complete = await scanBelow(services, call, path, scan, (namespace, rows) => {
     for (const { key } of rows) {
       for (const tally of patterns) tallyIfMatching(edit, tally, { namespace, key });
-      if (isRestricted(liftedRestrictions, namespace, key) && !isRestricted(remaining(namespace, key), namespace, key))
+      if (isRestricted(liftedRestrictions, namespace, key) && !isRestrictedBy(policyOf, { namespace, key }))
         addToTally(exposed, { namespace, key });
     }
   });

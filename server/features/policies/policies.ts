@@ -1,8 +1,10 @@
 /** Policies of paths. A policy applies to a namespace and everything below it, in whatever group that is. */
 import { type PolicyContent, policyPaths } from '../../../lib/contract/policy.ts';
+import { finding, findingLine, findingsOf } from '../../../lib/contract/policy-findings.ts';
 import type {
   PolicyAnswer,
   PolicyChange,
+  PolicyFinding,
   PolicyHistory,
   PolicyRevision,
   PutPolicyRequest,
@@ -25,7 +27,7 @@ import { checkMetrics, displacedMetrics } from '../rollouts/metrics/check-policy
 import { type PolicyEdit, newlyShared, weakeningsOf } from './weakened.ts';
 import { cancelAutoPublish, releasedRequests } from './cancel-auto-publish.ts';
 import { rulesInForce } from '../../../lib/contract/in-force.ts';
-import { type Delegations, checkDelegations } from '../inheritance/delegation.ts';
+import { checkDelegations } from '../inheritance/delegation.ts';
 import { policiesAfter, requireValidLinks } from '../inheritance/link-rules.ts';
 import { recheckLinks } from '../inheritance/recheck.ts';
 import { type RelinkResult, createEmptyLayer, planRelink, requireConsent } from '../inheritance/relink.ts';
@@ -89,21 +91,22 @@ export async function policyHistory(
 const hasRestrictions = (policy: PolicyContent | null): boolean => (policy?.restricted ?? []).length > 0;
 const isLinking = (policy: PolicyContent | null): boolean => policy?.inherits !== undefined || policy?.sharedWith !== undefined;
 
-interface Findings {
-  readonly warnings: string[];
+interface ContentCheck {
+  readonly warnings: readonly PolicyFinding[];
   /** How many users could approve, and why that is too few. */
   readonly approvers?: number | undefined;
   readonly shortage: string | null;
 }
 
 /** Checks the schemas and metrics of a policy, and counts its approvers. */
-async function validateContent(services: RolloutServices, call: Call, { path, body }: PutPolicyInput): Promise<Findings> {
+async function validateContent(services: RolloutServices, call: Call, { path, body }: PutPolicyInput): Promise<ContentCheck> {
   const { schemas = [], review } = body ?? {};
-  const warnings = [...(await lintSchemas(services, path, schemas)), ...(await checkMetrics(services, call, path, body ?? {}))];
+  const ignored = findingsOf('schema-keyword-ignored', await lintSchemas(services, path, schemas));
+  const warnings = [...ignored, ...(await checkMetrics(services, call, path, body ?? {}))];
   if (review === undefined) return { warnings, shortage: null };
   const approvers = await countApprovers(services, call, path, review);
   const shortage = approverShortage(review, approvers);
-  return { warnings: shortage === null ? warnings : [...warnings, shortage], approvers, shortage };
+  return { warnings: shortage === null ? warnings : [...warnings, finding('approver-shortage', shortage)], approvers, shortage };
 }
 
 function checkRevision(path: string, current: DocumentRow | null, expected: number | null): void {
@@ -167,11 +170,20 @@ function validateEdit(
 }
 
 /** What an edit weakens in other policies than its own. */
-function indirectEffects(services: RolloutServices, call: Call, edit: PolicyEdit): Delegations {
+function indirectEffects(services: RolloutServices, call: Call, edit: PolicyEdit): readonly PolicyFinding[] {
   const { weaker, warnings } = checkDelegations(services, call, edit);
   const policyOf = policiesAfter(services, edit);
   const displaced = [...displacedPlans(services, edit.path, policyOf), ...displacedMetrics(services, edit.path, policyOf)];
-  return { weaker: [...weaker, ...displaced], warnings };
+  return [
+    ...findingsOf('delegation-added', weaker),
+    ...findingsOf('plan-displaced', displaced),
+    ...findingsOf('delegation-kept', warnings),
+  ];
+}
+
+function findingFields(findings: readonly PolicyFinding[]): { weaker: string[]; warnings: string[]; findings: PolicyFinding[] } {
+  const linesOf = (weakens: boolean): string[] => findings.filter((one) => one.weakens === weakens).map(findingLine);
+  return { weaker: linesOf(true), warnings: linesOf(false), findings: [...findings] };
 }
 
 /** Changes or deletes the policy of a path. */
@@ -181,12 +193,12 @@ export async function putPolicy(services: RolloutServices, call: WriteCall, inpu
   const { warnings, approvers, shortage } = await validateContent(services, call, input);
   let edit: PolicyEdit = { path, before: {}, after: {} };
   let relinked: RelinkResult = { warnings: [] };
-  let delegations: Delegations = { weaker: [], warnings: [] };
+  let indirect: readonly PolicyFinding[] = [];
   const stoppedRequests: RequestRow[] = [];
   const removals: LinkRemoval[] = [];
   const written = await changeDocument(services, call, { kind: KIND, name: path }, async (current) => {
     edit = validateEdit(services, call, shortage, input, current);
-    delegations = indirectEffects(services, call, edit);
+    indirect = indirectEffects(services, call, edit);
     relinked = await planRelink(services, call, edit);
     requireConsent(call, path, relinked, input.emergency);
     const plannedRemovals = input.unlink ? await planLinkRemovals(services, call, edit) : [];
@@ -201,7 +213,8 @@ export async function putPolicy(services: RolloutServices, call: WriteCall, inpu
     stoppedRequests.push(...released);
     const content = body === null ? null : JSON.stringify(edit.after);
     const isEmergency = relinked.links?.emergency === true;
-    const weakenings = Number(isEmergency) + delegations.weaker.length + weakeningsOf(path, edit.before, edit.after).length;
+    const weakenings =
+      Number(isEmergency) + [...indirect, ...weakeningsOf(path, edit.before, edit.after)].filter((one) => one.weakens).length;
     const weakens = weakenings > 0;
     const userMessage = body?.message ?? '';
     const shared = newlyShared(edit.before, edit.after);
@@ -220,15 +233,15 @@ export async function putPolicy(services: RolloutServices, call: WriteCall, inpu
   const recheckWarnings = await recheckLinks(services, call, edit);
   // A lagging replica would report incomplete matches as complete, so read linearizably. The exception is a group that has not confirmed
   // the change, since it may have no leader.
-  const effect = await effectOf(services, pending.length === 0 ? linearizable(call) : call, edit, delegations, stoppedRequests, false);
+  const effect = await effectOf(services, pending.length === 0 ? linearizable(call) : call, edit, stoppedRequests, false);
   const { unlinked, weaker } = describeLinkRemovals(call, path, removals);
+  const ofLinks = findingsOf('link-affected', [...new Set([...relinked.warnings, ...recheckWarnings.map(textOf)])]);
   const data = { path, revision, dryRun: false, pending: [...pending], version, approvers, links: relinked.links, unlinked, ...effect };
   return {
     ...written,
     data: {
       ...data,
-      weaker: [...effect.weaker, ...weaker],
-      warnings: [...warnings, ...new Set([...relinked.warnings, ...recheckWarnings.map(textOf)]), ...effect.warnings],
+      ...findingFields([...warnings, ...ofLinks, ...effect.findings, ...indirect, ...findingsOf('unlinked', weaker)]),
       ...commandsField(recheckWarnings),
     },
   };
@@ -242,10 +255,10 @@ export async function dryRunPolicy(services: RolloutServices, call: WriteCall, i
   const read = await readDocument(services, call, KIND, path);
   const { document } = read.data;
   const edit = validateEdit(services, call, null, input, document?.content === null ? null : document);
-  const delegations = indirectEffects(services, call, edit);
+  const indirect = indirectEffects(services, call, edit);
   const { links, warnings: linkWarnings } = await planRelink(services, call, edit);
   const { unlinked, weaker } = describeLinkRemovals(call, path, await planLinkRemovals(services, call, edit));
-  const effect = await effectOf(services, call, edit, delegations, await releasedRequests(services, call, edit), true);
+  const effect = await effectOf(services, call, edit, await releasedRequests(services, call, edit), true);
   const data = {
     path,
     revision: (document?.revision ?? 0) + 1,
@@ -257,8 +270,9 @@ export async function dryRunPolicy(services: RolloutServices, call: WriteCall, i
     unlinked,
     ...effect,
   };
+  const ofLinks = findingsOf('link-affected', linkWarnings);
   return {
     ...read,
-    data: { ...data, weaker: [...effect.weaker, ...weaker], warnings: [...warnings, ...linkWarnings, ...effect.warnings] },
+    data: { ...data, ...findingFields([...warnings, ...ofLinks, ...effect.findings, ...indirect, ...findingsOf('unlinked', weaker)]) },
   };
 }

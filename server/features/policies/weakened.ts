@@ -1,6 +1,8 @@
 /** Compares two revisions of a policy. */
 import { isWithin } from '../../../lib/contract/hierarchy.ts';
 import type { PolicyContent } from '../../../lib/contract/policy.ts';
+import { finding, findingsOf } from '../../../lib/contract/policy-findings.ts';
+import type { PolicyFinding } from '../../../lib/contract/schemas/policies.ts';
 import { covers } from '../../../lib/contract/scope.ts';
 import { reviewWeakenings } from '../change-requests/review-policy.ts';
 import { restrictedOnlyBy } from '../restricted/policy.ts';
@@ -17,33 +19,40 @@ export interface PolicyEdit {
 }
 
 /** Describes in which ways a change protects less than before. */
-export function weakeningsOf(path: string, before: PolicyContent, after: PolicyContent): readonly string[] {
+export function weakeningsOf(path: string, before: PolicyContent, after: PolicyContent): readonly PolicyFinding[] {
   const where = path === '' ? 'the cluster' : path;
-  const weaker = [
-    ...weakenedSchemas(before.schemas, after.schemas),
-    ...reviewWeakenings(where, before, after),
-    ...weakenedRollout(where, before, after),
-  ];
-  if (before.protected === true && after.protected !== true) weaker.push(`deleting in ${where} needs no confirmation any more`);
-  weaker.push(...restrictedOnlyBy(before, after).map((pattern) => `${pattern} is no longer restricted by the policy of ${where}`));
-  weaker.push(...unmaskedPatterns(before, after).map((pattern) => `${pattern} is no longer masked by the policy of ${where}`));
-  const promotable = (before.own ?? []).filter((pattern) => after.own?.includes(pattern) !== true);
-  weaker.push(...promotable.map((pattern) => `the policy of ${where} no longer keeps promotions from overwriting ${pattern}`));
-  const optionalKeys = (before.required ?? []).filter((key) => after.required?.includes(key) !== true);
-  weaker.push(...optionalKeys.map((key) => `${key} is no longer required by the policy of ${where}`));
-  const sharedPatterns = newlyShared(before, after);
-  weaker.push(
-    ...sharedPatterns.map((pattern) => `${where} is shared with ${pattern}, whose administrators can let their readers see its values`),
-  );
-  const oldExceptions = before.except ?? [];
-  const exemptedRules = exemptableRules(before).filter((rule) => exemptableRules(after).includes(rule));
-  const excepted =
-    exemptedRules.length === 0 ? [] : (after.except ?? []).filter((one) => !oldExceptions.some((exempt) => isWithin(one, exempt)));
-  const hint = exemptedRules.length > 1 && exemptedRules.includes('review') ? '; review.except exempts a path from review alone' : '';
+  const removed = (field: 'own' | 'required'): readonly string[] =>
+    (before[field] ?? []).filter((one) => after[field]?.includes(one) !== true);
+  const isUnprotected = before.protected === true && after.protected !== true;
   return [
-    ...weaker,
-    ...excepted.map((one) => `${one} is exempt from ${LIST_FORMAT.format(exemptedRules)} in the policy of ${where}${hint}`),
+    ...findingsOf('schema-weakened', weakenedSchemas(before.schemas, after.schemas)),
+    ...findingsOf('review-weakened', reviewWeakenings(where, before, after)),
+    ...findingsOf('rollout-weakened', weakenedRollout(where, before, after)),
+    ...(isUnprotected ? [finding('protection-removed', `deleting in ${where} needs no confirmation any more`)] : []),
+    ...restrictedOnlyBy(before, after).map((pattern) =>
+      finding('restriction-removed', `${pattern} is no longer restricted by the policy of ${where}`, { pattern }),
+    ),
+    ...unmaskedPatterns(before, after).map((pattern) =>
+      finding('masking-removed', `${pattern} is no longer masked by the policy of ${where}`, { pattern }),
+    ),
+    ...removed('own').map((pattern) =>
+      finding('own-removed', `the policy of ${where} no longer keeps promotions from overwriting ${pattern}`, { pattern }),
+    ),
+    ...removed('required').map((key) => finding('required-removed', `${key} is no longer required by the policy of ${where}`)),
+    ...newlyShared(before, after).map((pattern) =>
+      finding('shared', `${where} is shared with ${pattern}, whose administrators can let their readers see its values`, { pattern }),
+    ),
+    ...exemptions(where, before, after),
   ];
+}
+
+function exemptions(where: string, before: PolicyContent, after: PolicyContent): readonly PolicyFinding[] {
+  const rules = exemptableRules(before).filter((rule) => exemptableRules(after).includes(rule));
+  if (rules.length === 0) return [];
+  const advice = rules.length > 1 && rules.includes('review') ? 'review.except exempts a path from review alone' : undefined;
+  return (after.except ?? [])
+    .filter((one) => before.except?.some((exempt) => isWithin(one, exempt)) !== true)
+    .map((one) => finding('path-exempted', `${one} is exempt from ${LIST_FORMAT.format(rules)} in the policy of ${where}`, { advice }));
 }
 
 /** Patterns of `sharedWith` that reach further than before. */

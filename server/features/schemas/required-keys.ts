@@ -1,6 +1,8 @@
 /** Enforces the required keys of policies, and reports where they are missing. */
 import type { PolicyOf, PolicyContent } from '../../../lib/contract/policy.ts';
+import { finding } from '../../../lib/contract/policy-findings.ts';
 import { missingKeys, requiredBy, requiredInConsumerText, requiredText } from '../../../lib/contract/required.ts';
+import type { PolicyFinding } from '../../../lib/contract/schemas/policies.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
@@ -50,7 +52,12 @@ export async function checkRequiredKeys(services: Services, call: Call, namespac
 }
 
 /** Names the namespaces that lack a required key of a policy. */
-export async function missingKeyWarnings(services: Services, call: Call, path: string, after: PolicyContent): Promise<readonly string[]> {
+export async function missingKeyWarnings(
+  services: Services,
+  call: Call,
+  path: string,
+  after: PolicyContent,
+): Promise<readonly PolicyFinding[]> {
   if ((after.required ?? []).length === 0) return [];
   const policyOf: PolicyOf = (from) => (from === path ? after : undefined);
   const namespacesByKey = new Map<string, string[]>();
@@ -71,6 +78,10 @@ export async function missingKeyWarnings(services: Services, call: Call, path: s
     current.keys.push(...rows.map(({ key }) => key));
   });
   if (complete) finishNamespace();
-  const warnings = Array.from(namespacesByKey, ([key, all]) => `the required key ${key} is missing in ${joinTruncated(all, NAMED_MAX)}`);
-  return complete ? warnings : [...warnings, 'not all namespaces could be scanned for missing required keys'];
+  const warnings = Array.from(namespacesByKey, ([key, all]) =>
+    finding('required-missing', `the required key ${key} is missing in ${joinTruncated(all, NAMED_MAX)}`, {
+      subjects: all.slice(0, NAMED_MAX).map((namespace) => `${namespace} ${key}`),
+    }),
+  );
+  return complete ? warnings : [...warnings, finding('check-incomplete', 'not all namespaces could be scanned for missing required keys')];
 }

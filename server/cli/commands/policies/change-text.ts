@@ -20,7 +20,7 @@ export const effectText = ({ warnings = [], ...change }: PolicyChange): string =
 
 /** Formats a change, followed by whatever else the server reports, such as what gets weaker, except for what `shown` has said before. */
 export function changeText(
-  { path, revision, dryRun, version, matches, mismatches, links, unlinked, commands, ...report }: PolicyChange,
+  { path, revision, dryRun, version, matches, mismatches, links, unlinked, commands, findings: _findings, ...report }: PolicyChange,
   verb: string,
   coverageLine: string = '',
   shown: PolicyChange | null = null,

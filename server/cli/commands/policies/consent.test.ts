@@ -60,12 +60,11 @@ describe('a restriction that misses nested keys', () => {
 
   describe('that is stored', () => {
     beforeEach(async () => {
-      const response = await fetch(`${cli.api.url}/api/v1/namespaces/shop%2Fprod/policy`, {
+      await fetch(`${cli.api.url}/api/v1/namespaces/shop%2Fprod/policy`, {
         method: 'PUT',
         headers: { authorization: `Bearer ${apiKey}`, 'content-type': 'application/json' },
         body: JSON.stringify({ restricted: ['*password*'] }),
       });
-      expect(response.status).toBe(200);
     });
 
     test('may stay, and be copied', async () => {
@@ -74,8 +73,21 @@ describe('a restriction that misses nested keys', () => {
       expect((await own('shop/dev'))?.policy).toEqual({ restricted: ['*password*', 'pin'] });
     });
 
+    test.each(['list', 'get shop/prod', 'set shop/prod label=live'])('is reported by "policy %s" while it misses a key', async (line) => {
+      const output = async (): Promise<string> => Object.values(await confman(`policy ${line}`)).join('\n');
+      expect(await output()).toContain('misses nested keys, which every viewer can read: shop/prod db/password; use **password**');
+      await confman('policy set shop restricted=db/password');
+      expect(await output()).not.toContain('nested');
+    });
+
+    test('is not reported to viewers', async () => {
+      const key = (await confman('keys create app --role viewer')).stdout.trim();
+      expect(await confman('policy list', { env: { CONFMAN_KEY: key } })).toMatchObject({ code: 0, stderr: '' });
+    });
+
     test('is not weakened by its nested form', async () => {
       expect(await confman('policy set shop/prod restricted=**password**')).toMatchObject({ code: 0, stderr: '' });
+      expect(await own()).toMatchObject({ revision: 2 });
     });
   });
 });

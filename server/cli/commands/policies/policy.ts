@@ -10,9 +10,10 @@ import { stringify } from '../../yaml.ts';
 import { askOrWarn } from '../../likely-mistake.ts';
 import { changeText } from './change-text.ts';
 import { type Fields, confirmDeletion, confirmWeaker, requireNestedRestrictions } from './consent.ts';
-import { coverageText, readCoverage } from './coverage.ts';
+import { type Coverage, coverageText, readCoverage } from './coverage.ts';
 import { fieldAdvice } from './fields.ts';
 import { inForceLines } from './in-force.ts';
+import { warnOfMissedKeys } from './missed-keys.ts';
 import type { Run } from '../../declaration.ts';
 import { jsonData } from '../../../../lib/values/json-data.ts';
 import { connectToSupported } from '../../supported-cluster.ts';
@@ -23,8 +24,14 @@ function pathArgument(text: string | undefined): string {
 }
 
 export async function listPolicies(run: Run): Promise<undefined> {
-  const { client, read, print } = await run.connect();
+  const connection = await run.connect();
+  const { client, read, print } = connection;
   const { items } = (await client.policies.list(read)).data;
+  await warnOfMissedKeys(
+    run,
+    connection,
+    items.flatMap(({ policy }) => policy?.restricted ?? []),
+  );
   await print(items, () => ({
     header: ['PATH', 'REVISION', 'BY', 'POLICY'],
     rows: items.map(({ path, revision, author, policy }) => [path || '/', String(revision), author, preview(JSON.stringify(policy), 100)]),
@@ -34,8 +41,11 @@ export async function listPolicies(run: Run): Promise<undefined> {
 /** Prints the policy as YAML that `policy set --file` accepts, and the settings in force as comments. */
 export async function getPolicy(run: Run, [pathText]: readonly string[]): Promise<undefined> {
   const path = pathArgument(pathText);
-  const { client, read, print } = await connectToSupported(run);
+  const connection = await connectToSupported(run);
+  const { client, read, print } = connection;
   const { data } = await client.policies.get(path, read);
+  const patterns = (data.inForce.restricted ?? []).map(({ value }) => value);
+  await warnOfMissedKeys(run, connection, patterns, path === '' ? undefined : [path]);
   const inForce = inForceLines(data.inForce).map((line) => `# ${line}\n`);
   await print(data, () => stringify(data.own?.policy ?? {}) + inForce.join(''));
 }
@@ -71,17 +81,20 @@ export async function setPolicy(run: Run, [pathText, ...assignments]: readonly s
     });
   const effect = options.dryRun || options.confirm === true ? null : (await put({ dryRun: true })).data;
   const before = await readCoverage(connection, path);
-  if (before !== null && before.alternative !== null) {
-    const hasReadInput = file === '-' || assignments.some((assignment) => assignment.endsWith('=@-'));
-    const warning = `the policy would cover no namespace: there is no ${path} yet${before.alternative}`;
-    await askOrWarn(run, { warning, question: hasReadInput ? null : 'Save it anyway?' });
-  }
+  await checkPath(run, path, before, file === '-' || assignments.some((assignment) => assignment.endsWith('=@-')));
   const shown = effect !== null && (await confirmWeaker(run, edit, effect)) ? effect : null;
   const { data } = await put({ confirm: confirmOption(run, path) ?? options.confirm });
   // A link creates the namespaces that it joins.
   const isOutdated = data.links !== undefined && !data.dryRun && (output ?? 'table') === 'table';
   const covers = coverageText(isOutdated ? await readCoverage(connection, path) : before, policy);
   await print(data, () => changeText(data, 'saved', `covers: ${covers}\n`, shown));
+}
+
+/** A path that covers nothing, but resembles one that does, is probably mistyped. */
+async function checkPath(run: Run, path: string, coverage: Coverage | null, hasReadInput: boolean): Promise<void> {
+  if (coverage === null || coverage.alternative === null) return;
+  const warning = `the policy would cover no namespace: there is no ${path} yet${coverage.alternative}`;
+  await askOrWarn(run, { warning, question: hasReadInput ? null : 'Save it anyway?' });
 }
 
 /** Adds the right fields to the server's refusal of wrong ones. With `--output json`, the problem stays as it is. */

@@ -1,7 +1,9 @@
 /** Runs the metrics of a policy when it is saved, so that a mistake shows before a rollout depends on it. */
 import { isFailing, metricText, windowLines } from '../../../../lib/contract/rollout-metrics.ts';
 import type { PolicyContent, PolicyOf } from '../../../../lib/contract/policy.ts';
+import { finding, findingsOf } from '../../../../lib/contract/policy-findings.ts';
 import { type Metric, completePlan, includesMetric, rolloutInForce } from '../../../../lib/contract/rollouts.ts';
+import type { PolicyFinding } from '../../../../lib/contract/schemas/policies.ts';
 import type { Call } from '../../../services/call.ts';
 import { ServiceError } from '../../../services/errors.ts';
 import { policyName } from '../../../services/rules/policy-names.ts';
@@ -43,31 +45,39 @@ interface TrialReadings {
 }
 
 /** Warns of what the current readings would do to a rollout. */
-function readingWarnings(metric: Metric, { path, instances, now, alone }: TrialReadings): readonly string[] {
+function readingWarnings(metric: Metric, { path, instances, now, alone }: TrialReadings): readonly PolicyFinding[] {
   const { name, query } = metric;
   const result = metricText(metric, now.value ?? now.problem);
   const matchesAll = instances === null && usesInstances(query);
   const failsNow = isFailing(metric, now.value);
-  const warnings: string[] = [];
+  const warnings: PolicyFinding[] = [];
+  const warn = (outcome: string, text: string): void =>
+    void warnings.push(finding('metric-doubtful', text, { subjects: [`${name} ${outcome}`] }));
   if (now.value === null) {
     const example = instances === null ? '' : `. $instances has names such as ${instances[0]}`;
     const hint = isAbsent(now) ? `${example}. A range has to span at least two scrape intervals, which are 1m by default` : '';
-    warnings.push(`the metric ${result}, so a rollout would pause${hint}`);
+    warn('no-data', `the metric ${result}, so a rollout would pause${hint}`);
   }
-  if (failsNow && !matchesAll) warnings.push(`the metric ${result}, so a rollout would be rolled back unless it fixes that`);
+  if (failsNow && !matchesAll) warn('failing', `the metric ${result}, so a rollout would be rolled back unless it fixes that`);
   if (isFailing(metric, alone?.value ?? null) && !(matchesAll && failsNow))
-    warnings.push(`the metric ${name} exceeds its limit without $others, so the last stage would be rolled back`);
+    warn('failing-alone', `the metric ${name} exceeds its limit without $others, so the last stage would be rolled back`);
   if (matchesAll && now.value !== null)
-    warnings.push(
+    warn(
+      'no-instances',
       `no instance is connected to ${path || 'the cluster'} itself, so $instances matched every name, even of other services: ${result}`,
     );
   if (now.value !== null && alone?.value === null)
-    warnings.push(`the metric ${name} has no data without $others, so the last stage would pause: add a fallback with "or"`);
+    warn('no-data-alone', `the metric ${name} has no data without $others, so the last stage would pause: add a fallback with "or"`);
   return warnings;
 }
 
 /** @returns warnings. @throws ServiceError if a new metric cannot work. One that is already saved does not block other edits */
-export async function checkMetrics(services: RolloutServices, call: Call, path: string, policy: PolicyContent): Promise<readonly string[]> {
+export async function checkMetrics(
+  services: RolloutServices,
+  call: Call,
+  path: string,
+  policy: PolicyContent,
+): Promise<readonly PolicyFinding[]> {
   const { rules, settings } = services;
   const { metrics = [], bake } = completePlan(policy.rollout ?? {});
   const policyOf: PolicyOf = (one) => (one === path ? policy : rules.policyOf(one));
@@ -75,7 +85,7 @@ export async function checkMetrics(services: RolloutServices, call: Call, path: 
   const { connected } = await services.instances.census(call, { namespace: path, id: null });
   const instances = connected.length === 0 ? null : connected.map(({ name }) => name);
   const inForce = rolloutInForce(path, policyOf);
-  const check = async (metric: Metric, at: number): Promise<readonly string[]> => {
+  const check = async (metric: Metric, at: number): Promise<readonly PolicyFinding[]> => {
     const { name, query } = metric;
     const read = async (others: null | []) => readMetric(settings.prometheus, metric, { instances, others }, TIMEOUT_MS);
     const [now, alone, control] = await Promise.all([
@@ -90,10 +100,9 @@ export async function checkMetrics(services: RolloutServices, call: Call, path: 
     const warnings = queryWarnings(metric, control);
     if (inForce.requiredBy === null && (policy.inherits ?? []).length > 0)
       warnings.push(`rollouts of a source ignore the metric ${name}, unless you set rollout.required`);
-    warnings.push(...readingWarnings(metric, { path, instances, now, alone }));
     if (!includesMetric(inForce.plan.metrics, metric))
       warnings.push(`the metric ${name} has no effect, because ${policyName(inForce.requiredBy ?? path)} prescribes the plan`);
-    return warnings;
+    return [...findingsOf('metric-doubtful', warnings), ...readingWarnings(metric, { path, instances, now, alone })];
   };
-  return [...(await Promise.all(metrics.map(check))).flat(), ...windowLines({ bake, metrics })];
+  return [...(await Promise.all(metrics.map(check))).flat(), ...findingsOf('metric-doubtful', windowLines({ bake, metrics }))];
 }
