@@ -39,7 +39,7 @@ function conditionOf({ headers }: ApiRequest, example: string): WriteCondition {
   return { kind: 'tag', tag: tag.replace(CODING_SUFFIX, '') };
 }
 
-/** Precondition of a write on an entry. */
+/** Precondition of a write on an entry or a namespace. */
 export async function entryPrecondition(services: Services, call: Call, request: ApiRequest): Promise<Precondition> {
   const condition = conditionOf(request, '"5:42"');
   if (condition.kind === 'none') return {};

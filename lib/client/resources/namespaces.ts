@@ -3,7 +3,7 @@ import type { Listing, PageOptions } from '../listing.ts';
 import { query } from '../transport/request.ts';
 import type { Comparison } from '../../contract/schemas/compare.ts';
 import type { DeleteNamespaceAnswer, Namespace, NamespaceList, PutNamespaceRequest } from '../../contract/schemas/entries.ts';
-import type { Answer, ConfirmedWriteOptions, ReadOptions, WriteOptions } from '../types.ts';
+import type { Answer, ConditionalWriteOptions, ConfirmedWriteOptions, ReadOptions } from '../types.ts';
 import { Resource } from './resource.ts';
 
 export interface CompareOptions extends ReadOptions, PageOptions {
@@ -60,7 +60,7 @@ export class Namespaces extends Resource {
   }
 
   /** Creates a namespace, or changes the given properties of an existing one. */
-  async put(namespace: string, body: PutNamespaceRequest = {}, options: WriteOptions = {}): Promise<Answer<Namespace>> {
+  async put(namespace: string, body: PutNamespaceRequest = {}, options: ConditionalWriteOptions = {}): Promise<Answer<Namespace>> {
     return this.write('PUT', namespacePath(namespace), {
       body,
       options,

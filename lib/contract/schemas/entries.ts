@@ -209,6 +209,7 @@ export type DeletedList = { readonly items: readonly Revision[]; readonly nextCu
 export const RestoreRequest = z.strictObject({ revision: z.int().min(1), message: Message.optional() }).meta({ id: 'RestoreRequest' });
 export type RestoreRequest = z.infer<typeof RestoreRequest>;
 
+export const IfDescription = EntryDescription.optional().meta({ description: 'Description that the key must have; empty for none' });
 const ifMatch = z.string().optional().meta({ description: 'Version that the key must be at, as If-Match' });
 const ifNoneMatch = z.literal('*').optional().meta({ description: '"*": the key must not exist, as If-None-Match' });
 
@@ -237,7 +238,7 @@ export const BatchOperation = z
       revertsTo: RevertsTo,
     }),
     z.strictObject({ op: z.literal('delete'), key: KeyName, ifMatch, keepResolvedAt: KeepResolvedAt, revertsTo: RevertsTo }),
-    z.strictObject({ op: z.literal('describe'), key: KeyName, description: EntryDescription, ifMatch }),
+    z.strictObject({ op: z.literal('describe'), key: KeyName, description: EntryDescription, ifMatch, ifDescription: IfDescription }),
   ])
   .meta({ id: 'BatchOperation' });
 export type BatchOperation = z.infer<typeof BatchOperation>;

@@ -11,6 +11,7 @@ import type { Services } from '../../services/context.ts';
 import { validatePut } from '../entries/validate-put.ts';
 import { checkBytes, checkKeys } from '../entries/write-batch.ts';
 import { ServiceError } from '../../services/errors.ts';
+import { requireDescription } from '../entries/require-description.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { overriddenEntries } from '../../services/rules/resolve-write.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
@@ -116,7 +117,10 @@ async function changeOf(
   const { revision, undoes } = base;
   if (op !== 'put') {
     if (revision === 0) throw new ServiceError('entry-not-found', `there is no entry ${key} in ${namespace}`, { operation: at });
-    if (op === 'describe') return { ...NO_VALUE, op, key, revision, description: operation.description };
+    if (op === 'describe') {
+      await requireDescription(services, call, namespace, operation);
+      return { ...NO_VALUE, op, key, revision, description: operation.description };
+    }
     return { ...NO_VALUE, op, key, revision, keepResolvedAt: operation.keepResolvedAt ?? base.keepResolvedAt, undoes };
   }
   const { value, ifRestricted = base.ifRestricted, ifChanged = base.ifChanged } = operation;

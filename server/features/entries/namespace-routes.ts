@@ -4,6 +4,7 @@ import * as entries from '../../../lib/contract/schemas/entries.ts';
 import * as queries from '../../../lib/contract/schemas/queries.ts';
 import { browseNamespaces } from './browse-namespaces.ts';
 import { deleteNamespace, getNamespace, listNamespaces, putNamespace } from './namespaces.ts';
+import { entryPrecondition } from '../../http/preconditions.ts';
 import { readResponse, writeResponse } from '../../http/response.ts';
 import { route } from '../../http/route.ts';
 
@@ -48,9 +49,11 @@ export const namespaceRoutes = [
     summary: 'Create or update a namespace',
     description: 'Omitted fields keep their values.',
     body: entries.PutNamespaceRequest,
+    headers: { 'If-Match': 'Only if the namespace is at this version', 'If-None-Match': '`*`: only if there is no such namespace' },
     responses: { 200: { description: 'Changed', schema: entries.Namespace }, 201: { description: 'Created', schema: entries.Namespace } },
-    handle: async ({ api, writeCall, params, body }) => {
-      const result = await putNamespace(api.services, writeCall(), { namespace: params.namespace, body });
+    handle: async ({ api, call, writeCall, params, body, request }) => {
+      const precondition = await entryPrecondition(api.services, call, request);
+      const result = await putNamespace(api.services, writeCall(), { namespace: params.namespace, body, precondition });
       return writeResponse({ ...result, data: result.data.namespace }, result.data.created ? 201 : 200);
     },
   }),

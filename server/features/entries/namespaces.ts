@@ -1,7 +1,7 @@
 /** Lists, reads, writes and deletes namespaces. */
 import type { Namespace } from '../../../lib/contract/model.ts';
 import type { NamespaceList, PutNamespaceRequest, DeleteNamespaceAnswer } from '../../../lib/contract/schemas/entries.ts';
-import type { NamespaceRow } from '../../state/types.ts';
+import type { NamespaceRow, Precondition } from '../../state/types.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { decodeCursor, encodeVectorCursor, isText, withCursorVersion } from '../../services/lists/cursor.ts';
@@ -10,8 +10,10 @@ import { mergeReadFacts } from '../../services/lists/fan-out.ts';
 import { fanOutPage } from '../../services/lists/fan-out-page.ts';
 import { GroupsOfNamespaces } from '../../services/lists/needed-groups.ts';
 import { requireNamespace, requireRight } from '../../services/guards.ts';
+import { requireCommandLevel } from '../../services/levels.ts';
 import { toNamespace, timeOf } from '../../services/rows.ts';
 import type { PrefixQuery } from '../../../lib/contract/schemas/queries.ts';
+import { KEY_STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
 import { writeOrThrow } from '../../services/write/refusals.ts';
 
@@ -55,11 +57,18 @@ export interface NamespacePut {
 export async function putNamespace(
   services: Services,
   call: WriteCall,
-  input: { readonly namespace: string; readonly body: PutNamespaceRequest },
+  input: { readonly namespace: string; readonly body: PutNamespaceRequest; readonly precondition?: Precondition },
 ): Promise<WriteResult<NamespacePut>> {
-  const { namespace, body } = input;
+  const { namespace, body, precondition = {} } = input;
   requireNamespace(call.principal, 'admin', namespace);
-  const command = { type: 'put-namespace', namespace, description: body.description ?? null, owner: body.owner ?? null } as const;
+  if ((precondition.ifMatch ?? precondition.ifAbsent) !== undefined) await requireCommandLevel(services, call, KEY_STOPS_LEVEL, namespace);
+  const command = {
+    type: 'put-namespace',
+    namespace,
+    description: body.description ?? null,
+    owner: body.owner ?? null,
+    ...precondition,
+  } as const;
   const written = await writeOrThrow(services, call, { namespace, body: command, frees: false });
   const { data } = written;
   if (data.kind !== 'namespace') throw new TypeError(`a namespace was answered with ${data.kind}`);

@@ -1,17 +1,20 @@
 /** Writes several entries of one namespace in one command: all of them or none. */
 import type { BatchAnswer, BatchChange, BatchDryRun, BatchOperation, BatchRequest } from '../../../lib/contract/schemas/entries.ts';
 import type { ProblemDetailError } from '../../../lib/contract/schemas/problem.ts';
+import { KEY_STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
 import type { Change, Precondition } from '../../state/types.ts';
 import type { ReadResult, WriteCall, WriteResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
+import { requireCommandLevel } from '../../services/levels.ts';
 import { versionPosition } from '../../services/routing/version-position.ts';
 import { requireUnbound, stopsOfWrite } from '../stops/enforce.ts';
 import { verifyUndos } from '../stops/undone.ts';
 import { requireKeptResolved } from '../undo/keep-resolved.ts';
 import { dryRunEntries } from './dry-run.ts';
+import { requireDescription } from './require-description.ts';
 import { type OperationInput, writeEntries } from './write-entries.ts';
 import { RefusalCollector } from '../../services/write/check-runner.ts';
 import { BATCH_BYTES_MAX } from '../../../lib/contract/batch-limits.ts';
@@ -27,6 +30,8 @@ async function operationInputsOf(services: Services, call: WriteCall, { namespac
   requireNamespace(call.principal, 'write', namespace);
   checkKeys(body.operations);
   checkBytes(body.operations);
+  if (body.operations.some((one) => one.op === 'describe' && one.ifDescription !== undefined))
+    await requireCommandLevel(services, call, KEY_STOPS_LEVEL, namespace);
   const inputs: OperationInput[] = [];
   const undone = await verifyUndos(services, call, namespace, body.operations);
   for (const [at, operation] of body.operations.entries()) {
@@ -46,6 +51,8 @@ export async function dryRunBatch(services: Services, call: WriteCall, input: Ba
   await refusals.run(async () => requireKeptResolved(services, call, namespace, body.operations));
   if (body.unlessStopped === true)
     await refusals.run(async () => requireUnbound(await stopsOfWrite(services, call, namespace, inputs), false));
+  for (const one of inputs)
+    if (one.op === 'describe') await refusals.run(async () => requireDescription(services, call, namespace, one), one.key);
   const read = await dryRunEntries(services, call, namespace, inputs, pointerTo, refusals);
   return { ...read, data: { dryRun: true, namespace, namespaceCreated: read.data.namespaceCreated, resolved: read.data.resolved } };
 }
@@ -91,7 +98,7 @@ async function toOperationInput(services: Services, call: WriteCall, operation: 
   const condition: Precondition =
     ifMatch === undefined ? {} : { ifMatch: await versionPosition(services, call, ifMatch, { pointer: `/operations/${at}/ifMatch` }) };
   if (op === 'delete') return { op, key, ...condition };
-  if (op === 'describe') return { op, key, description: operation.description, ...condition };
+  if (op === 'describe') return { op, key, description: operation.description, ifDescription: operation.ifDescription, ...condition };
   const { value, type, typeOrigin, description, ifNoneMatch, ifRestricted, ifChanged } = operation;
   if (ifMatch !== undefined && ifNoneMatch !== undefined) {
     throw new ServiceError('invalid-body', `operation ${at} asks for a version and for no entry at the same time`, {

@@ -18,6 +18,13 @@ export interface Subject {
 
 const CURRENT_WAIT_MS = 1_000;
 
+export const otherDescriptionText = (key: string): string => `${key} has another description`;
+
+const namespaceConflictText = (namespace: string, exists: boolean): string =>
+  exists ? `${namespace} exists, and does not meet the condition` : `there is no namespace ${namespace}`;
+
+const ordinalOf = (refusal: RefusedResult): number => ('operation' in refusal ? (refusal.operation ?? 0) : 0);
+
 /** Writes a command without a list of operations. A refusal is thrown as its problem. */
 export async function writeOrThrow(services: Services, call: WriteCall, input: CommandInput, deadlineMs?: number): Promise<AppliedWrite> {
   const written = await writeCommand(services, call, input, deadlineMs);
@@ -34,7 +41,7 @@ export async function refusalOf(
   refusal: RefusedResult,
   subject: Subject,
 ): Promise<ServiceError> {
-  const ordinal = 'operation' in refusal ? (refusal.operation ?? 0) : 0;
+  const ordinal = ordinalOf(refusal);
   const key = subject.keys[ordinal] ?? '';
   const batch: ProblemExtras = subject.keys.length > 1 ? { operation: ordinal } : {};
   const error = (code: ServiceError['code'], detail: string, extras: ProblemExtras = {}): ServiceError =>
@@ -45,6 +52,10 @@ export async function refusalOf(
       const detail = current === null ? `${key} does not exist` : `${key} is at version ${current.version}`;
       return error('version-conflict', detail, { current });
     }
+    case 'description-conflict':
+      return error('version-conflict', otherDescriptionText(key));
+    case 'namespace-conflict':
+      return error('version-conflict', namespaceConflictText(subject.namespace, refusal.exists));
     case 'idempotency-key-reused':
       return error('idempotency-key-reused', 'this Idempotency-Key was used with another body: use a new key for another request');
     case 'namespace-not-found':

@@ -29,6 +29,7 @@ import {
 import { PUT_CONDITIONS, UNCHANGED } from '../change-requests/types.ts';
 import { ENDS_STOPS, OWN_EMERGENCIES, UNDOES } from '../stops/types.ts';
 import { BATCH_OPERATIONS_MAX } from '../../../lib/contract/batch-limits.ts';
+import { KEY_STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { CHANGES_LEVEL } from '../levels.ts';
 
 /** Maximum number of operations that a write below `CHANGES_LEVEL` can encode. */
@@ -64,7 +65,16 @@ const operation = union<'op', Operation>('op', {
   }),
   delete: object<DeleteOperation>({ op: oneOf(['delete']), key: text, ...precondition, undoes: UNDOES }),
   check: requiringLevel(3, object<CheckOperation>({ op: oneOf(['check']), key: text, ...precondition })),
-  describe: requiringLevel(4, object<DescribeOperation>({ op: oneOf(['describe']), key: text, description: text, ...precondition })),
+  describe: requiringLevel(
+    4,
+    object<DescribeOperation>({
+      op: oneOf(['describe']),
+      key: text,
+      description: text,
+      ...precondition,
+      ifDescription: addedAtLevel(KEY_STOPS_LEVEL, text),
+    }),
+  ),
 });
 
 const operations = checked(list(operation), (all, coding) => {
@@ -100,7 +110,13 @@ export const ENTRY_COMMANDS: Commands<'write' | 'restore' | 'put-namespace' | 'd
   'put-namespace': {
     level: 1,
     scope: 'namespace',
-    fields: { namespace: text, description: nullable(text), owner: nullable(text) },
+    fields: {
+      namespace: text,
+      description: nullable(text),
+      owner: nullable(text),
+      ifMatch: addedAtLevel(KEY_STOPS_LEVEL, version),
+      ifAbsent: addedAtLevel(KEY_STOPS_LEVEL, flag),
+    },
     apply: applyPutNamespace,
   },
   'delete-namespace': {

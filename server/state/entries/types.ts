@@ -64,6 +64,8 @@ export interface DescribeOperation extends Precondition {
   readonly op: 'describe';
   readonly key: string;
   readonly description: string;
+  /** The description that the key must have; empty for none. A description has no version. */
+  readonly ifDescription?: string | undefined;
 }
 
 export type Operation = PutOperation | DeleteOperation | CheckOperation | DescribeOperation;
@@ -92,7 +94,12 @@ export type EntryCommandBody =
     } & Precondition &
       Undoing &
       EndingStops)
-  | { readonly type: 'put-namespace'; readonly namespace: string; readonly description: string | null; readonly owner: string | null }
+  | ({
+      readonly type: 'put-namespace';
+      readonly namespace: string;
+      readonly description: string | null;
+      readonly owner: string | null;
+    } & Precondition)
   /** `ifEmpty`: the namespace is under review, so the command must not delete entries. */
   | { readonly type: 'delete-namespace'; readonly namespace: string; readonly ifEmpty?: boolean | undefined };
 
@@ -132,6 +139,8 @@ export type EntryResult =
     }
   | { readonly kind: 'namespace-deleted'; readonly entriesDeleted: number }
   | { readonly kind: 'refused'; readonly code: 'version-conflict'; readonly operation: number; readonly current: EntryState | null }
+  | { readonly kind: 'refused'; readonly code: 'description-conflict'; readonly operation: number }
+  | { readonly kind: 'refused'; readonly code: 'namespace-conflict'; readonly exists: boolean }
   /** Only at level 12. The caller does not get this result: the proposer adds `endsStops`, and proposes again. */
   | { readonly kind: 'refused'; readonly code: 'stops-uncompared' }
   | {

@@ -43,4 +43,13 @@ export const LEVEL_13_SAMPLES: readonly CommandBody[] = [
     reveal: true,
     revealSources: ['shared'],
   },
+  { type: 'put-namespace', namespace: 'shop', description: 'Shop', owner: null, ifMatch: { term: 2, index: 7 } },
+  { type: 'put-namespace', namespace: 'shop', description: null, owner: 'ops', ifAbsent: true },
+  {
+    type: 'write',
+    namespace: 'shop',
+    operations: [{ op: 'describe', key: 'port', description: 'New', ifDescription: '' }],
+    message: '',
+    createNamespace: false,
+  },
 ];

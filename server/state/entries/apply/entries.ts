@@ -58,8 +58,12 @@ export function currentState(context: ApplyContext, key: string, head: Head): En
   };
 }
 
-/** Whether an entry is at a version. It may still have the version from the group that it came from. */
-function isAtVersion({ group }: ApplyContext, { position, origin }: Head, version: NonNullable<Precondition['ifMatch']>): boolean {
+/** Whether an entry or a namespace is at a version. It may still have the version from the group that it came from. */
+export function isAtVersion(
+  { group }: ApplyContext,
+  { position, origin }: Pick<Head, 'position' | 'origin'>,
+  version: NonNullable<Precondition['ifMatch']>,
+): boolean {
   if (position.index !== version.index || position.term !== version.term) return false;
   return (origin ?? group) === (version.group ?? group);
 }

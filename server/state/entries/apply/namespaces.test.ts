@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { KEY_STOPS_LEVEL } from '../../../../lib/contract/command-levels.ts';
 import { ALL_AUDIT, ALL_ENTRIES, Harness, START_MS, del, put, write } from '../../testing/harness.ts';
-import type { CommandBody } from '../../types.ts';
+import type { CommandBody, Precondition } from '../../types.ts';
 
 function putNamespace(namespace: string, description: string | null, owner: string | null): CommandBody {
   return { type: 'put-namespace', namespace, description, owner };
@@ -97,4 +98,19 @@ describe('delete-namespace', () => {
     expect(h.outcome({ type: 'delete-namespace', namespace: 'a' })).toBe('namespace-not-found');
     expect(h.outcome(write('a', [put('k', 'v')], { createNamespace: false }))).toBe('namespace-not-found');
   });
+});
+
+test('put-namespace applies only where its precondition holds', () => {
+  const h = new Harness();
+  h.run({ type: 'raise-level', level: KEY_STOPS_LEVEL });
+  h.log.level = KEY_STOPS_LEVEL;
+  const run = (owner: string, precondition: Precondition) =>
+    h.run({ type: 'put-namespace', namespace: 'a', description: null, owner, ...precondition });
+  const conflict = { kind: 'refused', code: 'namespace-conflict' };
+  expect(run('none', { ifMatch: { term: 1, index: 1 } }).result).toEqual({ ...conflict, exists: false });
+  const { position } = run('first', { ifAbsent: true });
+  expect(run('again', { ifAbsent: true }).result).toEqual({ ...conflict, exists: true });
+  expect(run('elsewhere', { ifMatch: { ...position, group: 'other' } }).result).toMatchObject(conflict);
+  expect(run('second', { ifMatch: position }).result).toMatchObject({ owner: 'second' });
+  expect(run('late', { ifMatch: position }).result).toMatchObject(conflict);
 });

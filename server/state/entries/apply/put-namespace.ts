@@ -1,6 +1,7 @@
 /** Creates a namespace, or changes its description and owner. */
 import type { CommandBody, CommandResult } from '../../types.ts';
 import type { ApplyContext } from '../../apply/context.ts';
+import { isAtVersion } from './entries.ts';
 
 /** Writes a new namespace and its audit event. */
 export function createNamespace(context: ApplyContext, namespace: string, description: string, owner: string): void {
@@ -15,6 +16,10 @@ export function applyPutNamespace(context: ApplyContext, body: Extract<CommandBo
   const { position, timeMs } = context;
   context.flushCounts();
   const before = context.statements.namespace.get({ namespace });
+  const head = before && { position: { term: before.positionTerm, index: before.positionIndex }, origin: before.origin };
+  const matches = body.ifMatch === undefined || (head !== undefined && isAtVersion(context, head, body.ifMatch));
+  if (!matches || (body.ifAbsent === true && head !== undefined))
+    return { kind: 'refused', code: 'namespace-conflict', exists: head !== undefined };
   const description = body.description ?? before?.description ?? '';
   const owner = body.owner ?? before?.owner ?? '';
   if (before === undefined) {

@@ -41,11 +41,13 @@ function effectiveType(operation: PutOperation, head: Head | null): EntryType {
   return operation.type ?? liveHeadOf(head)?.type ?? 'text';
 }
 
-function validate(context: ApplyContext, operation: Operation, head: Head | null, ordinal: number): Refusal | null {
+function validate(context: ApplyContext, namespace: string, operation: Operation, head: Head | null, ordinal: number): Refusal | null {
   const live = liveHeadOf(head);
   const conflict = preconditionRefusal(context, operation, operation.key, live, ordinal);
   if (conflict !== null) return conflict;
   if (operation.op === 'check') return null;
+  if (operation.op === 'describe' && live !== null && !hasDescription(context, namespace, operation.key, operation.ifDescription))
+    return { kind: 'refused', code: 'description-conflict', operation: ordinal };
   if (operation.op !== 'put') return live === null ? { kind: 'refused', code: 'entry-not-found', operation: ordinal } : null;
   const type = effectiveType(operation, head);
   return operation.validFor.includes(type) ? null : { kind: 'refused', code: 'type-changed', operation: ordinal, type };
@@ -64,7 +66,8 @@ function keepsValue(
   return statements.revision.get({ namespace, key: operation.key, revision: live.revision })?.value === storedOf(operation);
 }
 
-function keepsDescription({ statements }: ApplyContext, namespace: string, { key, description }: PutOperation): boolean {
+/** Whether a key has this description, if one is given. */
+function hasDescription({ statements }: ApplyContext, namespace: string, key: string, description: string | undefined): boolean {
   return description === undefined || description === (statements.descriptionHistory({ namespace, key })[0]?.current ?? '');
 }
 
@@ -92,7 +95,7 @@ function applyOperation(
   const ifChanged = operation.op === 'put' && operation.ifChanged === true;
   const isCompared = ifChanged || (description !== undefined && body.blind?.has(key) !== true);
   const isKept = operation.op === 'put' && isCompared && keepsValue(context, body, operation, head);
-  if (ifChanged && isKept && keepsDescription(context, namespace, operation)) {
+  if (ifChanged && isKept && hasDescription(context, namespace, key, description)) {
     const entry = { ...currentState(context, key, must(head, 'only a live entry keeps its value')), message };
     return { op: 'unchanged', created: false, previousRevision: entry.revision, entry };
   }
@@ -146,7 +149,7 @@ export function writeEntries(context: ApplyContext, body: WriteBody): CommandRes
   // any takes effect.
   const heads = operations.map((operation) => findHead(context, namespace, operation.key));
   for (const [ordinal, operation] of operations.entries()) {
-    const refusal = validate(context, operation, heads[ordinal] ?? null, ordinal);
+    const refusal = validate(context, namespace, operation, heads[ordinal] ?? null, ordinal);
     if (refusal !== null) return refusal;
   }
 
