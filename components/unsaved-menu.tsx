@@ -25,6 +25,11 @@ function placesOf([subject, draft]: [string, unknown]): { label: string; href: s
     const href = isNew ? paths.newEntry(namespace, key === '' ? undefined : key) : paths.entry(namespace, key);
     return [{ label: `${isNew ? 'New key' : key} in ${namespace}`, href, count: 1 }];
   }
+  if (subject.startsWith('description/')) {
+    const [namespace = '', ...words] = subject.slice('description/'.length).split(' ');
+    const key = words.join(' ');
+    return [{ label: `Description of ${key} in ${namespace}`, href: paths.entry(namespace, key), count: 1 }];
+  }
   if (subject.startsWith('text/')) {
     const namespace = subject.slice('text/'.length);
     return [{ label: `Text of ${namespace}`, href: paths.text(namespace), count: 1 }];

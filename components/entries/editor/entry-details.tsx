@@ -1,16 +1,13 @@
 'use client';
 
-import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
-import { type ReactElement, useState } from 'react';
-import { openReview } from '../review/proposal.ts';
-import { refreshAfterWrite } from '../review/submit.ts';
-import { useOwnWrite } from '../review/use-own-write.ts';
+import { useQuery } from '@tanstack/react-query';
+import type { ReactElement } from 'react';
 import { useConsole } from '../../shell/console-provider.tsx';
-import { useHasRole } from '../../shell/permissions.ts';
 import { useNamesAt } from '../../shell/queries/use-namespace-names.ts';
-import { editId, storedContentOf } from '../../../lib/changes/edit.ts';
-import { EnvironmentBadge, useNeedsApproval, usePolicies } from '../../policies/environment.tsx';
+import { editId } from '../../../lib/changes/edit.ts';
+import { EnvironmentBadge, usePolicies } from '../../policies/environment.tsx';
 import { requiredBy } from '../../../lib/contract/required.ts';
+import { DescriptionPanel } from './description-panel.tsx';
 import { MissingValue } from '../missing-value.tsx';
 import { environmentsOf, leafOf, serviceOf } from '../../../lib/contract/stages.ts';
 import { ReadersCount } from '../../watch/readers-count.tsx';
@@ -18,7 +15,7 @@ import { RevisionValue } from '../revision-value.tsx';
 import { paths } from '../../shell/paths.ts';
 import { Ago } from '../../ui/time.tsx';
 import { Badge } from '../../ui/badge.tsx';
-import { Button, buttonStyle } from '../../ui/button.tsx';
+import { buttonStyle } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';
 import { Link } from '../../ui/link.tsx';
 import { Panel } from '../../ui/page.tsx';
@@ -29,7 +26,6 @@ import { keys } from '../../shell/queries/keys.ts';
 import { useInheritedIn } from '../../inheritance/inherited.tsx';
 import { Origin } from '../../inheritance/origin.tsx';
 import { useClients } from '../../watch/clients-link.tsx';
-import { TextArea } from '../../ui/form-fields.tsx';
 import { dependsOnEntry } from '../queries/changed-entries.ts';
 
 const ROWS_MAX = 5;
@@ -44,7 +40,7 @@ export function EntryDetails({ entry }: Props): ReactElement {
   return (
     <div className="grid shrink-0 grid-cols-1 items-start gap-3 max-sm:order-last lg:grid-cols-2">
       <div className="flex flex-col gap-3">
-        <DescriptionPanel entry={entry} />
+        <DescriptionPanel key={editId(entry)} entry={entry} />
         <OtherEnvironments entry={entry} />
       </div>
       <div className="flex flex-col gap-3">
@@ -60,72 +56,6 @@ function ViewAll({ href, of }: { readonly href: string; readonly of: string }): 
     <Link href={href} aria-label={`View all: ${of}`} className={cx(buttonStyle({ variant: 'quiet', size: 'sm' }), '-mr-2')}>
       View all
     </Link>
-  );
-}
-
-function DescriptionPanel({ entry }: Props): ReactElement {
-  const { namespace, key, description = '' } = entry;
-  const needsApproval = useNeedsApproval([namespace])(namespace, [entry]);
-  const propose = (next: string): void =>
-    openReview({ edits: [{ namespace, key, before: storedContentOf(entry), after: storedContentOf(entry), description: next.trim() }] });
-  const { api } = useConsole();
-  const queries = useQueryClient();
-  const canWrite = useHasRole('editor', namespace);
-  const [draft, setDraft] = useState<string | null>(null);
-  const recordWrite = useOwnWrite();
-  const save = useMutation({
-    mutationFn: async (next: string) =>
-      api.client.config.batch(namespace, { operations: [{ op: 'describe', key, description: next.trim() }] }),
-    onSuccess: ({ meta }, next) => {
-      const { value = null, updatedBy: author, updatedAt: time } = entry;
-      recordWrite(meta, { namespace, revisions: [{ ...entry, value, author, time, deleted: false, description: next.trim() }] });
-      refreshAfterWrite(queries, [namespace]);
-      setDraft(null);
-    },
-  });
-  return (
-    <Panel
-      title="Description"
-      actions={
-        canWrite ? (
-          <Button variant="quiet" size="sm" className="-mr-2" aria-label="Edit description" onClick={() => setDraft(draft ?? description)}>
-            Edit
-          </Button>
-        ) : null
-      }
-    >
-      {draft === null ? (
-        <p className={cx('text-sm break-words whitespace-pre-wrap', description === '' && 'text-ink-faint')}>
-          {description || 'No description yet.'}
-        </p>
-      ) : (
-        <div className="flex flex-wrap items-center gap-2">
-          <TextArea
-            // oxlint-disable-next-line jsx-a11y/no-autofocus -- the user has asked for this field
-            autoFocus
-            aria-label="Description"
-            rows={3}
-            maxLength={2000}
-            value={draft}
-            onChange={(event) => setDraft(event.target.value)}
-          />
-          <output className={cx('flex-1 text-xs', save.isError ? 'text-bad' : 'text-ink-faint')}>
-            {save.error?.message ?? 'Changing a description restarts no client.'}
-          </output>
-          <Button size="sm" onClick={() => setDraft(null)}>
-            Cancel
-          </Button>
-          <Button
-            size="sm"
-            variant="primary"
-            disabled={save.isPending}
-            onClick={() => (needsApproval ? propose(draft) : save.mutate(draft))}
-          >
-            {needsApproval ? 'Propose' : 'Save'}
-          </Button>
-        </div>
-      )}
-    </Panel>
   );
 }
 

@@ -38,7 +38,7 @@ export interface FormOptions<Values> {
   /** Sends the request, and updates the cache. */
   readonly write: (save: Save<Values>) => Promise<unknown>;
   /** Called after the write, or in its place if nothing has changed. */
-  readonly onDone?: (() => void) | undefined;
+  readonly onDone?: ((isWritten: boolean, values: Values) => void) | undefined;
   /** Keeps the input outside the component: the result of `useStoredDraft`. */
   readonly draft?: readonly [Draft<Values> | null, (update: (draft: Draft<Values> | null) => Draft<Values> | null) => void] | undefined;
 }
@@ -69,8 +69,8 @@ export interface Form<Values> {
   };
 }
 
-/** Why a save has stopped, other than for an error of the server. */
-type Stop = 'invalid' | 'exists' | 'deleted' | 'changed';
+/** How a save has ended, unless with an error of the server. */
+type Outcome = 'written' | 'unchanged' | 'invalid' | 'exists' | 'deleted' | 'changed';
 
 const isConflict = (error: unknown): boolean => isConfmanError(error, 'version-conflict') || isConfmanError(error, 'iteration-changed');
 
@@ -98,18 +98,18 @@ export function useForm<Values extends object>(options: FormOptions<Values>): Fo
   const mutation = useMutation({
     // The input may contain a secret.
     gcTime: 0,
-    mutationFn: async (submitted: Draft<Values>): Promise<Stop | null> => {
+    mutationFn: async (submitted: Draft<Values>): Promise<Outcome> => {
       if (Object.values(validate?.(valuesOf(submitted)) ?? {}).some((error) => typeof error === 'string')) return 'invalid';
       for (let attempt = 1, current = submitted; ; attempt++) {
         const [{ version }, changes, values] = [current.base, changesOf(current), valuesOf(current)];
-        if (version !== null && namesOf(changes).length === 0) return null;
+        if (version !== null && namesOf(changes).length === 0) return 'unchanged';
         const readLatest = async (): Promise<Stored<Values> | null> => (await read?.(values).catch(nullIfAbsent)) ?? null;
         try {
           if (!isConditional && ((await readLatest())?.version ?? null) !== version)
             throw new ConfmanError('version-conflict', 'somebody else keeps changing it');
           const condition = isConditional ? conditionOf(version) : {};
           await idempotent([version, values], async (key) => write({ changes, values, version, options: { ...condition, ...key } }));
-          return null;
+          return 'written';
         } catch (error) {
           if (!isConflict(error) || attempt === ATTEMPTS_MAX) throw error;
           if (version === null && namesOf(fields).some((name) => fields[name].isName === true)) return 'exists';
@@ -122,13 +122,14 @@ export function useForm<Values extends object>(options: FormOptions<Values>): Fo
         if (current.theirs.length > 0) return 'changed';
       }
     },
-    onSuccess: (stop) => (stop === null ? onDone?.() : undefined),
+    onSuccess: (outcome, saved) =>
+      outcome === 'written' || outcome === 'unchanged' ? onDone?.(outcome === 'written', valuesOf(saved)) : undefined,
   });
-  const { data: stop, error: failure, variables: submitted, isPending } = mutation;
+  const { data: outcome, error: failure, variables: submitted, isPending } = mutation;
   const values = valuesOf(draft);
-  const invalid: FieldErrors<Values> = stop === 'invalid' ? (validate?.(values) ?? {}) : {};
+  const invalid: FieldErrors<Values> = outcome === 'invalid' ? (validate?.(values) ?? {}) : {};
   const refusalOf = (name: keyof Values): string | null => {
-    if (stop === 'exists' && fields[name].isName === true) return 'This name is already in use.';
+    if (outcome === 'exists' && fields[name].isName === true) return 'This name is already in use.';
     return errorAt(failure, fields[name].pointer ?? `/${String(name)}`);
   };
   const errorOf = (name: keyof Values): string | null =>
@@ -136,7 +137,7 @@ export function useForm<Values extends object>(options: FormOptions<Values>): Fo
   const errorOfForm = (): FormError | null => {
     const labels = namesOf(fields).flatMap((name) => (errorOf(name) === null ? [] : fields[name].label));
     if (labels.length > 0) return { title: `Not saved. Check: ${labels.join(', ')}` };
-    if (stop === 'deleted') return { title: 'Not saved: somebody else has deleted it', body: 'Copy what you still need, then cancel.' };
+    if (outcome === 'deleted') return { title: 'Not saved: somebody else has deleted it', body: 'Copy what you still need, then cancel.' };
     return namesOf(fields).some((name) => refusalOf(name) !== null) ? null : writeFailure(failure);
   };
   const set: Form<Values>['set'] = (name, value) => update((current) => edit(current, name, value));
