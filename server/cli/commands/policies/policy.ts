@@ -54,8 +54,7 @@ export async function setPolicy(run: Run, [pathText, ...assignments]: readonly s
   const [path, file] = [pathArgument(pathText), textOption(run, 'file')];
   if (file === undefined && assignments.length === 0)
     throw new UsageError('give fields, such as protected=true or review.approvals=1, or --file');
-  const filePolicy = file === undefined ? undefined : await readData(run, file);
-  if (filePolicy !== undefined && !isFields(filePolicy)) throw new UsageError(`${file} must contain a map of policy fields`);
+  const filePolicy = await readPolicyFile(run, file);
   const connection = await run.connect();
   const { client, write, output, print } = connection;
   const { own } = (await client.policies.get(path, { ...write, consistency: 'linearizable' })).data;
@@ -128,6 +127,13 @@ async function readData(run: Run, file: string): Promise<unknown> {
   const syntaxError = yamlViolation(text);
   if (syntaxError !== null) throw new UsageError(`${file}:${syntaxError.line}: ${syntaxError.detail}`);
   return yamlData(text) ?? null;
+}
+
+async function readPolicyFile(run: Run, file: string | undefined): Promise<Fields | undefined> {
+  if (file === undefined) return undefined;
+  const data = await readData(run, file);
+  if (!isFields(data)) throw new UsageError(`${file} must contain a map of policy fields`);
+  return data;
 }
 
 /** Applies `a.b=value`. The value is read as JSON, text, or a list of texts or numbers, whichever the schema of the field accepts first. */
