@@ -56,6 +56,9 @@ export const QUEUE_LEVEL = 11;
 /** Stops and undos are stored. An emergency ends the requests for its keys, and a key is queued with one value at a time. */
 export const STOPS_LEVEL = 12;
 
+/** The event of a change of routes names them. */
+export const ROUTE_SUBJECT_LEVEL = 13;
+
 /** Maximum number of operations of a batch in a group at this level. */
 export function batchOperationsMaxAt(level: number): number {
   return level < CHANGES_LEVEL ? BATCH_OPERATIONS_MAX_V06 : BATCH_OPERATIONS_MAX;

@@ -19,6 +19,8 @@ import {
   voidMove,
 } from '../../../shards/changes.ts';
 import type { RegistryLedgerRow, RegistryMove } from '../../../shards/registry.ts';
+import type { Routing } from '../../../shards/types.ts';
+import { ROUTE_SUBJECT_LEVEL } from '../../levels.ts';
 import type { MemberInfo } from '../../member-info.ts';
 import { parseRegistry, registryContent } from '../registry-content.ts';
 import type { CommandResult, RegistryCommandBody } from '../../types.ts';
@@ -77,6 +79,21 @@ const ACTIONS: { readonly [T in RegistryCommandBody['type']]: AuditAction } = {
   'abort-move': 'move.abort-requested',
 };
 
+const NAMED_ROUTES_MAX = 5;
+
+/** Names the prefixes whose routes differ, and counts the partitions that do; undefined if nothing differs. */
+function changedRoutes(before: Routing, after: Routing): string | undefined {
+  const [old, now] = [before, after].map(({ routes }) => new Map(routes.map(({ prefix, group }) => [prefix, group])));
+  const prefixes = [...new Set([...before.routes, ...after.routes].map(({ prefix }) => prefix))].filter(
+    (prefix) => old?.get(prefix) !== now?.get(prefix),
+  );
+  const partitions = after.partitions.filter((group, at) => group !== before.partitions[at]).length;
+  const names = prefixes.slice(0, NAMED_ROUTES_MAX);
+  if (prefixes.length > names.length) names.push(`${prefixes.length - names.length} more`);
+  if (partitions > 0) names.push(partitions === 1 ? '1 partition' : `${partitions} partitions`);
+  return names.length === 0 ? undefined : names.join(', ');
+}
+
 /** Description of a change, in words. */
 function auditMessageOf(before: RegistryRecord, after: RegistryRecord, body: RegistryCommandBody): string {
   if ('id' in body) return body.id;
@@ -130,8 +147,14 @@ export function applyRegistry(context: ApplyContext, body: RegistryCommandBody):
     );
   statements.putRegistry.run({ epoch: after.epoch, content: registryContent(after) });
   if (body.type === 'flip-move') writeLedger(context, registry, after.epoch, body);
-  const subject = 'id' in body ? body.id : 'move' in body ? body.move : undefined;
-  context.audit({ action: ACTIONS[body.type], subject, message: auditMessageOf(registry, after, body) });
+  const routes =
+    body.type === 'change-routes' && context.progress.level >= ROUTE_SUBJECT_LEVEL ? changedRoutes(registry, after) : undefined;
+  const message = auditMessageOf(registry, after, body);
+  context.audit({
+    action: ACTIONS[body.type],
+    subject: 'id' in body ? body.id : 'move' in body ? body.move : routes,
+    message: routes === undefined ? message : `${routes}: ${message}`,
+  });
   return resultOf(after, body.type === 'change-routes' ? after.moves : []);
 }
 
