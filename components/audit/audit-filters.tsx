@@ -22,12 +22,23 @@ export interface AuditFiltersProps {
 
 const WEEK_MS = 7 * 86_400_000;
 
+/** Filters that an event's details set. They have no field. */
+const ID_FILTERS = [
+  { field: 'change', noun: 'change', undo: 'Show all changes' },
+  { field: 'actorId', noun: 'account', undo: 'Show all actors' },
+] as const;
+
 /** Filters of the audit: a free text, and exact fields behind a button. All of them are part of the address. */
 export function AuditFilters({ filter, utc, search, onChange, onClear }: AuditFiltersProps): ReactElement {
   const exactCount = Object.keys(filter).filter((field) => field !== 'search').length;
   const [isOpen, setOpen] = useState(exactCount > 0);
   const hasFilter = Object.keys(filter).length > 0;
-  const setter = (field: 'namespace' | 'key' | 'actor') => (value: string) => onChange({ [field]: value === '' ? undefined : value });
+  const input = (field: 'namespace' | 'key' | 'actor'): ComponentProps<typeof DebouncedInput> => ({
+    value: filter[field] ?? '',
+    onCommit: (value) => onChange({ [field]: value === '' ? undefined : value }),
+    spellCheck: false,
+    autoCapitalize: 'none',
+  });
   return (
     <search className="flex flex-col gap-3">
       <div className="flex flex-wrap items-center gap-2">
@@ -48,11 +59,13 @@ export function AuditFilters({ filter, utc, search, onChange, onClear }: AuditFi
           {exactCount === 0 ? null : <span className="tnum">{exactCount}</span>}
         </Button>
         <Button onClick={() => onChange({ from: new Date(Date.now() - WEEK_MS).toISOString(), to: undefined })}>Last 7 days</Button>
-        {filter.change === undefined ? null : (
-          <Button title={`Only the change ${filter.change} is shown`} onClick={() => onChange({ change: undefined })}>
-            <X aria-hidden />
-            Show all changes
-          </Button>
+        {ID_FILTERS.map(({ field, noun, undo }) =>
+          filter[field] === undefined ? null : (
+            <Button key={field} title={`Only the ${noun} ${filter[field]} is shown`} onClick={() => onChange({ [field]: undefined })}>
+              <X aria-hidden />
+              {undo}
+            </Button>
+          ),
         )}
         {hasFilter ? (
           <Button variant="quiet" onClick={onClear}>
@@ -79,27 +92,10 @@ export function AuditFilters({ filter, utc, search, onChange, onClear }: AuditFi
             label="Namespace"
             error={filter.namespace !== undefined && namespaceError(filter.namespace) !== null ? 'This is not a valid namespace' : null}
           >
-            {(control) => (
-              <DebouncedInput
-                {...control}
-                value={filter.namespace ?? ''}
-                onCommit={setter('namespace')}
-                placeholder="includes namespaces below"
-                spellCheck={false}
-                autoCapitalize="none"
-              />
-            )}
+            {(control) => <DebouncedInput {...control} {...input('namespace')} placeholder="includes namespaces below" />}
           </Field>
-          <Field label="Key">
-            {(control) => (
-              <DebouncedInput {...control} value={filter.key ?? ''} onCommit={setter('key')} spellCheck={false} autoCapitalize="none" />
-            )}
-          </Field>
-          <Field label="Actor">
-            {(control) => (
-              <DebouncedInput {...control} value={filter.actor ?? ''} onCommit={setter('actor')} spellCheck={false} autoCapitalize="none" />
-            )}
-          </Field>
+          <Field label="Key">{(control) => <DebouncedInput {...control} {...input('key')} />}</Field>
+          <Field label="Actor">{(control) => <DebouncedInput {...control} {...input('actor')} placeholder="name or username" />}</Field>
           {(['from', 'to'] as const).map((edge) => (
             // On a phone, each field takes the full width. Otherwise its end would be cut off.
             <TextField

@@ -3,12 +3,13 @@
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { Download, Eraser, Radio } from 'lucide-react';
 import { type ReactElement, Suspense, useMemo, useRef, useState } from 'react';
+import { reachesExpired } from '../../lib/contract/audit-text.ts';
 import { useAddress } from '../shell/navigation/use-address.ts';
 import { isClusterAdmin } from '../shell/administers.ts';
 import { formatNumber, pluralize } from '../ui/format.ts';
 import { AuditFilters } from './audit-filters.tsx';
 import { AuditTable } from './audit-table.tsx';
-import { FILTER_LABELS, NAMED_FIELDS, type NamedField, filterText, mergeEvents, namesLike } from './describe.ts';
+import { FILTER_LABELS, NAMED_FIELDS, type NamedField, filterText, namesLike } from './describe.ts';
 import { EventDetail } from './event-detail.tsx';
 import { EmptyState } from '../ui/empty-state.tsx';
 import { paths } from '../shell/paths.ts';
@@ -25,7 +26,7 @@ import { useLive, useStaleness } from '../shell/live/live-provider.tsx';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import { type FirstFailure, readState } from '../shell/reads/read-state.ts';
 import { useLoadMore } from '../shell/queries/use-load-more.ts';
-import { type AuditTail, useAuditTail } from './use-audit-tail.ts';
+import { COUNTED_MAX, type NewEvents, useNewEvents } from './use-new-events.ts';
 import { useExport } from './use-export.tsx';
 import { ConsolePage } from '../shell/console-page.tsx';
 import { FOR_INPUT, dependsOn } from '../shell/queries/depends-on.ts';
@@ -34,19 +35,21 @@ const RedactDialog = lazyPart(async () => (await import('./redact-dialog.tsx')).
 
 /** Page with all changes to the cluster. They can be filtered, followed live, opened and exported. */
 export function AuditPage({ failure }: { readonly failure: FirstFailure | null }): ReactElement {
-  const { api } = useConsole();
+  const { api, session } = useConsole();
   const { query: address, write } = useAddress();
   // The filter stays the same object as long as its content is the same. Whether the page follows new events is not part of it.
   const filterJson = JSON.stringify(auditFilterFrom((name) => address.get(name)));
   const filter = useMemo(() => JSON.parse(filterJson) as AuditFilter, [filterJson]);
   const following = address.get('live') !== 'off';
   const options = auditQuery(api, filter);
-  // While the page follows new events, they reach it through the tail.
+  // While the page follows new events, it counts them instead of saying that it is out of date.
   const list = useInfiniteQuery(following ? { ...options, meta: dependsOn(() => false) } : options);
   const more = useLoadMore(list, options.queryKey);
-  const loadedEvents = useMemo(() => list.data?.pages.flatMap(({ data }) => data.items) ?? [], [list.data]);
-  const tail = useAuditTail(filter, following);
-  const events = useMemo(() => mergeEvents(tail.shown, loadedEvents), [tail.shown, loadedEvents]);
+  const events = useMemo(() => list.data?.pages.flatMap(({ data }) => data.items) ?? [], [list.data]);
+  const newEvents = useNewEvents(filter, following, list);
+  // A later page asks only the groups that have more events.
+  const oldestKept = list.data?.pages[0]?.data.oldestKept ?? null;
+  const expiry = reachesExpired(filter.from, oldestKept) ? <ExpiryNote oldestKept={oldestKept} /> : null;
   const [openId, setOpenId] = useState<string | null>(null);
   const exporting = useExport(filter);
   const search = useSearchShortcut();
@@ -69,9 +72,11 @@ export function AuditPage({ failure }: { readonly failure: FirstFailure | null }
       fit="list"
       title="Audit"
       lead={
-        groupCount > 1
-          ? `Every change to this cluster, newest first, across all ${formatNumber(groupCount)} groups.`
-          : 'Every change to this cluster, newest first.'
+        session.scope !== null
+          ? 'Every change to the namespaces that you may read, newest first.'
+          : groupCount > 1
+            ? `Every change to this cluster, newest first, across all ${formatNumber(groupCount)} groups.`
+            : 'Every change to this cluster, newest first.'
       }
       read={list.data?.pages[0]?.meta}
       actions={
@@ -88,14 +93,14 @@ export function AuditPage({ failure }: { readonly failure: FirstFailure | null }
     >
       {exporting.notice}
       <ReadNotices state={state} queryKey={options.queryKey} className="border-b p-3" />
-      <NewEventsBar {...tail} />
+      <NewEventsBar {...newEvents} />
       <div className="scroll-thin relative flex-1 sm:min-h-0 sm:overflow-auto">
         {list.data === undefined ? (
           state.failure === null ? (
             <SkeletonLines lines={10} className="p-4" />
           ) : null
         ) : events.length === 0 && !list.hasNextPage ? (
-          <NoEvents filter={filter} onClear={clear} onFilter={change} />
+          <NoEvents filter={filter} expiry={expiry} onClear={clear} onFilter={change} />
         ) : (
           <>
             <AuditTable
@@ -108,7 +113,7 @@ export function AuditPage({ failure }: { readonly failure: FirstFailure | null }
             <ListFooter
               found={events.length > 0}
               filtered={Object.keys(filter).length > 0}
-              oldestKept={list.data.pages.at(-1)?.data.oldestKept ?? null}
+              expiry={expiry}
               loading={more.isLoading}
               onMore={more.load}
             />
@@ -179,18 +184,17 @@ function LiveSwitch({ on, onChange }: { readonly on: boolean; readonly onChange:
 }
 
 /** Number of new events. They are only counted until the user asks for them, so that the list does not move while somebody reads it. */
-function NewEventsBar({ waiting, capped, show }: AuditTail): ReactElement {
-  const count = waiting.length;
+function NewEventsBar({ count, show }: NewEvents): ReactElement {
   return (
     <output className={cx('block shrink-0 bg-surface', count > 0 && 'border-b')}>
       {count === 0 ? null : (
         <button
           type="button"
           data-testid="out-of-date"
-          onClick={show}
+          onClick={() => void show()}
           className="flex w-full items-center justify-center gap-2 bg-accent-wash px-4 py-1.5 text-sm font-medium text-accent hover:underline"
         >
-          {capped ? `More than ${formatNumber(count)} new events` : pluralize(count, 'new event', 'new events')}
+          {count > COUNTED_MAX ? `More than ${formatNumber(COUNTED_MAX)} new events` : pluralize(count, 'new event', 'new events')}
           <span aria-hidden>·</span>
           Show
         </button>
@@ -199,19 +203,36 @@ function NewEventsBar({ waiting, capped, show }: AuditTail): ReactElement {
   );
 }
 
+function ExpiryNote({ oldestKept }: { readonly oldestKept: string }): ReactElement {
+  return (
+    <p className="text-xs text-ink-faint">
+      Older events are no longer kept. The oldest one is from <Moment time={oldestKept} />
+    </p>
+  );
+}
+
 interface NoEventsProps {
   readonly filter: AuditFilter;
+  readonly expiry: ReactElement | null;
   readonly onClear: () => void;
   readonly onFilter: (part: AuditFilter) => void;
 }
 
-function NoEvents({ filter, onClear, onFilter }: NoEventsProps): ReactElement {
+function NoEvents({ filter, expiry, onClear, onFilter }: NoEventsProps): ReactElement {
   const filters = filterText(filter);
   if (filters === '')
-    return <EmptyState title="No events yet" lead="Changes to entries, namespaces, API keys and members will appear here." />;
+    return (
+      <EmptyState
+        title={expiry === null ? 'No events yet' : 'No events'}
+        lead="Changes to entries, namespaces, API keys and members will appear here."
+      >
+        {expiry}
+      </EmptyState>
+    );
   return (
     <EmptyState title="No matching events" lead={`Filters: ${filters}.`}>
       <div className="flex flex-col items-center gap-3">
+        {expiry}
         {NAMED_FIELDS.map((field) =>
           filter[field] === undefined ? null : <Suggestions key={field} field={field} text={filter[field]} onFilter={onFilter} />,
         )}
@@ -252,24 +273,19 @@ function Suggestions({
 interface ListFooterProps {
   readonly found: boolean;
   readonly filtered: boolean;
-  readonly oldestKept: string | null;
+  readonly expiry: ReactElement | null;
   readonly loading: boolean;
   readonly onMore: (() => void) | null;
 }
 
-function ListFooter({ found, filtered, oldestKept, loading, onMore }: ListFooterProps): ReactElement {
+function ListFooter({ found, filtered, expiry, loading, onMore }: ListFooterProps): ReactElement {
   return (
-    <div className="flex items-center gap-3 p-4 text-xs text-ink-faint sm:px-6">
+    <div className="flex flex-wrap items-center gap-x-3 p-4 text-xs text-ink-faint sm:px-6">
       {onMore === null ? (
-        <p>
-          {filtered ? 'These are all events that match.' : 'These are all events.'}
-          {oldestKept === null ? null : (
-            <>
-              {' '}
-              Older events are no longer kept. The oldest one is from <Moment time={oldestKept} />
-            </>
-          )}
-        </p>
+        <>
+          <p>{filtered ? 'These are all events that match.' : 'These are all events.'}</p>
+          {expiry}
+        </>
       ) : (
         <>
           {found ? null : <p>Nothing found in the latest events.</p>}

@@ -2,6 +2,7 @@
 
 import { ChevronRight } from 'lucide-react';
 import { Fragment, type KeyboardEvent, type ReactElement, type ReactNode, useId } from 'react';
+import { accountText } from '../../lib/contract/audit-text.ts';
 import type { AuditEvent } from '../../lib/contract/model.ts';
 import { Moment, useMomentText } from '../ui/time.tsx';
 import { Badge } from '../ui/badge.tsx';
@@ -52,7 +53,7 @@ export function AuditTable({ events, grouped, open, onOpen, renderDetail }: Audi
           <th scope="col" className={cx(head, 'w-44 max-sm:w-40')}>
             Time
           </th>
-          <th scope="col" className={cx(head, 'w-36 max-md:hidden')}>
+          <th scope="col" className={cx(head, 'w-48 max-md:hidden')}>
             Actor
           </th>
           <th scope="col" className={cx(head, 'w-44 max-sm:hidden')}>
@@ -105,6 +106,7 @@ function Row({
 }): ReactElement {
   const action = eventText(event);
   const target = targetText(event);
+  const account = accountText(event);
   const messageId = useId();
   const momentText = useMomentText();
   return (
@@ -127,7 +129,8 @@ function Row({
         </button>
       </td>
       <td className={cx(cell, 'max-md:hidden')} title={actorText(event)}>
-        {actorText(event)}
+        <span className="block truncate leading-4">{event.actor} </span>
+        {account === event.actor ? null : <span className="block truncate text-2xs text-ink-soft">{account}</span>}
       </td>
       <td className={cx(cell, 'max-sm:hidden')}>
         <Badge tone={actionTone(event.action)}>{action}</Badge>

@@ -1,3 +1,4 @@
+import { accountText } from '../../lib/contract/audit-text.ts';
 import type { AuditAction, AuditEvent } from '../../lib/contract/model.ts';
 import { AUDIT_FIELDS, type AuditFilter } from './filter.ts';
 import type { Tone } from '../ui/badge.tsx';
@@ -8,6 +9,7 @@ export const FILTER_LABELS = {
   namespace: 'Namespace',
   key: 'Key',
   actor: 'Actor',
+  actorId: 'Account',
   change: 'Change',
   from: 'From',
   to: 'To',
@@ -123,15 +125,19 @@ export function targetText(event: AuditEvent): string {
   const targetName = subjectOf(event);
   if (action.startsWith('group.')) return `group ${targetName}`;
   if (/^(?:move|range)\./.test(action)) return `move ${targetName}`;
+  if (action === 'routes.changed') return event.subject === undefined ? 'routes' : `routes of ${event.subject}`;
+  if (action.startsWith('webhook.')) return `webhook ${targetName}`;
+  if (action.startsWith('member.')) return `member ${targetName}`;
   if (action.startsWith('access-rule.')) return `access rule ${targetName}`;
   if (/^(?:person|user)\./.test(action)) return `user ${targetName}`;
   if (action === 'key.created' || action === 'key.revoked') return `API key ${targetName}`;
   return 'the cluster';
 }
 
-/** Returns the name of the person or key that has acted, with the e-mail address if another person has the same name. */
-export function actorText({ actor, actorEmail }: Pick<AuditEvent, 'actor' | 'actorEmail'>): string {
-  return actorEmail === undefined ? actor : `${actor} (${actorEmail})`;
+/** Returns the name of the actor, with its account. */
+export function actorText(event: AuditEvent): string {
+  const account = accountText(event);
+  return account === '' || account === event.actor ? event.actor : `${event.actor} (${account})`;
 }
 
 /** Describes the active filters in words. */
@@ -155,29 +161,6 @@ export function namesLike(events: readonly AuditEvent[], field: NamedField, text
     if (name !== null && name !== text && name.toLowerCase().includes(text.toLowerCase())) counts.set(name, (counts.get(name) ?? 0) + 1);
   }
   return [...counts].toSorted((a, b) => b[1] - a[1]).map(([name]) => name);
-}
-
-/** Compares events so that the newest comes first, by the clock that orders all groups. A node lists them in the same order. */
-function compareEvents(a: AuditEvent, b: AuditEvent): number {
-  if (a.hlc !== b.hlc) return a.hlc > b.hlc ? -1 : 1;
-  if (a.group !== b.group) return a.group > b.group ? -1 : 1;
-  const [[indexA = 0, ordinalA = 0], [indexB = 0, ordinalB = 0]] = [positionOf(a), positionOf(b)];
-  return indexB - indexA || ordinalB - ordinalA;
-}
-
-/** Returns the index of an event's log entry in its group, and the position of the event within that entry. */
-function positionOf({ id }: AuditEvent): readonly number[] {
-  return id.split(':').slice(1).map(Number);
-}
-
-/**
- * Merges events from the stream with those that were read, each once and the newest first. Events of different groups may arrive in any
- * order.
- */
-export function mergeEvents(live: readonly AuditEvent[], loaded: readonly AuditEvent[]): readonly AuditEvent[] {
-  const loadedIds = new Set(loaded.map(({ id }) => id));
-  const newEvents = live.filter(({ id }) => !loadedIds.has(id));
-  return newEvents.length === 0 ? loaded : [...newEvents, ...loaded].toSorted(compareEvents);
 }
 
 /** Converts an instant to the value of a field for date and time, in UTC or local time; empty if there is none. */

@@ -28,8 +28,9 @@ export interface EventDetailProps {
 export function EventDetail({ event, filter, onFilter }: EventDetailProps): ReactElement {
   const change = useEventChange(event);
   const { namespace, key } = event;
-  // Several people may have the same name, so people are filtered by their id.
-  const actor = event.actorEmail === undefined ? event.actor : (event.actorId ?? event.actor);
+  const actorId = event.actorId ?? '';
+  // The system and older events have no id.
+  const only = actorId === '' ? { actor: event.actor, actorId: undefined } : { actor: undefined, actorId };
   return (
     <div className="flex flex-col gap-3">
       <div className="flex flex-wrap items-start gap-x-6 gap-y-3">
@@ -43,6 +44,11 @@ export function EventDetail({ event, filter, onFilter }: EventDetailProps): Reac
             <Moment time={event.time} />
           </Line>
           <Line term="Actor">{actorText(event)}</Line>
+          {actorId === '' ? null : (
+            <Line term="Account">
+              <span className="font-mono">{actorId}</span>
+            </Line>
+          )}
           <Line term="Group">
             <span className="font-mono">{event.group}</span>
           </Line>
@@ -92,8 +98,8 @@ export function EventDetail({ event, filter, onFilter }: EventDetailProps): Reac
               Only this change
             </Button>
           )}
-          {filter.actor === actor ? null : (
-            <Button size="sm" variant="quiet" onClick={() => onFilter({ actor })}>
+          {filter.actor === only.actor && filter.actorId === only.actorId ? null : (
+            <Button size="sm" variant="quiet" onClick={() => onFilter(only)}>
               Only this actor
             </Button>
           )}

@@ -12,8 +12,10 @@ export interface AuditFilter {
   /** Name of a namespace. Events of the namespaces below it are included. */
   readonly namespace?: string | undefined;
   readonly key?: string | undefined;
-  /** Name or id of the actor. */
+  /** Name, username, e-mail address or id. Several actors may match. */
   readonly actor?: string | undefined;
+  /** Id of one account. */
+  readonly actorId?: string | undefined;
   /** Id of a change. */
   readonly change?: string | undefined;
   /** Time of the first event, RFC 3339 in UTC. */
@@ -28,6 +30,7 @@ export const AUDIT_FIELDS = [
   'namespace',
   'key',
   'actor',
+  'actorId',
   'change',
   'from',
   'to',
@@ -46,6 +49,7 @@ export function auditFilterFrom(get: (name: string) => string | null | undefined
     namespace: text('namespace'),
     key: text('key'),
     actor: text('actor'),
+    actorId: text('actorId'),
     change: CHANGE_ID.exec(text('change') ?? '')?.[0],
     from: parseInstant(text('from')),
     to: parseInstant(text('to')),
@@ -62,14 +66,16 @@ function parseInstant(text: string | undefined): string | undefined {
 
 /** Whether an event passes the filter. The rules are those of the node, so that live events can be filtered in the same way. */
 export function matchesAudit(filter: AuditFilter, event: AuditEvent): boolean {
-  const { search, action, namespace, key, actor, change, from, to } = filter;
+  const { search, action, namespace, key, actor, actorId, change, from, to } = filter;
   if (action !== undefined && event.action !== action) return false;
   if (namespace !== undefined && (event.namespace === null || !isWithin(event.namespace, namespace))) return false;
   if (key !== undefined && event.key !== key) return false;
-  if (actor !== undefined && event.actor !== actor && event.actorId !== actor) return false;
+  const accountNames = [event.actorUsername, event.actorEmail];
+  if (actor !== undefined && ![event.actor, event.actorId, ...accountNames].includes(actor)) return false;
+  if (actorId !== undefined && event.actorId !== actorId) return false;
   if (change !== undefined && event.change !== change) return false;
   const atMs = Date.parse(event.time);
   if (from !== undefined && atMs < Date.parse(from)) return false;
   if (to !== undefined && atMs >= Date.parse(to)) return false;
-  return search === undefined || mentions(event, search.toLowerCase());
+  return search === undefined || mentions(event, search.toLowerCase()) || accountNames.includes(search);
 }

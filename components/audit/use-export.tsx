@@ -8,6 +8,8 @@ import type { AuditFilter } from './filter.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { fullClient } from '../../lib/client/create-client.ts';
 
+const PAGE_SIZE = 1000;
+
 type Progress =
   | { readonly kind: 'idle' }
   | { readonly kind: 'running'; readonly bytes: number }
@@ -30,18 +32,22 @@ export function useExport(filter: AuditFilter): ExportState {
   const run = async (): Promise<void> => {
     const controller = new AbortController();
     activeController.current = controller;
-    const pieces: Uint8Array<ArrayBuffer>[] = [];
+    const pieces: Blob[] = [];
     let bytes = 0;
     setProgress({ kind: 'running', bytes });
     try {
-      for await (const piece of fullClient(api.client).exportAudit({
+      // Unlike the stream of an export, the pages of a list come from the leader while this node lags.
+      const list = fullClient(api.client).audit({
         ...api.options(),
         ...filter,
         subtree: true,
+        limit: PAGE_SIZE,
         signal: controller.signal,
-      })) {
-        pieces.push(Uint8Array.from(piece));
-        bytes += piece.length;
+      });
+      for await (const { data } of list.pages()) {
+        const piece = new Blob(data.items.map((event) => `${JSON.stringify(event)}\n`));
+        pieces.push(piece);
+        bytes += piece.size;
         setProgress({ kind: 'running', bytes });
       }
       save(new Blob(pieces, { type: 'application/x-ndjson' }), `audit-${new Date().toISOString().slice(0, 19).replaceAll(':', '')}.ndjson`);

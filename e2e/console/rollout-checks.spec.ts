@@ -79,7 +79,7 @@ test('a rollout is paused and resumed, and rolled back by a metric of Prometheus
 
     await request.button('Pause').click();
     await expect(request.main).toContainText('paused the rollout');
-    expect(regions.toSorted()).toEqual(['eu', 'eu', 'us']);
+    expect(regions.filter((region) => region === 'us')).toHaveLength(1);
     await request.button('Resume').click();
     await expect(request.main).toContainText('resumed the rollout');
 

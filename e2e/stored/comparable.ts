@@ -16,7 +16,9 @@ export function comparable(path: string, now: Json, frozen: unknown, isRestored:
   if (path.startsWith('/stops')) for (const stop of then['items'] as readonly Record<string, unknown>[]) delete stop['op'];
   // Newer events come first.
   if (path.startsWith('/audit')) {
-    const events = then['items'] as readonly unknown[];
+    const events = then['items'] as readonly Record<string, unknown>[];
+    // The kind is not stored, and releases up to 0.9.0 took a node's maintenance for an API key.
+    for (const event of events) if (event['actorId'] === 'system') delete event['actorKind'];
     return [(now['items'] as readonly unknown[]).slice(-events.length), events];
   }
   // A restore rolls back every rollout.

@@ -44,7 +44,10 @@ export interface SearchOptions extends ReadOptions, PageOptions {
 
 export interface AuditOptions extends ReadOptions, PageOptions, NamespaceFilter {
   readonly key?: string | undefined;
+  /** Every actor with this name, username, e-mail address or id. */
   readonly actor?: string | undefined;
+  /** Only the account with this id. */
+  readonly actorId?: string | undefined;
   readonly action?: AuditAction | undefined;
   /** Id of a change. */
   readonly change?: string | undefined;
@@ -57,8 +60,9 @@ export interface AuditOptions extends ReadOptions, PageOptions, NamespaceFilter 
   readonly previews?: true | undefined;
 }
 
-function auditFilter({ namespace, key, actor, action, change, from, to, search }: AuditOptions): Record<string, string | undefined> {
-  return { namespace, key, actor, action, change, from, to, search };
+function auditFilter(options: AuditOptions): Record<string, string | undefined> {
+  const { namespace, key, actor, actorId, action, change, from, to, search } = options;
+  return { namespace, key, actor, actorId, action, change, from, to, search };
 }
 
 /**

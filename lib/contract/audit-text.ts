@@ -1,4 +1,4 @@
-/** Text search in audit events. The server uses it to filter events, and the console to filter new events as they arrive. */
+/** What the server, the console and the command line all work out about audit events. */
 import type { AuditEvent } from './model.ts';
 
 /** The fields of an event that are searched. */
@@ -12,4 +12,15 @@ export type AuditText = Pick<AuditEvent, 'action' | 'actor' | 'namespace' | 'key
 export function mentions(event: AuditText, needle: string): boolean {
   const { action, actor, namespace, key, message, requestId } = event;
   return [action, actor, namespace, key, message, requestId].some((text) => text !== null && text.toLowerCase().includes(needle));
+}
+
+/** The kind and the account of an event's actor, such as `user ana`; empty for an older event, which has only a name. */
+export function accountText({ actorKind, actorId, actorUsername, actorEmail }: AuditEvent): string {
+  if (actorKind === 'person') return `user ${actorUsername ?? actorEmail ?? actorId}`;
+  return actorKind === 'key' ? `API key ${actorId}` : (actorKind ?? '');
+}
+
+/** Whether a list that begins at `from` may lack events that have expired. */
+export function reachesExpired(from: string | undefined, oldestKept: string | null): oldestKept is string {
+  return oldestKept !== null && (from === undefined || Date.parse(from) < Date.parse(oldestKept));
 }

@@ -100,7 +100,9 @@ export interface AuditEvent {
   readonly actorId?: string | null | undefined;
   /** Kind of the actor; null in older events. */
   readonly actorKind?: ActorKind | null | undefined;
-  /** Email address of a person who shares their name with somebody else. */
+  /** Username of a local user. */
+  readonly actorUsername?: string | undefined;
+  /** Present e-mail address of an SSO user. */
   readonly actorEmail?: string | undefined;
   readonly namespace: string | null;
   readonly key: string | null;
@@ -113,7 +115,7 @@ export interface AuditEvent {
   readonly change?: string | undefined;
   /** Number of the change request in `namespace` that the event belongs to. */
   readonly request?: number | undefined;
-  /** Name of the access rule, webhook, user, API key, group or move that the event is about. Absent in older events. */
+  /** Name of the access rule, webhook, user, API key, group, move or routes that the event is about. Absent in older events. */
   readonly subject?: string | undefined;
   /** With `policy.weakened`: whether sharing the namespace is all that weakens it. Absent in older events. */
   readonly sharing?: boolean | undefined;

@@ -29,7 +29,8 @@ export type ActorKind = (typeof ACTOR_KINDS)[number];
 
 /** Returns the kind of actor that an id belongs to. */
 export function actorKind(id: string): ActorKind {
-  if (id === '') return 'system';
+  // A node's maintenance signs its commands with `system`.
+  if (id === '' || id === 'system') return 'system';
   if (id.startsWith('person_')) return 'person';
   return id.startsWith('workload_') ? 'workload' : 'key';
 }

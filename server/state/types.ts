@@ -294,11 +294,18 @@ export interface Queries
       /** Whether namespaces below `namespace` count as well; true by default. */
       readonly subtree?: boolean | undefined;
       readonly key: string | null;
+      /** Name or id of the actor. */
       readonly actor: string | null;
+      /** Ids of further actors that match `actor`. */
+      readonly actorAliases?: readonly string[] | undefined;
+      /** Id that the actor must have. It has no index: set `actor` too. */
+      readonly actorId?: string | undefined;
       readonly action: string | null;
       /** Id of a change. */
       readonly change?: string | undefined;
       readonly search: string | null;
+      /** Ids of actors whose events all match `search`. */
+      readonly searchAliases?: readonly string[] | undefined;
       readonly fromMs: number | null;
       readonly toMs: number | null;
       readonly before: { readonly hlc: string; readonly index: number; readonly ordinal: number } | null;

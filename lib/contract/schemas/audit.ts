@@ -13,10 +13,11 @@ export const AuditEvent = z
     group: z.string(),
     version: Version,
     action: z.enum(AUDIT_ACTIONS),
-    actor: z.string(),
+    actor: z.string().meta({ description: 'Name that the actor had then. It need not be unique' }),
     actorId: z.string().nullable().optional().meta({ description: 'Id of the key, person or workload; null in older events' }),
     actorKind: z.enum(ACTOR_KINDS).nullable().optional().meta({ description: 'What the actor is; null in older events' }),
-    actorEmail: z.string().optional().meta({ description: 'Given when several people have the same name as the actor' }),
+    actorUsername: z.string().optional().meta({ description: 'Username of a local user' }),
+    actorEmail: z.string().optional().meta({ description: 'Present e-mail address of an SSO user' }),
     namespace: z.string().nullable(),
     key: z.string().nullable(),
     oldRevision: z.int().nullable(),
@@ -26,7 +27,10 @@ export const AuditEvent = z
     time: Time,
     change: z.string().optional().meta({ description: 'Id of the change; absent if the client sent no change key, and in older events' }),
     request: z.int().optional().meta({ description: 'Number of the change request that the event belongs to' }),
-    subject: z.string().optional().meta({ description: 'The access rule, webhook, user, API key, group or move; absent in older events' }),
+    subject: z
+      .string()
+      .optional()
+      .meta({ description: 'The access rule, webhook, user, API key, group, move or routes; absent in older events' }),
     sharing: z.boolean().optional().meta({ description: 'policy.weakened: whether it only shares the namespace; absent in older events' }),
     preview: TimelinePreview.optional().meta({ description: 'With `previews=true`: its values, if they are short' }),
   })

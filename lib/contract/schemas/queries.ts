@@ -234,7 +234,8 @@ export type StopsQuery = z.infer<typeof StopsQuery>;
 export const NamespaceAuditQuery = PageQuery.extend({
   subtree: Subtree,
   key: orNull(z.string().max(600)),
-  actor: orNull(z.string().max(200)),
+  actor: orNull(z.string().max(200).meta({ description: 'Every actor with this name, username, e-mail address or id' })),
+  actorId: z.string().min(1).max(200).optional().meta({ description: 'Only the account with this id' }),
   action: orNull(z.enum(AUDIT_ACTIONS)),
   change: z.string().regex(CHANGE_ID, 'the id of a change has 32 hexadecimal digits').optional(),
   from: orNull(Instant),

@@ -9,7 +9,7 @@ import { fanOutPage } from '../../services/lists/fan-out-page.ts';
 import { groupsOfNamespace } from '../../services/lists/needed-groups.ts';
 import { type GroupCursor, decodeGroupCursor, encodeGroupCursor, withCursorVersions } from '../../services/lists/group-cursor.ts';
 import type { EventFilter } from '../../state/search-index/event-filter.ts';
-import { disambiguateActors } from './disambiguate-actors.ts';
+import { usersCalled, withAccounts } from './actors.ts';
 import { requireNamespace, requireRight } from '../../services/guards.ts';
 import type { MergedPage } from '../../services/lists/merge-pages.ts';
 import { timeOf } from '../../services/rows.ts';
@@ -17,6 +17,7 @@ import { timeOf } from '../../services/rows.ts';
 export interface AuditFilter extends EventFilter {
   /** Whether namespaces below `namespace` count as well. */
   readonly subtree: boolean;
+  readonly actorId?: string | undefined;
   readonly change?: string | undefined;
   /** Text that an event has to contain. */
   readonly search: string | null;
@@ -70,18 +71,20 @@ interface Page {
  * Asks every group that has more events for a page, as of the states that the cursor names. Events stay in the group in which they
  * happened.
  */
-function queryGroups(
+async function queryGroups(
   services: Services,
   call: Call,
   filter: AuditFilter,
   cursor: GroupCursor<EventSortKey> | null,
   rowsMax: number,
 ): Promise<Page> {
+  const [actorAliases, searchAliases] = await Promise.all([filter.actor, filter.search].map((name) => usersCalled(services, call, name)));
+  const actors = { actor: filter.actor ?? filter.actorId ?? null, actorAliases, searchAliases };
   const queryOf = (group: string, rows: number): Query<'audit'> | null => {
     const position = cursor?.positions.get(group);
     if (cursor !== null && position === undefined) return null;
     const page = { before: position?.at ?? null, asOf: position?.asOf ?? null, rowsMax: rows };
-    return { type: 'audit', scope: call.principal.scope, ...filter, ...page };
+    return { type: 'audit', scope: call.principal.scope, ...filter, ...actors, ...page };
   };
   const archiveQueryOf = (group: string, rows: number): Query<'audit'> | null => {
     const query = queryOf(group, rows);
@@ -109,6 +112,7 @@ export async function listAudit(
   const { namespace, subtree, key, actor, action, search, fromMs, toMs } = filter;
   const listKey = ['audit', namespace, key, actor, action, search, fromMs, toMs, call.principal.scope, ...(subtree ? [] : ['alone'])];
   if (filter.change !== undefined) listKey.push(filter.change);
+  if (filter.actorId !== undefined) listKey.push('by', filter.actorId);
   const cursor = cursorText === null ? null : decodeGroupCursor(services, listKey, cursorText, isSortKey);
   const {
     parts,
@@ -117,25 +121,22 @@ export async function listAudit(
   const oldestTimes = parts.flatMap(({ data }) => (data.oldestKeptMs === null ? [] : [data.oldestKeptMs]));
   const nextCursor = encodeGroupCursor(services, listKey, cursor, parts, next);
   const oldestKept = oldestTimes.length === 0 ? null : timeOf(Math.min(...oldestTimes));
-  const items = await disambiguateActors(services.engine, rows.map(toEvent));
+  const items = await withAccounts(services.engine, rows.map(toEvent));
   return { ...mergeReadFacts(parts), data: { items, nextCursor, oldestKept } };
 }
 
 /** Exports all matching events as of the moment when the first page is read, page by page. */
 export async function exportAudit(services: Services, call: Call, filter: AuditFilter): Promise<ReadResult<AsyncIterable<AuditEvent>>> {
-  authorise(call, filter);
-  const firstPage = await queryGroups(services, call, filter, null, EXPORT_PAGE_ROWS);
-  const asOf = new Map(firstPage.parts.map(({ group, applied, archived }) => [group, archived === true ? 0 : applied.index]));
-  const nextPageCall: Call = { ...call, consistency: { ...call.consistency, mode: 'eventual', token: [] } };
+  const first = await listAudit(services, call, { ...filter, limit: EXPORT_PAGE_ROWS, cursor: null });
+  // The cursor names the states that later pages need.
+  const laterCall: Call = { ...call, consistency: { ...call.consistency, mode: 'eventual', token: [] } };
   async function* events(): AsyncGenerator<AuditEvent> {
-    let cursor: GroupCursor<EventSortKey> | null = null;
-    for (let { page }: Page = firstPage; ; { page } = await queryGroups(services, nextPageCall, filter, cursor, EXPORT_PAGE_ROWS)) {
-      const { rows, next } = page;
-      yield* await disambiguateActors(services.engine, rows.map(toEvent));
-      if (next.size === 0) return;
-      const positions = [...next].map(([group, at]) => [group, { at, asOf: asOf.get(group) ?? 0, owned: 0 }] as const);
-      cursor = { asOf: [], positions: new Map(positions) };
+    let page = first.data;
+    yield* page.items;
+    while (page.nextCursor !== null) {
+      page = (await listAudit(services, laterCall, { ...filter, limit: EXPORT_PAGE_ROWS, cursor: page.nextCursor })).data;
+      yield* page.items;
     }
   }
-  return { ...mergeReadFacts(firstPage.parts), data: events() };
+  return { ...first, data: events() };
 }

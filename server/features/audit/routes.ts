@@ -13,8 +13,8 @@ import { checkParams } from '../../http/request-context.ts';
 const NDJSON = 'application/x-ndjson';
 
 function filterOf(query: queries.NamespaceAuditQuery, namespace: string | null): AuditFilter {
-  const { subtree, key, actor, action, change, search, from, to } = query;
-  return { namespace, subtree, key, actor, action, change, search, fromMs: from, toMs: to };
+  const { subtree, key, actor, actorId, action, change, search, from, to } = query;
+  return { namespace, subtree, key, actor, actorId, action, change, search, fromMs: from, toMs: to };
 }
 
 async function handleAudit(

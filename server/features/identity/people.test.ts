@@ -253,13 +253,16 @@ test('tells people of one name apart in the audit', async () => {
     };
     return items.map(({ actor, actorEmail, actorKind }) => [actor, actorEmail, actorKind]);
   };
-  expect((await actors()) as unknown[]).toContainEqual(['Ann', undefined, 'person']);
+  expect((await actors()) as unknown[]).toContainEqual(['Ann', 'ann@example.com', 'person']);
   provider.setClaims({ ann: GROUPS, 'another-ann': { ...GROUPS, email: 'ann@shop.example.com' } });
   await signedIn('another-ann');
   expect(await actors()).toEqual([
     ['Ann', 'ann@shop.example.com', 'person'],
     ['Ann', 'ann@example.com', 'person'],
   ]);
+  expect(await (await asAdmin('GET', '/audit?actor=ann@shop.example.com')).json()).toMatchObject({
+    items: [{ action: 'person.signed-in', actorEmail: 'ann@shop.example.com' }],
+  });
 });
 
 test('calls somebody without a name what the provider calls them', async () => {

@@ -17,7 +17,7 @@ import type { Round } from '../../services/streams/dispatcher.ts';
 import type { StreamPosition } from '../../services/streams/stream-position.ts';
 import { Subscription } from '../../services/streams/subscription.ts';
 import { requireRight } from '../../services/guards.ts';
-import { disambiguateActors } from '../audit/disambiguate-actors.ts';
+import { withAccounts } from '../audit/actors.ts';
 import { MovesFollower, PROGRESS_MS } from '../shards/move-events.ts';
 import type { StartPosition } from '../../services/streams/moved-changes.ts';
 import { AccessFollower } from './access-events.ts';
@@ -218,6 +218,8 @@ class AuditFollower {
   readonly #sentIndexes: Map<string, number>;
   readonly #missingGroups: ReadonlySet<string>;
   readonly #policies: PoliciesFollower;
+  /** Whether a group had more new events than are sent at once, and the client has not been told yet. */
+  #hasSkipped = false;
 
   constructor(services: Services, call: Call, start: ReadonlyMap<string, StartPosition>, missingGroups: ReadonlySet<string>) {
     this.#missingGroups = missingGroups;
@@ -235,13 +237,16 @@ class AuditFollower {
     for (const group of [...retiredGroups, ...map.groups])
       if (!this.#missingGroups.has(group)) newEvents.push(...(await this.#newEventsOf(group, principal)));
     if (map.epoch > 0) newEvents.sort((a, b) => (a.hlc === b.hlc ? 0 : a.hlc < b.hlc ? -1 : 1));
-    const auditEvents = topics.has('audit') ? await disambiguateActors(this.#services.engine, newEvents) : [];
+    const auditEvents = topics.has('audit') ? await withAccounts(this.#services.engine, newEvents) : [];
     const hasBothTopics = topics.has('audit') && topics.has('requests');
     const policies = hasBothTopics ? this.#policies.next(principal.scope) : [];
     const isSummarized = hasBothTopics && this.#missingGroups.size === 0;
     const summaries = isSummarized ? await summariesEvents(this.#services, { ...this.#call, principal }, newEvents) : [];
     const requests = topics.has('requests') ? requestEvents(this.#services, principal, newEvents, isSummarized) : [];
-    return [...policies, ...auditEvents.map((data) => ({ event: 'audit', data })), ...requests, ...summaries];
+    const { position } = this.#services.dispatcher;
+    const gap = this.#hasSkipped && position !== null ? [compactedEvent(position)] : [];
+    this.#hasSkipped &&= position === null;
+    return [...gap, ...policies, ...auditEvents.map((data) => ({ event: 'audit', data })), ...requests, ...summaries];
   }
 
   /** New events of one group. Queries return the newest first; this reverses them. */
@@ -263,6 +268,7 @@ class AuditFollower {
       for (const { index: _index, ordinal: _ordinal, ...event } of rows) newEvents.push(event);
       before = result.data.next;
       if (before === null || before.index <= sentIndex || rows.length < result.data.rows.length) break;
+      this.#hasSkipped ||= page === AUDIT_PAGES_MAX - 1;
     }
     if (isRetired) this.#sentIndexes.delete(group);
     else this.#sentIndexes.set(group, Math.max(sentIndex, newestIndex));

@@ -99,7 +99,7 @@ export const streamRoutes = [
     kind: 'stream',
     summary: 'Stream console events',
     description:
-      'Server-sent events by topic. `moves` lists unfinished moves, except to callers limited to namespaces. The stream ends when a group becomes unreachable. With `cluster` it then starts without that group and without a `bookmark`, and ends with `compacted` when the group is back.',
+      'Server-sent events by topic. `moves` lists unfinished moves, except to callers limited to namespaces. The stream ends when a group becomes unreachable. With `cluster` it then starts without that group and without a `bookmark`, and ends with `compacted` when the group is back. `compacted` also replaces audit events that were too many to send.',
     query: queries.EventsQuery,
     headers: { 'Last-Event-ID': 'Continue after this event' },
     responses: {

@@ -108,10 +108,10 @@ export interface PeopleQueries {
     readonly a: { readonly epoch: number; readonly rows: readonly DocumentRow[]; readonly more: boolean };
   };
   person: { readonly q: { readonly id: string }; readonly a: PersonRow | null };
-  /** People with one of these names or ids. */
+  /** People with one of these ids, or whose name or e-mail address is one of the names. */
   namesakes: {
     readonly q: { readonly names: readonly string[]; readonly ids: readonly string[] };
-    readonly a: readonly Pick<PersonRow, 'id' | 'name' | 'email'>[];
+    readonly a: readonly Pick<PersonRow, 'id' | 'issuer' | 'subject' | 'email'>[];
   };
   /** People in the order of their ids. */
   people: {

@@ -86,7 +86,8 @@ export interface AuditSource {
 const OWN_EVENTS: AuditSource = { table: audit, fields: FIELDS, where: undefined };
 
 function prepareStatements(db: BetterSQLite3Database, { table, fields, where }: AuditSource) {
-  const equalsIfSet = (column: AuditFields['key' | 'action'], name: string) => sql`(${p(name)} IS NULL OR ${column} = ${p(name)})`;
+  const equalsIfSet = (column: AuditFields['key' | 'action' | 'actorId'], name: string) =>
+    sql`(${p(name)} IS NULL OR ${column} = ${p(name)})`;
   const inRanges = (name: string) => sql`(${p(name)} IS NULL OR EXISTS (SELECT 1 FROM json_each(${p(name)}) one
     WHERE ${fields.namespace} >= one.value ->> 0 AND (one.value ->> 1 IS NULL OR ${fields.namespace} < one.value ->> 1)))`;
   // The pattern is padded to as many segments as the namespace has, so that no `*` of GLOB can match a slash.
@@ -96,7 +97,9 @@ function prepareStatements(db: BetterSQLite3Database, { table, fields, where }: 
   const filters = and(
     sql`(${fields.hlc} < ${p('beforeHlc')} OR (${fields.hlc} = ${p('beforeHlc')} AND ${fields.id} < ${p('beforeId')}))`,
     equalsIfSet(fields.key, 'key'),
-    sql`(${p('actor')} IS NULL OR ${fields.actor} = ${p('actor')} OR ${fields.actorId} = ${p('actor')})`,
+    sql`(${p('actor')} IS NULL OR ${fields.actor} = ${p('actor')}
+      OR ${fields.actorId} IN (SELECT one.value FROM json_each(${p('actorIds')}) one))`,
+    equalsIfSet(fields.actorId, 'actorId'),
     equalsIfSet(fields.action, 'action'),
     inRanges('namespace'),
     sql`(${inRanges('scope')} OR ${inWildcards})`,
@@ -149,6 +152,10 @@ function rangesJson(prefixes: readonly string[] | null): string | null {
 /** Range of one namespace without those below it. */
 function exactRangeJson(namespace: string | null): string | null {
   return namespace === null ? null : JSON.stringify([[namespace, `${namespace}\0`]]);
+}
+
+function actorBounds({ actor, actorAliases = [], actorId }: Query<'audit'>): Readonly<Record<string, string | null>> {
+  return { actor, actorIds: JSON.stringify([actor, ...actorAliases]), actorId: actorId ?? null };
 }
 
 interface ScanPlan {
@@ -207,7 +214,7 @@ export function prepareAudit(
       beforeHlc: before?.hlc ?? ABOVE_ALL_TEXT,
       beforeId: before === null ? 0 : idAt(before),
       key: query.key,
-      actor: query.actor,
+      ...actorBounds(query),
       action: query.action,
       namespace:
         query.subtree === false ? exactRangeJson(query.namespace) : rangesJson(query.namespace === null ? null : [query.namespace]),
@@ -237,10 +244,11 @@ export function prepareAudit(
     /** Events that contain a text. JavaScript's rules decide, so rows are checked here, up to the limit of one call. */
     function findByText(search: string, rest: typeof bounds, start: number): readonly AuditRecord[] {
       const needle = search.toLowerCase();
+      const aliases = new Set<string | null>(query.searchAliases);
       const found: AuditRecord[] = [];
       for (let end = start; ;) {
         const rows = page.all({ ...rest, below: end, rows: SEARCH_ROWS });
-        found.push(...rows.filter((row) => mentions(row, needle)));
+        found.push(...rows.filter((row) => mentions(row, needle) || aliases.has(row.actorId)));
         const last = rows.at(-1);
         if (last === undefined || rows.length < SEARCH_ROWS || found.length > rowsMax) return found;
         end = last.id;

@@ -3,6 +3,8 @@ export interface EventFilter {
   readonly namespace: string | null;
   readonly key: string | null;
   readonly actor: string | null;
+  /** Ids of further actors that match `actor`. */
+  readonly actorAliases?: readonly string[] | undefined;
   readonly action: string | null;
 }
 

@@ -211,6 +211,8 @@ describe('the index beside a state', () => {
 
   test('finds events by what they are about, as a full scan does', () => {
     withIndex((h, reader, path) => {
+      // Events have the ids of their actors from this level on.
+      h.run({ type: 'raise-level', level: 3 });
       h.run(write('teams/a', [put('rare', '1')]));
       for (let at = 0; at < 11_000; at += 100) h.run(many(at, 100, 'v'), { actor: { keyId: 'k2', name: 'bob' } });
       while (reader.advanceIndex(2000).isMore);
@@ -227,6 +229,7 @@ describe('the index beside a state', () => {
       for (const q of [{ actor: 'bob', rowsMax: 7 }, { key: 'k10907' }, { rowsMax: 3 }])
         expect(queryAudit(reader, q).rows).toEqual(queryAudit(plain, q).rows);
       expect(queryAudit(reader, { key: 'k10907' }).rows).toHaveLength(1);
+      expect(queryAudit(reader, { actor: 'robert', actorAliases: ['k9', 'k2'], key: 'k7' }).rows).toHaveLength(1);
       reader.removeIndex();
       expect(queryAudit(reader, { key: 'rare' })).toEqual(rare);
       plain.close();

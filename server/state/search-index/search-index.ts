@@ -248,11 +248,12 @@ export class SearchIndex {
   }
 
   /** Ids of events in `[from, below)` that may match, newest first; null if the index knows none of the filter's fields. */
-  eventsWith({ namespace, key, actor, action }: EventFilter, from: number, below: number, rows: number): readonly number[] | null {
+  eventsWith(filter: EventFilter, from: number, below: number, rows: number): readonly number[] | null {
+    const { namespace, key, actor, actorAliases = [], action } = filter;
     const words: string[] = [];
     if (namespace !== null) words.push(word('n', namespace));
     if (key !== null) words.push(word('k', key));
-    if (actor !== null) words.push(word('a', actor));
+    if (actor !== null) words.push(`(${[actor, ...actorAliases].map((one) => word('a', one)).join(' OR ')})`);
     if (action !== null) words.push(word('x', action));
     return words.length === 0 ? null : (this.#searchEvents.all(words.join(' AND '), ...rowidRange(from, below), rows) as readonly number[]);
   }

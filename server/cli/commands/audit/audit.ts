@@ -1,9 +1,10 @@
 import { AUDIT_ACTIONS } from '../../../../lib/contract/audit-actions.ts';
+import { accountText, reachesExpired } from '../../../../lib/contract/audit-text.ts';
 import { flagOption, keyArgument, namespaceArgument, textOption } from '../../arguments.ts';
 import { UsageError } from '../../exit.ts';
 import { printList } from '../../print-list.ts';
 import { preview } from '../../text-table.ts';
-import type { AuditAction } from '../../../../lib/contract/model.ts';
+import type { AuditAction, AuditEvent } from '../../../../lib/contract/model.ts';
 import type { Run } from '../../declaration.ts';
 
 export async function audit(run: Run, [namespaceText, keyText]: readonly string[]): Promise<undefined> {
@@ -17,18 +18,29 @@ export async function audit(run: Run, [namespaceText, keyText]: readonly string[
     key,
     action,
     actor: textOption(run, 'actor'),
+    actorId: textOption(run, 'actorId'),
     change: textOption(run, 'change'),
     from: textOption(run, 'from'),
     to: textOption(run, 'to'),
     search: textOption(run, 'search'),
   };
+  const notes: string[] = [];
+  async function* events(limit: number): AsyncGenerator<AuditEvent> {
+    let oldestKept: string | null = null;
+    for await (const { data } of client.audit({ ...read, ...filters, limit }).pages()) {
+      oldestKept ??= data.oldestKept;
+      yield* data.items;
+    }
+    if (reachesExpired(filters.from, oldestKept)) notes.push(`events before ${oldestKept} are no longer kept`);
+  }
   await printList(run, output, {
-    open: (limit) => client.audit({ ...read, ...filters, limit }),
+    open: events,
     onTerminal: 100,
-    header: ['TIME', 'ACTOR', 'ACTION', 'NAMESPACE', 'KEY', 'REVISION', 'VERSION', 'MESSAGE'],
+    header: ['TIME', 'ACTOR', 'ACCOUNT', 'ACTION', 'NAMESPACE', 'KEY', 'REVISION', 'VERSION', 'MESSAGE'],
     row: (event) => [
       event.time,
-      event.actorEmail === undefined ? event.actor : `${event.actor} (${event.actorEmail})`,
+      event.actor,
+      accountText(event) || '-',
       event.action,
       event.namespace ?? '-',
       event.key ?? '-',
@@ -37,6 +49,7 @@ export async function audit(run: Run, [namespaceText, keyText]: readonly string[
       preview(event.message, 60),
     ],
   });
+  for (const note of notes) await run.io.stderr.write(`confman: ${note}\n`);
 }
 
 function auditAction(text: string | undefined): AuditAction | undefined {

@@ -9,7 +9,8 @@ export const auditCommands: readonly Declaration[] = [
     kind: 'read',
     options: [
       ['--subtree', 'the namespaces below it, too'],
-      ['--actor <name>', 'only changes by this user or API key'],
+      ['--actor <name>', 'only actors with this name, username or e-mail address'],
+      ['--actor-id <id>', 'only this account; --output json shows the ids'],
       ['--action <action>', 'only this action, such as config.updated'],
       ['--change <id>', 'only the events of this change; --output json shows the ids'],
       ['--from <time>', 'not before this time (RFC 3339)'],

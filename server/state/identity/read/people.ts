@@ -1,5 +1,5 @@
 /** Reads documents and people in `default`, and the epoch of the rules in every group. */
-import { and, asc, desc, eq, gt, lt, sql } from 'drizzle-orm';
+import { type SQL, and, asc, desc, eq, gt, lt, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { must } from '../../../../lib/kernel/assert.ts';
 import { documents, people } from '../schema.ts';
@@ -50,12 +50,11 @@ export function preparePeople(db: BetterSQLite3Database): QueryHandlers {
     .limit(p('rows'))
     .prepare();
   const person = prepareBy(db.select().from(people), people.personId, 'id');
+  const listed = (name: string): SQL => sql`(SELECT value FROM json_each(${p(name)}))`;
   const namesakes = db
-    .select({ id: people.personId, name: people.name, email: people.email })
+    .select({ id: people.personId, issuer: people.issuer, subject: people.subject, email: people.email })
     .from(people)
-    .where(
-      sql`${people.name} IN (SELECT value FROM json_each(${p('names')})) OR ${people.personId} IN (SELECT value FROM json_each(${p('ids')}))`,
-    )
+    .where(sql`${people.name} IN ${listed('names')} OR ${people.email} IN ${listed('names')} OR ${people.personId} IN ${listed('ids')}`)
     .prepare();
   const page = prepareAfter(db.select().from(people), people.personId);
   const epoch = (): number => must(selectEpoch.get(), 'a state has its meta row').guard;
