@@ -1,6 +1,7 @@
 import { type ImportRow, planImport } from '../../lib/changes/plan-import.ts';
 import type { Entry } from '../../lib/contract/model.ts';
 import { decodeText } from '../../lib/values/decode-text.ts';
+import { entriesOfSettings } from '../../lib/values/documents.ts';
 import type { OnNote, ParsedEntry } from '../../lib/values/entry.ts';
 import { isIgnoredName, typeOfFile, valueOfFile } from '../../lib/values/file-type.ts';
 import { entryOfPath, MANIFEST_NAME, parseManifest } from '../../lib/values/manifest.ts';
@@ -30,14 +31,14 @@ export async function fileEntries(files: readonly TextFile[], onNote?: OnNote): 
     }
     const manifestEntry = manifest?.files.get(path);
     if ((manifest !== null && path === MANIFEST_NAME) || (manifestEntry === undefined && path.split('/').some(isIgnoredName))) continue;
-    const { folder, key: name, type: statedType, description } = entryOfPath(path, manifest);
+    const { folder, key: name, type: statedType, description, restricted: isSecret } = entryOfPath(path, manifest);
     const key = (folder === '' ? name : `${folder}/${name}`).normalize('NFC');
     if (text === null) {
       entries.push({ key, value: '', type: 'text', fault: fault ?? 'it is not UTF-8 text: save it as UTF-8' });
       continue;
     }
     const type = statedType ?? (await typeOfFile(path, text, checkValue)).type;
-    entries.push({ key, value: valueOfFile(type, text), type, explicitType: statedType !== null, description });
+    entries.push({ key, value: valueOfFile(type, text), type, explicitType: statedType !== null, description, isSecret });
   }
   return entries;
 }
@@ -60,14 +61,7 @@ export async function planFiles(
 async function archiveEntries(path: string, bytes: Uint8Array, onNote?: OnNote): Promise<readonly ParsedEntry[]> {
   const { readArchive } = await import('../../lib/values/importers/archives.ts');
   try {
-    const { settings, skipped, refused } = readArchive({ path, bytes });
-    for (const { at, text } of skipped) onNote?.({ text: `${at}: ${text}` });
-    const entries: ParsedEntry[] = refused.map(({ at, text: fault }) => ({ key: at, value: '', type: 'text', fault }));
-    for (const { namespace, path: innerPath, value, type } of settings) {
-      const key = namespace === undefined ? innerPath : `${namespace}/${innerPath}`;
-      entries.push({ key, value, type: type ?? (await typeOfFile(key, value, checkValue)).type, explicitType: type !== null });
-    }
-    return entries;
+    return await entriesOfSettings(readArchive({ path, bytes }), onNote);
   } catch (error) {
     return [{ key: path, value: '', type: 'text', fault: error instanceof Error ? error.message : String(error) }];
   }

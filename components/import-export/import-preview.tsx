@@ -1,5 +1,6 @@
 import type { ReactElement } from 'react';
 import type { ImportKind } from '../../lib/changes/plan-import.ts';
+import { joinTruncated } from '../../lib/kernel/truncate.ts';
 import { Badge, type Tone } from '../ui/badge.tsx';
 import { formatNumber } from '../ui/format.ts';
 import { Notice } from '../ui/notice.tsx';
@@ -7,17 +8,17 @@ import type { ImportState } from './use-import.ts';
 
 const KIND_LABELS = { added: 'New', changed: 'Changed', equal: 'Unchanged', refused: 'Invalid' } as const;
 
-/** Invalid rows that are listed. The counts cover all rows. */
+/** Notes and invalid rows that are listed. The counts cover all rows. */
 const SHOWN_MAX = 20;
+/** A longer list of invalid rows starts folded, so that it pushes no other notice out of view. */
+const UNFOLDED_MAX = 3;
 const TONES: Readonly<Record<ImportKind, Tone>> = { added: 'ok', changed: 'accent', equal: 'neutral', refused: 'bad' };
 
-type ImportPreviewProps = Pick<ImportState, 'plan' | 'fault' | 'notes' | 'comparing'>;
+type ImportPreviewProps = Pick<ImportState, 'plan' | 'notes' | 'comparing'>;
 
-/** Counts of an import, and the rows that it leaves out. The review lists the others. */
-export function ImportPreview({ plan, fault, notes = [], comparing }: ImportPreviewProps): ReactElement | null {
-  if (fault !== null) return <Notice variant="bad" live="assertive" title={fault} />;
+/** Counts of an import, and the notes on its document. The review lists the changes. */
+export function ImportPreview({ plan, notes = [], comparing }: ImportPreviewProps): ReactElement | null {
   if (plan === null) return comparing ? <output className="text-sm text-ink-soft">Comparing with existing keys</output> : null;
-  const refused = plan.filter(({ kind }) => kind === 'refused');
   return (
     <section aria-label="Preview" className="flex flex-col gap-2">
       <div className="flex flex-wrap gap-2">
@@ -43,18 +44,36 @@ export function ImportPreview({ plan, fault, notes = [], comparing }: ImportPrev
           </ul>
         </Notice>
       )}
-      {refused.length === 0 ? null : (
-        <Notice variant="bad" title="These keys are invalid and will not be imported">
-          <ul className="break-words">
-            {refused.slice(0, SHOWN_MAX).map(({ key, reason }, at) => (
-              <li key={at}>
-                <span className="font-mono text-ink">{key}</span>: {reason}
-              </li>
-            ))}
-            {refused.length > SHOWN_MAX ? <li>{formatNumber(refused.length - SHOWN_MAX)} more are not listed</li> : null}
-          </ul>
-        </Notice>
-      )}
     </section>
+  );
+}
+
+/** Why nothing is imported, or which keys are left out. It belongs beside the button, among the review's notices. */
+export function ImportProblems({ plan, fault }: Pick<ImportState, 'plan' | 'fault'>): ReactElement | null {
+  if (fault !== null) return <Notice variant="bad" live="assertive" className="wrap-anywhere" title={fault} />;
+  const refused = plan?.filter(({ kind }) => kind === 'refused') ?? [];
+  if (refused.length === 0) return null;
+  const list = (
+    <ul>
+      {refused.slice(0, SHOWN_MAX).map(({ key, reason }) => (
+        <li key={key}>
+          <span className="font-mono text-ink">{key}</span>: {reason}
+        </li>
+      ))}
+      {refused.length > SHOWN_MAX ? <li>{formatNumber(refused.length - SHOWN_MAX)} more are not listed</li> : null}
+    </ul>
+  );
+  const names = refused.map(({ key }) => key);
+  return (
+    <Notice variant="bad" live="polite" className="wrap-anywhere" title="These keys are invalid and will not be imported">
+      {refused.length <= UNFOLDED_MAX ? (
+        list
+      ) : (
+        <details>
+          <summary className="cursor-pointer">{joinTruncated(names, UNFOLDED_MAX)}</summary>
+          {list}
+        </details>
+      )}
+    </Notice>
   );
 }

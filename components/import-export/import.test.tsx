@@ -64,3 +64,32 @@ test('an import hides a changed secret until it is revealed, and an export says 
   await choose('More actions', /^Export/);
   await expectText(dialog, 'passwords and other secrets included');
 });
+
+test('a repeated key is imported with its last value, and not listed as invalid', async ({ as, api, namespace }) => {
+  await api.fill(namespace, { other: 1 });
+  await as('editor', paths.namespace(namespace));
+  await choose('More actions', /^Import/);
+  await fill(source, 'LEVEL=info\nLEVEL=debug\n');
+  await expectText(the('region', 'Preview'), /Invalid 0.*Line 1: LEVEL: it occurs more than once/);
+  await press(/^Import 1 key/);
+  await expectNoDialog();
+  expect((await api.entry(namespace, 'LEVEL')).value).toBe('debug');
+});
+
+test('errors and left-out keys stand beside the button of a new service, outside the fields that scroll', async ({
+  as,
+  api,
+  namespace,
+}) => {
+  await api.fill(`${namespace}-other`, { pool: 1 });
+  await as('admin', paths.home);
+  await press('New service');
+  for (const [text, error] of [
+    ['POOL=5\nstray line\n', /line 2 is not NAME=value/],
+    ['POOL=5\nA//B=1\n', /will not be imported.*A\/\/B/],
+  ] as const) {
+    await fill(source, text);
+    await expectText(dialog, error);
+    expect(source().closest('fieldset')).not.toHaveTextContent(error);
+  }
+});

@@ -17,7 +17,7 @@ export interface Exported {
 }
 
 /**
- * Exports entries of a namespace to a file. As with the CLI, the file names the keys that were left out, so that a prune keeps them.
+ * Exports entries of a namespace to a file. As with the CLI, the file names its restricted keys, and those that were left out.
  *
  * @param only the keys to export; null for all
  */
@@ -39,6 +39,7 @@ export function useExport(
             key,
             type,
             description,
+            isSecret: restricted,
             value: (restricted === true ? (await api.client.config.getRevision(namespace, key, revision)).data.value : value) ?? '',
           })),
       );

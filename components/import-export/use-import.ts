@@ -8,6 +8,7 @@ import { fileEntries, planFiles } from './file-entries.ts';
 import { IMPORT_FORMAT_LABELS } from './format-labels.ts';
 import { ConfmanError } from '../../lib/client/errors.ts';
 import type { DocumentNote } from '../../lib/values/entry.ts';
+import { REPEATED_NOTE, lastOfEachKey } from '../../lib/values/repeated-keys.ts';
 import type { Shape } from '../../lib/values/shape.ts';
 import { type ImportRow, planImport } from '../../lib/changes/plan-import.ts';
 import type { Entry } from '../../lib/contract/model.ts';
@@ -65,7 +66,8 @@ export function useImport(namespace: string | null): ImportState {
       const plan = await (input.kind === 'files'
         ? planFiles(parsed.entries, own, inherited)
         : planImport(parsed.entries, own, { inferTypes: input.inferTypes }, inherited));
-      if (!signal.aborted) setResult({ plan, fault: null, notes: parsed.notes });
+      const repeats = lastOfEachKey(parsed.entries).repeated.map(({ key, line }) => ({ line, text: `${key}: ${REPEATED_NOTE}` }));
+      if (!signal.aborted) setResult({ plan, fault: null, notes: [...repeats, ...(parsed.notes ?? [])] });
     } catch (error) {
       if (signal.aborted) return;
       if (!(error instanceof ConfmanError)) throw error;

@@ -57,6 +57,22 @@ test('on a phone, a new service shows its table before it is created', async ({ 
   expect(await api.values(`${namespace}/prod`)).toEqual({ POOL: '50' });
 });
 
+test('on a low screen, the errors of a file stand beside the button of a new service', async ({ as, api, namespace }) => {
+  await api.fill(`${namespace}-other`, { pool: 5 });
+  const page = await as('admin', { at: paths.home });
+  const { dialog } = new ServicePage(page);
+  await page.getByRole('button', { name: 'New service' }).click();
+  await page.setViewportSize({ width: 1366, height: 650 });
+  await dialog.getByLabel('Name', { exact: true }).fill(namespace);
+  for (const [text, error] of [
+    ['POOL=5\nstray line\n', 'line 2 is not NAME=value'],
+    ['POOL=5\nA//B=1\n', 'will not be imported'],
+  ] as const) {
+    await dialog.getByLabel('Choose a file').setInputFiles({ name: '.env', mimeType: 'text/plain', buffer: Buffer.from(text) });
+    await expect(dialog.getByText(error)).toBeInViewport({ ratio: 1 });
+  }
+});
+
 test('a phone shows the values of a comparison and of deleted keys', async ({ as, api, namespace }) => {
   const [dev, prod] = [`${namespace}/dev`, `${namespace}/prod`];
   await api.fill(dev, { 'storage/primary-region': 'north', gone: 'west' });

@@ -4,7 +4,7 @@ import type { Entry, EntryType, Revision } from '../contract/model.ts';
 import { type Withheld, haveSameSource, withheldOf } from '../contract/restricted.ts';
 import type { ParsedEntry } from '../values/entry.ts';
 
-export interface Content extends Withheld, Pick<ParsedEntry, 'expands' | 'usesDefault'> {
+export interface Content extends Withheld, Pick<ParsedEntry, 'expands' | 'usesDefault' | 'isSecret' | 'secretIn' | 'isCommented'> {
   readonly value: string;
   readonly type: EntryType;
   /** The value was purged. Such content is only shown, and never written. */

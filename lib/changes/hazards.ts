@@ -5,11 +5,14 @@ import type { LayerEntry, Layers } from '../contract/resolution.ts';
 import { liftedReason } from '../contract/restricted.ts';
 import { hasCredential, isSecretKey, secretFinder, secretsOf } from '../contract/secrets.ts';
 import { groupBy } from '../kernel/group-by.ts';
+import { hasRestrictedKeys } from '../values/restricted-keys.ts';
 import { encryptionOf } from '../values/unreadable-file.ts';
 import { type Content, type Edit, editId } from './edit.ts';
 
 export interface Hazard extends Pick<Edit, 'namespace' | 'key'> {
   readonly kind: 'unrestricted' | 'encrypted';
+  /** Whether it exposes a declared secret, which no consent allows. */
+  readonly isFinal?: boolean | undefined;
   /** Names the way out, and never quotes a value. */
   readonly reason: string;
 }
@@ -64,9 +67,10 @@ interface Facts extends Context {
 export function findHazards(edits: readonly Edit[], context: Context): readonly Hazard[] {
   const facts = factsOf(edits, context);
   return edits.filter(writesNewValue).flatMap((edit) => {
-    const { namespace, key } = edit;
+    const { namespace, key, after } = edit;
+    const isDeclared = after?.isSecret === true && after.secretIn === undefined;
     const hazard = (kind: Hazard['kind'], reason: string | undefined): Hazard[] =>
-      reason === undefined ? [] : [{ namespace, key, kind, reason }];
+      reason === undefined ? [] : [{ namespace, key, kind, reason, isFinal: (isDeclared && kind === 'unrestricted') || undefined }];
     return [...hazard('unrestricted', exposedReason(edit, facts)), ...hazard('encrypted', encryptedReason(edit, facts))];
   });
 }
@@ -116,7 +120,18 @@ function factsOf(edits: readonly Edit[], context: Context): Facts {
 function exposedReason(edit: Edit, facts: Facts): string | undefined {
   if (facts.restricts(edit.namespace, edit.key)) return undefined;
   if (edit.wasRestricted === true) return liftedReason(edit);
-  return movedReason(edit, facts) ?? fieldReason(edit, facts) ?? copiedReason(edit, facts) ?? droppedReason(edit, facts);
+  return (
+    markedReason(edit) ?? movedReason(edit, facts) ?? fieldReason(edit, facts) ?? copiedReason(edit, facts) ?? droppedReason(edit, facts)
+  );
+}
+
+/** The source says that the value is a secret, or the value is a whole export with one. Example: `license` comes from Vault. */
+function markedReason({ namespace, key, before, after }: Edit): string | undefined {
+  const problem = `but not restricted in ${namespace}, whose readers would see it: restrict it there first`;
+  if (after?.secretIn !== undefined) return `${key} is a secret in ${after.secretIn}, ${problem}`;
+  if (after?.isSecret === true) return `${key} is restricted where it was exported, ${problem}`;
+  const isExport = hasRestrictedKeys(valueOf(after) ?? '') && !hasRestrictedKeys(valueOf(before) ?? '');
+  return isExport ? `${key} is a whole export with restricted values, ${problem}, or import its keys` : undefined;
 }
 
 /**

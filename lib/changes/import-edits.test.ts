@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import type { PolicyContent } from '../contract/policy.ts';
 import type { ParsedEntry } from '../values/entry.ts';
 import type { Edit } from './edit.ts';
+import { parseDocument, writeDocument } from '../values/documents.ts';
 import { importEdits } from './import-edits.ts';
 import { operationOf } from './operation.ts';
 import { planImport } from './plan-import.ts';
@@ -26,19 +27,18 @@ test('a plan says what is added, changed, equal and refused, and is carried out 
     [storedEntry('same', 'x'), storedEntry('other', 'z', { version: '2:7' }), storedEntry('untouched', 'u')],
   );
   expect(rows.map(({ key, kind }) => [key, kind])).toEqual([
-    ['new', 'refused'],
+    // Programs that read a file with equal names take the last one.
+    ['new', 'added'],
     ['same', 'equal'],
     ['other', 'changed'],
     ['bad', 'refused'],
     ['/no', 'refused'],
-    // Programs that read a file with equal names take the last one.
-    ['new', 'added'],
   ]);
   const operations = (overwrite: boolean): unknown => importEdits('shop', rows, { overwrite, policies: new Map() }).map(operationOf);
   const addition = { op: 'put', key: 'new', value: '2', type: 'number', ifNoneMatch: '*' };
   expect(operations(true)).toEqual([
-    { op: 'put', key: 'other', value: 'y', type: 'text', description: 'Another one', ifMatch: '2:7' },
     addition,
+    { op: 'put', key: 'other', value: 'y', type: 'text', description: 'Another one', ifMatch: '2:7' },
   ]);
   expect(operations(false)).toEqual([addition]);
 });
@@ -62,4 +62,11 @@ test("warns where flattening takes a value out of its schema, unless the parser'
     (await editsOf(entries, policy, separator)).map(({ warning }) => warning);
   expect(await warnings('.')).toEqual([expect.stringContaining('The schema for limits does not cover'), 'a note', undefined, undefined]);
   expect(await warnings()).toEqual([undefined, 'a note', undefined, undefined]);
+});
+
+test.for(['env', 'properties'] as const)('text stays text through %s, although types are suggested', async (format) => {
+  const entries = ['8', 'true', '8\n', '{"a": 1}', 'plain'].map((value, at) => text(`K${at}`, value));
+  const parsed = await parseDocument(format, writeDocument(format, 'shop', entries));
+  const rows = await planImport(parsed.kind === 'error' ? [] : parsed.entries, [], { inferTypes: true });
+  expect(rows.map(({ desired }) => desired)).toMatchObject(entries);
 });

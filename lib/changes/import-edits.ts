@@ -29,7 +29,7 @@ export function importEdits(
       after: desired,
       separator,
       description: desired.description,
-      secret: expandingKeys.has(key) || secrecyOf(masks, key, desired.value) === 'whole',
+      secret: desired.isSecret === true || expandingKeys.has(key) || secrecyOf(masks, key, desired.value) === 'whole',
       warning: desired.note ?? (typeof separator === 'string' ? flatteningWarning(namespace, policyOf, key, separator) : undefined),
     }));
 }

@@ -4,6 +4,7 @@ import { keyError } from '../contract/names.ts';
 import { checkValue } from '../values/check-value.ts';
 import { valueOfFile } from '../values/file-type.ts';
 import { CONFLICT, conflictLine } from '../values/whole-file.ts';
+import { lastOfEachKey } from '../values/repeated-keys.ts';
 import { suggestType } from '../values/suggest-type.ts';
 import type { Entry, EntryType, Revision } from '../contract/model.ts';
 import type { ParsedEntry } from '../values/entry.ts';
@@ -55,12 +56,10 @@ export async function planImport(
 ): Promise<readonly ImportRow[]> {
   const inheritedByKey = new Map(inherited.map((entry) => [entry.key, entry]));
   const existingByKey = new Map(existing.map((entry) => [entry.key, entry]));
-  const lastByKey = new Map(imported.map((entry) => [entry.key, entry]));
   const rows: ImportRow[] = [];
-  for (const entry of imported) {
-    const counted = lastByKey.get(entry.key) === entry ? entry : { ...entry, fault: 'it occurs more than once: the last one counts' };
+  for (const entry of lastOfEachKey(imported).last) {
     const replaced = inheritedByKey.get(entry.key) ?? null;
-    const row = await planEntry(counted, existingByKey.get(entry.key) ?? null, options, replaced);
+    const row = await planEntry(entry, existingByKey.get(entry.key) ?? null, options, replaced);
     const isEqual = replaced?.value === row.desired.value && replaced.type === row.desired.type;
     rows.push(replaced !== null && row.kind === 'added' ? { ...row, kind: isEqual ? 'equal' : 'changed' } : row);
   }

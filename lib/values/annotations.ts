@@ -3,6 +3,8 @@ import { ENTRY_TYPES, type EntryType } from '../contract/model.ts';
 import { textError } from '../contract/names.ts';
 import { isSecretKey } from '../contract/secrets.ts';
 import type { OnNote, ParsedEntry } from './entry.ts';
+import { valueOfFile } from './file-type.ts';
+import { suggestType } from './suggest-type.ts';
 
 const ANNOTATION_PREFIX = '# confman: ';
 /** Start of an export's warning about a value. */
@@ -26,20 +28,31 @@ export interface Annotation {
   readonly description?: string | undefined;
 }
 
+/** What the comments above an entry say. */
+type Comments = Annotation & Pick<ParsedEntry, 'isCommented'>;
+
+/** Returns the type for the annotation in a format without types, unless every import would choose it anyway. */
+export function statedType({ type, value, explicitType }: ParsedEntry): Annotation {
+  return type === 'text' && explicitType !== true && suggestType(valueOfFile('number', value)) === 'text' ? {} : { type };
+}
+
 /**
- * Writes the comments above an entry. A description goes into the annotation if plain comments would not reproduce it. Every annotation has
- * the key, so that it cannot attach to another line when the file is edited.
+ * Writes the comments above an entry. A description goes into the annotation if plain comments would not reproduce it, as above a
+ * secret. Every annotation has the key, so that it cannot attach to another line when the file is edited.
  */
-export function writeComments(key: string, fields: Annotation, description = ''): string {
+export function writeComments(
+  { key, description = '', isSecret }: Pick<ParsedEntry, 'key' | 'description' | 'isSecret'>,
+  fields: Annotation,
+): string {
   const lines = description.split('\n').map((line) => `# ${line}`);
-  const isPlain = !description.includes('\r') && readComments(lines).description === description;
+  const isPlain = isSecret !== true && !description.includes('\r') && readComments(lines).description === description;
   const content = isPlain || description === '' ? fields : { ...fields, description };
   const annotation = Object.keys(content).length === 0 ? [] : [ANNOTATION_PREFIX + escapeNonAscii(JSON.stringify({ key, ...content }))];
   return [...(isPlain ? lines : []), ...annotation].map((line) => `${line}\n`).join('');
 }
 
 /** Escapes what a properties file cannot hold in every encoding. */
-function escapeNonAscii(json: string): string {
+export function escapeNonAscii(json: string): string {
   return json.replaceAll(/[^ -~]/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
@@ -52,7 +65,7 @@ interface NextLine {
 }
 
 /** Reads the comments and blank lines before an entry. The prose directly above it is its description. */
-export function readComments(lines: readonly string[], nextLine?: NextLine): Annotation {
+export function readComments(lines: readonly string[], nextLine?: NextLine): Comments {
   let annotation: Annotation = {};
   let prose: string[] = [];
   for (const [at, line] of lines.entries()) {
@@ -71,7 +84,7 @@ export function readComments(lines: readonly string[], nextLine?: NextLine): Ann
   // Descriptions are never masked, so a comment with a credential must not become one.
   const isUsable =
     description !== '' && textError(description, DESCRIPTION_CHARS_MAX) === null && !isSecretKey({ secret: [] }, '', description);
-  return { ...annotation, description: annotation.description ?? (isUsable ? description : undefined) };
+  return annotation.description === undefined && isUsable ? { ...annotation, description, isCommented: true } : annotation;
 }
 
 /** Applies the types that annotations state, in formats whose parsers skip comments. */
@@ -113,7 +126,7 @@ function readAnnotation(json: string): Annotation | null {
  */
 export function annotatedEntry(
   line: { readonly key: string; readonly value: string; readonly source: string },
-  annotation: Annotation,
+  annotation: Comments,
   formatValue: (value: string) => string,
 ): ParsedEntry {
   const { key, type = 'text', value } = annotation;
@@ -124,6 +137,7 @@ export function annotatedEntry(
     value: isUnedited ? value : line.value,
     type,
     description: annotation.description,
+    isCommented: annotation.isCommented,
     explicitType: annotation.type !== undefined,
   };
 }

@@ -11,6 +11,7 @@ import { withAnnotatedTypes, writeComments } from './annotations.ts';
 import type { FoundSettings } from './importers/types.ts';
 import { plainViolation } from './plain-violation.ts';
 import { propertiesDocuments, readProperties, writeProperties } from './properties.ts';
+import { withRestrictedEntries, withRestrictedKeys } from './restricted-keys.ts';
 import type { Shape } from './shape.ts';
 import { mergeProfiles, SPRING_SHAPE } from './spring.ts';
 import { unreadableReason } from './unreadable-file.ts';
@@ -109,7 +110,8 @@ export async function parseDocument(
   // For Spring, the dotted and the nested form are one property, and the last one counts.
   const collision = isFlattened && shape.springProfiles === undefined ? collisionOf(parsed.entries) : null;
   if (collision !== null) return collision;
-  const entries = format === 'env' || format === 'properties' ? parsed.entries : withAnnotatedTypes(parsed.entries, text, onNote);
+  const typed = format === 'env' || format === 'properties' ? parsed.entries : withAnnotatedTypes(parsed.entries, text, onNote);
+  const entries = withRestrictedEntries(typed, text, shape);
   return { ...parsed, entries, ...(notes.length === 0 ? {} : { notes }) };
 }
 
@@ -191,7 +193,7 @@ async function parseYaml(text: string, shape: Shape, onNote: OnNote): Promise<Pa
     // Manifests often have several documents, which other maps may not have.
     const { readKubernetes } = await import('./importers/api-output.ts');
     const found = tryRead(() => readKubernetes(text));
-    if (found !== null) return entriesOf(found, onNote);
+    if (found !== null) return { kind: 'entries', entries: await entriesOfSettings(found, onNote) };
   }
   if (isViolation(entries)) return failureOf(entries);
   const keys = new Set(entries.map(({ key }) => key));
@@ -212,7 +214,7 @@ async function fromApiOutput(content: unknown, text: string, onNote: OnNote): Pr
   if (output === null) return null;
   // Secret managers export lists of the same shape, with plain values.
   if (output.system === 'Consul') onNote({ text: CONSUL_NOTE });
-  return entriesOf(output.found, onNote);
+  return { kind: 'entries', entries: await entriesOfSettings(output.found, onNote) };
 }
 
 /** Returns what a reader finds; null if it cannot read the text. */
@@ -224,12 +226,16 @@ function tryRead(read: () => FoundSettings): FoundSettings | null {
   }
 }
 
-async function entriesOf({ settings, skipped, refused }: FoundSettings, onNote: OnNote): Promise<ParseResult> {
-  for (const { at, text } of skipped) onNote({ text: `${at}: ${text}` });
+/** Converts the settings of another system to entries, whose keys are their whole paths. */
+export async function entriesOfSettings({ settings, skipped, refused }: FoundSettings, onNote?: OnNote): Promise<readonly ParsedEntry[]> {
+  for (const { at, text } of skipped) onNote?.({ text: `${at}: ${text}` });
   const entries: ParsedEntry[] = refused.map(({ at, text: fault }) => ({ key: at, value: '', type: 'text', fault }));
-  for (const { path, value, type } of settings)
-    entries.push({ key: path, value, type: type ?? (await typeOfFile(path, value, checkValue)).type, explicitType: type !== null });
-  return { kind: 'entries', entries };
+  for (const { namespace, path, value, type: statedType, isSecret, secretIn } of settings) {
+    const key = namespace === undefined ? path : `${namespace}/${path}`;
+    const type = statedType ?? (await typeOfFile(key, value, checkValue)).type;
+    entries.push({ key, value, type, explicitType: statedType !== null, isSecret, secretIn });
+  }
+  return entries;
 }
 
 /** Parses the document of an export; null if no export has written it. */
@@ -239,13 +245,14 @@ function fromExport(content: unknown): ParseResult | null {
   const entries: ParsedEntry[] = [];
   for (const [at, item] of (content.entries as readonly unknown[]).entries()) {
     if (!isEntry(item)) return { kind: 'error', message: `entry ${at + 1} needs a key, a value and a type, all of them text` };
-    entries.push({ key: item.key, value: item.value, type: item.type, description: item.description, explicitType: true });
+    const { key, value, type, description, restricted = false } = item;
+    entries.push({ key, value, type, description, explicitType: true, isSecret: restricted !== false || undefined });
   }
   const namespace = 'namespace' in content && typeof content.namespace === 'string' ? content.namespace : undefined;
   return { kind: 'entries', entries, ...(namespace === undefined ? {} : { namespace }) };
 }
 
-function isEntry(item: unknown): item is ParsedEntry {
+function isEntry(item: unknown): item is ParsedEntry & { readonly restricted?: unknown } {
   if (typeof item !== 'object' || item === null) return false;
   const { key, value, type, description = '' } = item as Partial<Record<keyof ParsedEntry, unknown>>;
   return [key, value, description].every((text) => typeof text === 'string') && ENTRY_TYPES.includes(type as EntryType);
@@ -258,22 +265,28 @@ export function writeDocument(format: TransferFormat, namespace: string, entries
       const content = {
         [DOCUMENT_MARK]: FORMAT_VERSION,
         namespace,
-        entries: entries.map(({ key, type, description, value }) => ({ key, type, description, value })),
+        entries: entries.map(({ key, type, isSecret, description, value }) => ({
+          key,
+          type,
+          restricted: isSecret === true || undefined,
+          description,
+          value,
+        })),
       };
       return `${JSON.stringify(content, null, 2)}\n`;
     }
     case 'yaml': {
       const items = entries.map(
-        ({ key, type, description, value }) =>
-          `  - key: ${yamlString(key, null)}\n    type: ${type}\n${description === undefined ? '' : `    description: ${yamlString(description, null)}\n`}    value: ${yamlString(value, 6)}\n`,
+        ({ key, type, isSecret, description, value }) =>
+          `  - key: ${yamlString(key, null)}\n    type: ${type}\n${isSecret === true ? '    restricted: true\n' : ''}${description === undefined ? '' : `    description: ${yamlString(description, null)}\n`}    value: ${yamlString(value, 6)}\n`,
       );
       const list = items.length === 0 ? ' []\n' : `\n${items.join('')}`;
       return `${DOCUMENT_MARK}: ${FORMAT_VERSION}\nnamespace: ${yamlString(namespace, null)}\nentries:${list}`;
     }
     case 'env':
-      return writeEnv(entries);
+      return withRestrictedKeys(format, writeEnv(entries), entries);
     case 'properties':
-      return writeProperties(entries);
+      return withRestrictedKeys(format, writeProperties(entries), entries);
   }
 }
 
@@ -282,8 +295,8 @@ export function writePlainDocument(format: 'json' | 'yaml', entries: readonly Pa
   if (entries.length === 0) return '{}\n';
   const quote = format === 'json' ? (text: string): string => JSON.stringify(text) : (text: string): string => yamlString(text, 2);
   const lines = entries.map(({ key, type, value, explicitType }) => {
-    const annotation = format === 'yaml' && explicitType === true ? writeComments(key, { type }) : '';
+    const annotation = format === 'yaml' && explicitType === true ? writeComments({ key }, { type }) : '';
     return `${annotation}${quote(key)}: ${type === 'number' || type === 'boolean' ? value : quote(value)}`;
   });
-  return format === 'json' ? `{\n  ${lines.join(',\n  ')}\n}\n` : `${lines.join('\n')}\n`;
+  return format === 'json' ? `{\n  ${lines.join(',\n  ')}\n}\n` : withRestrictedKeys(format, `${lines.join('\n')}\n`, entries);
 }

@@ -12,12 +12,16 @@ export interface ParsedEntry {
   readonly isLiteral?: boolean | undefined;
   /** The type from the key's history, where that replaces its current one. */
   readonly earlierType?: EntryType | undefined;
-  /** Whether the user has declared its file to hold secrets. */
+  /** Whether its value is a secret. Unless it has `secretIn`, the user or an export has declared that, and its key must be restricted. */
   readonly isSecret?: boolean | undefined;
+  /** The other system that keeps it as a secret. The user may consent to an unrestricted key. */
+  readonly secretIn?: 'Vault' | 'Kubernetes' | 'Nacos' | undefined;
   /** Whether the source has null here. Over a text entry, that is the empty text. */
   readonly isNull?: boolean | undefined;
   /** Without one, an existing entry keeps its description; an empty one removes it. */
   readonly description?: string | undefined;
+  /** Whether the description is a plain comment, whose author may not have meant it for every viewer. */
+  readonly isCommented?: boolean | undefined;
   /** Line of the key in its document, from 1. */
   readonly line?: number | undefined;
   /** Reason why this cannot become an entry, if the document alone shows it. */

@@ -1,7 +1,7 @@
 /** Reads and writes `.env` files as shells, Node.js, dotenv and Compose do. Where these disagree, a value is never cut or executed. */
 import type { OnNote, ParsedEntry } from './entry.ts';
 import { type Expansion, expandReferences } from './env-references.ts';
-import { type Annotation, WARNING_PREFIX, annotatedEntry, readComments, writeComments } from './annotations.ts';
+import { type Annotation, WARNING_PREFIX, annotatedEntry, readComments, statedType, writeComments } from './annotations.ts';
 import { isSection, sectionError } from './whole-file.ts';
 
 const NAME = /[^\S\n]*(?:export[^\S\n]+)?(\w[\w.\-/]*)[^\S\n]*=/y;
@@ -265,18 +265,19 @@ function freeName(key: string, usedNames: Set<string>): string {
   return name;
 }
 
-function formatVariable({ key, type, value, description, explicitType }: ParsedEntry, name: string): string {
+function formatVariable(entry: ParsedEntry, name: string): string {
+  const { key, value } = entry;
   const line = `${name}=${quoteValue(value)}\n`;
   const roundTrips = readEnv(line)[0]?.value === value;
   const annotation = {
     ...(name === key ? {} : { key }),
     ...(name === plainName(key) ? {} : { name }),
-    ...(type === 'text' && explicitType !== true ? {} : { type }),
+    ...statedType(entry),
     ...(roundTrips ? {} : { value }),
   };
   const programs = misreaders(value);
   const note = programs.length === 0 ? '' : `${WARNING_PREFIX}${programs.join(', ')}.\n`;
-  return `${note}${writeComments(key, annotation, description)}${line}`;
+  return `${note}${writeComments(entry, annotation)}${line}`;
 }
 
 /** Quotes a value so that most programs read it unchanged and no shell executes it. */

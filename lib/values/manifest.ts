@@ -15,6 +15,8 @@ export interface ManifestFile {
   readonly key?: string | undefined;
   readonly type?: EntryType | undefined;
   readonly description?: string | undefined;
+  /** Whether the key is restricted, so that an import takes its value as a declared secret. */
+  readonly restricted?: boolean | undefined;
 }
 
 /** An entry that the export has left out. */
@@ -40,7 +42,7 @@ export interface Manifest {
 export function entryOfPath(
   path: string,
   manifest: Manifest | null,
-): { readonly folder: string; readonly key: string; readonly type: EntryType | null; readonly description?: string | undefined } {
+): Pick<ManifestFile, 'description' | 'restricted'> & { readonly folder: string; readonly key: string; readonly type: EntryType | null } {
   const slash = path.lastIndexOf('/');
   const [folder, name] = [path.slice(0, Math.max(0, slash)), path.slice(slash + 1)];
   // Some file systems return names with their accents as separate characters.
@@ -77,8 +79,12 @@ function isRecord(value: unknown): value is Record<string, unknown> {
 
 function isFile(value: unknown): value is ManifestFile {
   if (!isRecord(value)) return false;
-  const { folder = '', key = '', type = 'text', description = '' } = value;
-  return [folder, key, description].every((text) => typeof text === 'string') && ENTRY_TYPES.includes(type as EntryType);
+  const { folder = '', key = '', type = 'text', description = '', restricted = false } = value;
+  return (
+    typeof restricted === 'boolean' &&
+    [folder, key, description].every((text) => typeof text === 'string') &&
+    ENTRY_TYPES.includes(type as EntryType)
+  );
 }
 
 function isSkipped(value: unknown): value is SkippedEntry {

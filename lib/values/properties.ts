@@ -1,6 +1,6 @@
 /** Reads and writes `.properties` files as `java.util.Properties` does. */
 import type { OnNote, ParsedEntry } from './entry.ts';
-import { annotatedEntry, readComments, writeComments } from './annotations.ts';
+import { annotatedEntry, readComments, statedType, writeComments } from './annotations.ts';
 import { multiDocumentError, isSection, sectionError } from './whole-file.ts';
 
 const BLANK = /^[ \t\f]*/;
@@ -62,8 +62,8 @@ function unescaped(text: string, line: number): string {
 export function writeProperties(entries: readonly ParsedEntry[]): string {
   return entries
     .map(
-      ({ key, type, value, description, explicitType }) =>
-        `${writeComments(key, type === 'text' && explicitType !== true ? {} : { type }, description)}${escaped(key).replaceAll(/[ =:]/g, '\\$&')}=${escapedValue(value)}\n`,
+      (entry) =>
+        `${writeComments(entry, statedType(entry))}${escaped(entry.key).replaceAll(/[ =:]/g, '\\$&')}=${escapedValue(entry.value)}\n`,
     )
     .join('');
 }

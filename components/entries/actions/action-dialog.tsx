@@ -11,7 +11,7 @@ import { useImport } from '../../import-export/use-import.ts';
 import { type Edit, storedContentOf } from '../../../lib/changes/edit.ts';
 import { DeleteNamespaceDialog } from './delete-namespace-dialog.tsx';
 import { ExportDialog } from '../../import-export/export-dialog.tsx';
-import { ImportPreview } from '../../import-export/import-preview.tsx';
+import { ImportPreview, ImportProblems } from '../../import-export/import-preview.tsx';
 import { usePolicies } from '../../policies/environment.tsx';
 import { ImportSourceFields } from '../../import-export/import-source.tsx';
 import { paths } from '../../shell/paths.ts';
@@ -96,6 +96,7 @@ function Import({ namespace, onClose }: Props): ReactElement {
     <Review
       edits={edits}
       title="Import keys"
+      problems={<ImportProblems {...preview} />}
       split
       lead={`Into ${namespace}.`}
       submit={`Import ${pluralize(edits.length, 'key', 'keys')}`}

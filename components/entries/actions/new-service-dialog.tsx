@@ -8,7 +8,7 @@ import { Review } from '../review/review.tsx';
 import { useOwnWrite } from '../review/use-own-write.ts';
 import { updatePolicy } from '../../policies/policy-writes.ts';
 import { useImport } from '../../import-export/use-import.ts';
-import { ImportPreview } from '../../import-export/import-preview.tsx';
+import { ImportPreview, ImportProblems } from '../../import-export/import-preview.tsx';
 import { usePolicies } from '../../policies/environment.tsx';
 import { markKeys } from '../review/restrictions.ts';
 import { useExisting } from './use-existing.tsx';
@@ -99,6 +99,7 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
       split
       hasVisibility
       table={table}
+      problems={<ImportProblems {...preview} />}
       title="New service"
       lead="Paste a file with its starting values, or start empty."
       edits={edits}

@@ -48,6 +48,7 @@ function secretsOf({ imported, values, switches, policyOf, pathOf }: Input): Sec
   const { environments, source } = values;
   const isSuggested = (edit: Edit): boolean => {
     const value = values.enteredIn(rowOf(edit), edit.namespace);
+    if (edit.after?.isSecret === true && value === edit.after.value) return true;
     const secret = edit.secret === true && value === edit.after?.value;
     return value !== undefined && suggestsSecret(policyOf(edit.namespace), { key: edit.key, value, secret });
   };
@@ -78,6 +79,7 @@ function editsOf({ imported, values }: Input, { secrets, unshared }: Secrets): r
     return {
       ...edit,
       after: contentOf(edit, edit.after, value, values),
+      description: isSecret && edit.after.isCommented === true ? undefined : edit.description,
       warning: isRepeated ? undefined : edit.warning,
       secret: isSecret || edit.secret,
       ifRestricted: isSecret || undefined,

@@ -31,14 +31,15 @@ export function CheckedReviewDialog(props: CheckedReviewProps): ReactElement {
   const edits = useMemo(() => withRestrictions(props.edits, marks, context.policyOf), [props.edits, marks, context]);
   const needsParser = edits.some((edit) => mayHaveRestrictedFields(edit, context));
   const { data: leavesOf, isError } = useQuery({ queryKey: ['parser'], meta: UNCHANGING, queryFn: loadParser, enabled: needsParser });
+  const hazards = useMemo(() => findHazards(edits, { ...context, leavesOf }), [edits, context, leavesOf]);
   const reasons = useMemo(() => {
     const found = new Map<string, string>();
-    for (const one of findHazards(edits, { ...context, leavesOf }))
-      found.set(editId(one), `${found.get(editId(one)) ?? ''}${one.reason}. `);
+    for (const one of hazards) found.set(editId(one), `${found.get(editId(one)) ?? ''}${one.reason}. `);
     return found;
-  }, [edits, context, leavesOf]);
+  }, [hazards]);
+  const final = hazards.find(({ isFinal }) => isFinal === true);
   const [accepted, setAccepted] = useState<typeof reasons | null>(null);
-  const isAccepted = [...reasons].every(([id, reason]) => accepted?.get(id) === reason);
+  const isAccepted = final === undefined && [...reasons].every(([id, reason]) => accepted?.get(id) === reason);
   const consent = isError ? (
     <Notice variant="bad" live="polite" title="The check for restricted fields could not be loaded. Reload the page." />
   ) : reasons.size === 0 ? null : (
@@ -46,20 +47,28 @@ export function CheckedReviewDialog(props: CheckedReviewProps): ReactElement {
       variant="bad"
       live="polite"
       className="wrap-anywhere"
-      title={`${[...reasons.values()][0]}${reasons.size > 1 ? `The list has ${reasons.size - 1} more.` : ''}`}
+      title={`${final === undefined ? [...reasons.values()][0] : reasons.get(editId(final))}${reasons.size > 1 ? `The list has ${reasons.size - 1} more.` : ''}`}
     >
-      <CheckField checked={isAccepted} onChange={(checked) => setAccepted(checked ? reasons : null)}>
-        Store it anyway
-      </CheckField>
+      {final === undefined ? (
+        <CheckField checked={isAccepted} onChange={(checked) => setAccepted(checked ? reasons : null)}>
+          Store it anyway
+        </CheckField>
+      ) : (
+        'Restrict the key, or leave it out of the import.'
+      )}
     </Notice>
   );
   const shown = useMemo(() => {
-    const restricted = new Map(edits.filter(({ after }) => after !== null).map((edit) => [editId(edit), edit.ifRestricted === true]));
-    return resolution.edits.map((edit) => ({
-      ...edit,
-      isRestricted: restricted.get(editId(edit)),
-      warning: reasons.get(editId(edit)) ?? edit.warning,
-    }));
+    const puts = new Map(edits.filter(({ after }) => after !== null).map((edit) => [editId(edit), edit]));
+    return resolution.edits.map((edit) => {
+      const put = puts.get(editId(edit));
+      return {
+        ...edit,
+        isRestricted: put && put.ifRestricted === true,
+        description: (put ?? edit).description,
+        warning: reasons.get(editId(edit)) ?? edit.warning,
+      };
+    });
   }, [edits, resolution.edits, reasons]);
   const ready = props.ready && isAccepted && (!needsParser || leavesOf !== undefined);
   return (

@@ -27,11 +27,16 @@ export function isRestrictedEntry({ namespace, key }: EntryName, policyOf: Polic
   return isRestrictedKey({ origin: { namespace, policyOf } }, key);
 }
 
-/** Sets `ifRestricted` on the edits of keys that are or become restricted. The review shows that, and the write requires it. */
+/**
+ * Sets `ifRestricted` on the edits of keys that are or become restricted. The review shows that, and the write requires it. Every viewer can
+ * read a description, so no comment of a file describes such a key.
+ */
 export function withRestrictions(edits: readonly Edit[], marks: readonly KeyMark[], policyOf: PolicyOf): readonly Edit[] {
   const ids = new Set(marks.map(editId));
   return edits.map((edit) =>
-    ids.has(editId(edit)) || edit.before?.restricted === true || isRestrictedEntry(edit, policyOf) ? { ...edit, ifRestricted: true } : edit,
+    ids.has(editId(edit)) || edit.before?.restricted === true || isRestrictedEntry(edit, policyOf)
+      ? { ...edit, ifRestricted: true, description: edit.after?.isCommented === true ? undefined : edit.description }
+      : edit,
   );
 }
 

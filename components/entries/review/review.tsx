@@ -1,7 +1,7 @@
 'use client';
 
 import { useRouter } from 'next/navigation';
-import { type ReactElement, useMemo, useState } from 'react';
+import { type ReactElement, type ReactNode, useMemo, useState } from 'react';
 import { type Edit, type SavedBatch, editId } from '../../../lib/changes/edit.ts';
 import { byNamespace, countBatches } from '../../../lib/changes/edit-batches.ts';
 import { formatNumber, pluralize } from '../../ui/format.ts';
@@ -33,11 +33,13 @@ const trim = ({ after, ...edit }: Edit): Edit => ({
 });
 
 export interface ReviewProps extends Proposal, Pick<ReviewDialogProps, 'children' | 'split' | 'table'> {
+  /** Errors of the fields that have to stay in view, beside the button. */
+  readonly problems?: ReactNode;
   readonly onClose: () => void;
 }
 
 /** Reviews and saves a proposal. */
-export function Review({ children, split, table, onClose, ...proposal }: ReviewProps): ReactElement {
+export function Review({ children, split, table, problems, onClose, ...proposal }: ReviewProps): ReactElement {
   const [trimmedIds, setTrimmedIds] = useState<readonly string[]>([]);
   const allEdits = useMemo(
     () => proposal.edits.map((one) => (trimmedIds.includes(editId(one)) ? trim(one) : one)),
@@ -100,6 +102,7 @@ export function Review({ children, split, table, onClose, ...proposal }: ReviewP
       deletes={proposal.deletes}
       notices={
         <>
+          {problems}
           <RunFailure run={run} indivisible={proposal.indivisible === true} canSkip={canSkip} onRetry={() => void save(choices)} />
           {invalidCount === undeletable ? null : (
             <Notice

@@ -40,6 +40,7 @@ interface NewSecrets {
 function exposureOf(edit: Edit, policy: PolicyInForce): 'exempt' | 'restrictable' | 'readable' | null {
   const { key, before, after, secret, restores, ifRestricted } = edit;
   if (after === null || ifRestricted === true || isRestrictedKey(policy, key) || before?.value === after.value) return null;
+  if (after.isSecret === true) return before === null ? 'restrictable' : null;
   if (isMarked(policy, key) === false) return after.value !== '' && suggestsSecret({}, { key, value: after.value }) ? 'exempt' : null;
   if (!suggestsSecret(policy, { key, value: after.value, secret })) return null;
   if (before === null && restores === undefined && policy.restricted !== undefined) return 'restrictable';
@@ -56,8 +57,8 @@ function Warning({ title, edits, children }: Readonly<{ title: string; edits: re
 }
 
 /**
- * Warns whenever a value becomes a secret that is not restricted. For a new key in a namespace that restricts other keys, an administrator
- * is offered the restriction instead.
+ * Warns whenever a value becomes a secret that is not restricted. For a new key in a namespace that restricts other keys, or one that its
+ * source calls a secret, an administrator is offered the restriction instead.
  *
  * @param enabled false if the dialog itself has decided who sees its keys. Only exemptions are then warned of
  */
@@ -74,7 +75,9 @@ export function useNewSecrets(edits: readonly Edit[], enabled: boolean, locked: 
     const kindOf = (edit: Edit): string => {
       const exposure = exposureOf(edit, policyOf(edit.namespace));
       if (exposure === null || (!enabled && exposure !== 'exempt')) return 'none';
-      return exposure !== 'restrictable' ? exposure : hasRole(grants, 'admin', edit.namespace) ? 'offered' : 'readable';
+      if (exposure !== 'restrictable') return exposure;
+      // A value that its source calls a secret is a hazard instead.
+      return hasRole(grants, 'admin', edit.namespace) ? 'offered' : edit.after?.isSecret === true ? 'none' : 'readable';
     };
     return Object.fromEntries(groupBy(isLoaded ? edits : [], kindOf));
   }, [edits, enabled, isLoaded, policyOf, grants]);

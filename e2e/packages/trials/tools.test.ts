@@ -145,6 +145,7 @@ describe.runIf(vault !== null)('Vault', () => {
     runVault(['kv', 'put', 'secret/shop/db', 'host=db.internal', 'password=a"b$c\nd']);
     put('moved/shop/db.json', runVault(['kv', 'get', '-format=json', 'secret/shop/db']));
     const own = { CONFMAN_ENDPOINT: cluster.nodes[0]!.url, CONFMAN_KEY: cluster.adminKey };
+    expect(await confman(['policy', 'set', 'moved', 'restricted=shop/db/*', '--yes'], own)).toMatchObject({ code: 0 });
     const ending = await confman(['import', '--from', 'vault', join(folder, 'moved'), '--yes'], own);
     expect(ending, ending.err).toMatchObject({ code: 0, out: '2 new, 0 changed, 0 equal (imported), 0 refused\n' });
     expect((await cluster.get(cluster.nodes[0]!, 'moved', 'shop/db/password')).json).toMatchObject({ value: 'a"b$c\nd' });

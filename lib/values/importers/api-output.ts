@@ -128,7 +128,7 @@ export function readVault(text: string, secret: string): FoundSettings {
   const settings = (jsonMembers(data) ?? []).map(({ name, value: source }): FoundSetting => {
     const path = secret === '' ? name : `${secret}/${name}`;
     const { value, type } = jsonValue(source);
-    return { at: path, path, value, type: type === 'text' ? null : type };
+    return { at: path, path, value, type: type === 'text' ? null : type, isSecret: true, secretIn: 'Vault' };
   });
   const expires = [memberOf(text, 'lease_id'), memberOf(metadata, 'deletion_time')].some((source) => /^"[^"]/.test(source ?? ''));
   return { settings, skipped: expires ? [{ at: secret === '' ? 'Vault' : secret, text: EXPIRY_NOTE }] : [], refused: [] };
@@ -159,6 +159,7 @@ export function readKubernetes(text: string): FoundSettings {
     if (!items.includes(object))
       found.skipped.push({ at: nameOf(object), text: `a ${textOrEmpty(object['kind'])}: only ConfigMaps and Secrets are read` });
   for (const item of items) {
+    const secrecy = item['kind'] === 'Secret' ? ({ isSecret: true, secretIn: 'Kubernetes' } as const) : {};
     const add = (part: string, isBase64: boolean): void => {
       const fields = item[part];
       for (const [key, value] of Object.entries(isRecord(fields) ? fields : {})) {
@@ -167,7 +168,7 @@ export function readKubernetes(text: string): FoundSettings {
         const path = items.length > 1 ? `${nameOf(item)}/${key}` : key;
         const { text: plain, fault } = typeof value !== 'string' ? NO_TEXT : isBase64 ? textOfBase64(value) : { text: value, fault: null };
         if (plain === null || fault !== null) found.refused.push({ at: path, text: fault ?? '' });
-        else found.settings.push({ at: path, path, value: plain, type: null });
+        else found.settings.push({ at: path, path, value: plain, type: null, ...secrecy });
       }
     };
     add('data', item['kind'] === 'Secret');

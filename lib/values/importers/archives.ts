@@ -10,6 +10,8 @@ import { type FoundSettings, type FoundSetting, type Remark, SourceError, type S
 const ARCHIVE_BYTES_MAX = 256 * 1024 * 1024;
 const ARCHIVE_FILES_MAX = 100_000;
 const NACOS_NOTE = 'its exports lack beta releases, so the clients that have one get other values than these';
+/** Nacos encrypts the configurations whose `dataId` begins like this. */
+const NACOS_SECRET = /\/cipher-[^/]+$/;
 
 /** @throws SourceError when the file is not an archive, or too large */
 export function unzip({ path, bytes }: SourceFile): readonly SourceFile[] {
@@ -51,7 +53,9 @@ export function readNacos(files: readonly SourceFile[]): FoundSettings {
     if (fault !== null) found.refused.push({ at: path, text: fault });
     else {
       const type = types.get(path) ?? null;
-      found.settings.push({ at: path, path, value: text, type: type !== null && valueViolation(type, text) === null ? type : null });
+      const secrecy = NACOS_SECRET.test(path) ? ({ isSecret: true, secretIn: 'Nacos' } as const) : {};
+      const validType = type !== null && valueViolation(type, text) === null ? type : null;
+      found.settings.push({ at: path, path, value: text, type: validType, ...secrecy });
     }
   }
   return found;

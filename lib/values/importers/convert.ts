@@ -4,6 +4,7 @@ import { newEntryNameOf } from '../../contract/paths.ts';
 import { ROOT_NAMESPACE } from '../../contract/hierarchy.ts';
 import { decodeText } from '../decode-text.ts';
 import { IMPORT_FORMATS, type ImportFormat, documentError, parseDocument } from '../documents.ts';
+import { REPEATED_NOTE, lastOfEachKey } from '../repeated-keys.ts';
 import type { Shape } from '../shape.ts';
 import { parseJson, readConsul, readEtcd, readKubernetes, readVault } from './api-output.ts';
 import { readApollo } from './apollo.ts';
@@ -154,12 +155,9 @@ async function readFormat(
   const unreadable = documentError(text, parsed);
   if (unreadable !== null) throw new SourceError(unreadable);
   if (parsed.kind === 'error') throw new SourceError(parsed.message);
-  const validEntries = parsed.entries.filter(({ fault }) => fault === undefined);
-  // Programs that read such a document take the last of equal names.
-  const lastByKey = new Map(validEntries.map((entry) => [entry.key, entry]));
-  const repeated = validEntries.filter((entry) => lastByKey.get(entry.key) !== entry);
+  const { last, repeated } = lastOfEachKey(parsed.entries.filter(({ fault }) => fault === undefined));
   const found = {
-    settings: [...lastByKey.values()].map(({ key, explicitType = false, ...entry }): FoundSetting => ({
+    settings: last.map(({ key, explicitType = false, ...entry }): FoundSetting => ({
       ...entry,
       explicitType,
       at: key,
@@ -167,7 +165,7 @@ async function readFormat(
       path: key,
     })),
     skipped: [
-      ...repeated.map(({ key, line }) => ({ at: key, line, text: 'it occurs more than once: the last one counts' })),
+      ...repeated.map(({ key, line }) => ({ at: key, line, text: REPEATED_NOTE })),
       ...(parsed.notes ?? []).map((note) => ({ at: file.path, ...note })),
     ],
     refused: parsed.entries.flatMap(({ key, line, fault }) => (fault === undefined ? [] : [{ at: key, line, text: fault }])),

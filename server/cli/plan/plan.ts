@@ -1,5 +1,6 @@
 /** Plans an import across namespaces: compares a source with the cluster. `lib/values/import` decides about each key. */
 import { isConfmanError } from '../../../lib/client/errors.ts';
+import { isRestrictedKey } from '../../../lib/contract/policy.ts';
 import { formatOfExport } from '../../../lib/values/documents.ts';
 import { type FileType, typeOfFile, typeOfName } from '../../../lib/values/file-type.ts';
 import {
@@ -52,7 +53,7 @@ export interface Change extends Origin {
   readonly hints?: readonly string[] | undefined;
 }
 
-export interface DesiredEntry extends Pick<SourceEntry, 'key' | 'expands' | 'usesDefault' | 'isExported' | 'isSecret'> {
+export interface DesiredEntry extends Pick<SourceEntry, 'key' | 'expands' | 'usesDefault' | 'isExported' | 'isSecret' | 'secretIn'> {
   readonly value?: string | undefined;
   /** Set if the entry is known to have this value already. */
   readonly isEqual?: true | undefined;
@@ -165,7 +166,7 @@ export async function makePlan(connection: Connection, readSource: SourceReader,
       if (duplicate !== undefined)
         plan.refused.push({ ...originOf(entry), reason: `${locationOf(duplicate)} is the same entry, ${namespace} ${entry.key}` });
       else if (entry.isEncrypted === true) planEncrypted(entry, now, plan);
-      else await planPut(entry, now, plan, options, replacedBy);
+      else await planPut(withRestriction(entry, linked), now, plan, options, replacedBy);
     }
     if (deletes === 'none') return;
     const { deleted, unreadable, notes, refused } = pruner.prune(namespace, current.values(), (key) => desired.has(key));
@@ -283,7 +284,22 @@ function planEncrypted(entry: SourceEntry, now: Entry | null, plan: Plan): void 
   plan.changes.push({ ...originOf(entry), namespace, now, operation, isEncrypted: true, isReadable: entry.isReadable });
 }
 
-async function planPut(entry: SourceEntry, now: Entry | null, plan: Plan, options: PlanOptions, replacedBy: ReplacedBy): Promise<void> {
+interface GuardedEntry extends SourceEntry {
+  readonly ifRestricted: boolean;
+}
+
+/** Decides whether the write requires a restricted key. Every viewer can read a description, so no comment describes such a key. */
+function withRestriction(entry: SourceEntry, { policyOf }: LinkedNamespaces): GuardedEntry {
+  const { namespace, key, isSecret, secretIn, isCommented, description } = entry;
+  const isRestricted = (): boolean => isRestrictedKey({ origin: { namespace, policyOf } }, key);
+  return {
+    ...entry,
+    ifRestricted: isSecret === true && (secretIn === undefined || isRestricted()),
+    description: isCommented === true && (isSecret === true || isRestricted()) ? undefined : description,
+  };
+}
+
+async function planPut(entry: GuardedEntry, now: Entry | null, plan: Plan, options: PlanOptions, replacedBy: ReplacedBy): Promise<void> {
   const { namespace, path, wholeFile } = entry;
   const origin = originOf(entry);
   const refuse = (reason: string, valueLine?: number): void =>
@@ -316,7 +332,7 @@ async function planPut(entry: SourceEntry, now: Entry | null, plan: Plan, option
       before: now,
       after: row.desired,
       description: row.desired.description,
-      ifRestricted: entry.isSecret,
+      ifRestricted: entry.ifRestricted,
     });
     const operation = withTypeOrigin(put, isRetypedByFile(entry, row));
     plan.changes.push({ ...origin, namespace, wholeFile, now, operation, lastRevision: entry.lastRevision });

@@ -1,4 +1,5 @@
-/** Keeps the values of the files that `--secrets` names in restricted keys, and out of all output. */
+/** Keeps the values of declared secrets, and those of other systems, in restricted keys, and out of all output. */
+import { type Edit, editId } from '../../../lib/changes/edit.ts';
 import { isCommonValue } from '../../../lib/changes/hazards.ts';
 import { type PolicyOf, isRestrictedKey, policyPaths } from '../../../lib/contract/policy.ts';
 import { PATTERNS_MAX } from '../../../lib/contract/schemas/policies.ts';
@@ -7,6 +8,7 @@ import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { shellWord } from '../../../lib/kernel/shell-word.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import { leavesOf } from '../../../lib/values/leaves.ts';
+import type { Run } from '../declaration.ts';
 import type { DesiredEntry, Plan, PlannedNamespace } from './plan.ts';
 import type { Refused } from './source.ts';
 import { hint } from '../hints.ts';
@@ -37,30 +39,58 @@ function restrictAdvice(namespace: string, keys: readonly string[], policyOf: Po
   return `have an administrator run${caveat}: ${hint(`policy set ${namespace} ${shellWord(assignment)}`)}`;
 }
 
-/** Refuses the secrets whose keys are not restricted, even those that are already stored there. */
-export function withoutExposedSecrets(plan: Plan, policyOf: PolicyOf): Plan {
-  if (!hasSecrets(plan)) return plan;
-  const isExposed = (namespace: string, key: string): boolean =>
-    plan.namespaces.get(namespace)?.desired.get(key)?.isSecret === true && !isRestrictedKey({ origin: { namespace, policyOf } }, key);
-  const exposed = [...plan.namespaces].flatMap(([namespace, { desired, current }]) => {
-    const keys = [...desired.keys()].filter((key) => isExposed(namespace, key));
-    return keys.length === 0 ? [] : { namespace, current, keys, owner: listOwner(namespace, policyOf) };
-  });
-  const byOwner = groupBy(
-    exposed.toSorted((a, b) => (a.namespace < b.namespace ? -1 : 1)),
-    ({ owner }) => owner,
-  );
-  const refused = exposed.map(({ namespace, current, keys, owner }): Refused => {
+type EntryName = Pick<Edit, 'namespace' | 'key'>;
+
+/** Groups unrestricted keys by their namespaces, each with the command that restricts them. */
+function withAdvice(
+  exposed: readonly EntryName[],
+  policyOf: PolicyOf,
+): readonly { readonly namespace: string; readonly keys: readonly string[]; readonly advice: string }[] {
+  const groups = Array.from(
+    groupBy(exposed, ({ namespace }) => namespace),
+    ([namespace, names]) => ({ namespace, keys: names.map(({ key }) => key) }),
+  ).toSorted((a, b) => (a.namespace < b.namespace ? -1 : 1));
+  return [...groupBy(groups, ({ namespace }) => listOwner(namespace, policyOf))].flatMap(([owner, sharing]) => {
     // Namespaces that share a list get the same command, because a second one would undo the first.
-    const shared = [...new Set(byOwner.get(owner)?.flatMap((one) => one.keys))];
+    const shared = [...new Set(sharing.flatMap(({ keys }) => keys))];
     const fits = (policyOf(owner)?.restricted?.length ?? 0) + shared.length <= PATTERNS_MAX;
-    const advice = fits ? restrictAdvice(owner, shared, policyOf) : restrictAdvice(namespace, keys, policyOf);
-    const stored = keys.some((key) => current.has(key)) ? '; viewers can read what is already stored there, so rotate that' : '';
-    const problem = `declared as secret, but not restricted: ${joinTruncated(keys, KEYS_NAMED_MAX)} (not-restricted)${stored}`;
+    return sharing.map(({ namespace, keys }) => ({
+      namespace,
+      keys,
+      advice: fits ? restrictAdvice(owner, shared, policyOf) : restrictAdvice(namespace, keys, policyOf),
+    }));
+  });
+}
+
+/** Refuses the declared secrets whose keys are not restricted, even those that are already stored there. */
+export function withoutExposedSecrets(run: Run, plan: Plan, policyOf: PolicyOf): Plan {
+  const exposed = [...plan.namespaces].flatMap(([namespace, planned]) =>
+    secretsIn(planned).flatMap(({ key, secretIn }) =>
+      secretIn === undefined && !isRestrictedKey({ origin: { namespace, policyOf } }, key) ? { namespace, key } : [],
+    ),
+  );
+  if (exposed.length === 0) return plan;
+  const declared = run.explicit('secrets') ? 'declared as secret' : 'declared as secret by its export';
+  const refused = withAdvice(exposed, policyOf).map(({ namespace, keys, advice }): Refused => {
+    const isStored = keys.some((key) => plan.namespaces.get(namespace)?.current.has(key));
+    const stored = isStored ? '; viewers can read what is already stored there, so rotate that' : '';
+    const problem = `${declared}, but not restricted: ${joinTruncated(keys, KEYS_NAMED_MAX)} (not-restricted)${stored}`;
     return { path: namespace, reason: `${problem}; ${advice}`, isHazard: true };
   });
-  const changes = plan.changes.filter(({ namespace, operation }) => !isExposed(namespace, operation.key));
+  const ids = new Set(exposed.map(editId));
+  const changes = plan.changes.filter(({ namespace, operation: { key } }) => !ids.has(editId({ namespace, key })));
   return { ...plan, changes, refused: [...plan.refused, ...refused] };
+}
+
+/** Returns by `editId` the error of another system's secrets whose keys are not restricted. Those of a namespace share one. */
+export function sourceSecretSummaries(exposed: readonly EntryName[], policyOf: PolicyOf): ReadonlyMap<string, string> {
+  return new Map(
+    withAdvice(exposed, policyOf).flatMap(({ namespace, keys, advice }) => {
+      const problem = `secret in the source, but not restricted: ${joinTruncated(keys, KEYS_NAMED_MAX)}`;
+      const summary = `${namespace}: ${problem}; add --allow-unrestricted to let every viewer read that, or ${advice}`;
+      return keys.map((key) => [editId({ namespace, key }), summary] as const);
+    }),
+  );
 }
 
 /** Finds secrets in other entries, such as the one that is deleted when a value moves into a file of secrets. */

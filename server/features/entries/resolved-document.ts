@@ -5,6 +5,7 @@ import type { Entry } from '../../../lib/contract/model.ts';
 import type { Resolved } from '../../../lib/contract/schemas/entries.ts';
 import type { ResolvedQuery } from '../../../lib/contract/schemas/queries.ts';
 import { writeDocument, writePlainDocument } from '../../../lib/values/documents.ts';
+import type { ParsedEntry } from '../../../lib/values/entry.ts';
 import { withVariablePrecedence } from '../../../lib/values/env.ts';
 import { withKeptKeys } from '../../../lib/values/kept-keys.ts';
 import { VALUE_CONTENT_TYPE } from '../../http/negotiation.ts';
@@ -17,7 +18,8 @@ export interface ResolvedDocument {
   readonly etag: string;
 }
 
-type Item = Resolution<Pick<Entry, 'namespace' | 'key' | 'type' | 'revision' | 'value' | 'description' | 'restricted'>>;
+type Item = Resolution<Pick<Entry, 'namespace' | 'key' | 'type' | 'revision' | 'value' | 'description' | 'restricted'>> &
+  Pick<ParsedEntry, 'isSecret'>;
 
 function textOf(namespace: string, items: readonly Item[], { format, plain }: ResolvedQuery): string {
   if (format === 'entries') {

@@ -1,6 +1,7 @@
 /** The route `resolved`: all values of a namespace with those that it inherits, optionally as a long poll. */
 import { inKeyOrder, resolveLayers } from '../../../lib/contract/inheritance.ts';
 import { pathOf } from '../../../lib/contract/paths.ts';
+import { isRestrictedKey } from '../../../lib/contract/policy.ts';
 import { Resolved } from '../../../lib/contract/schemas/entries.ts';
 import { ResolvedQuery } from '../../../lib/contract/schemas/queries.ts';
 import { isUnchanged } from '../../http/preconditions.ts';
@@ -37,8 +38,16 @@ async function readDocument(
   const layers = read.data.map(({ data }) => data);
   if (layers.at(-1)?.exists !== true) throw new ServiceError('namespace-not-found', `there is no namespace ${namespace}`, {}, { read });
   const names = layers.map((layer) => layer.namespace);
-  const render = (): ResolvedDocument =>
-    resolvedDocument(namespace, inKeyOrder(resolveLayers(layers.map((layer) => layer.rows())).values()), query, names);
+  const render = (): ResolvedDocument => {
+    const items = inKeyOrder(resolveLayers(layers.map((layer) => layer.rows())).values());
+    if (query.format === 'entries') return resolvedDocument(namespace, items, query, names);
+    const policies = new Map(names.map((name) => [name, services.rules.inForce(name)]));
+    const marked = items.map((item) => ({
+      ...item,
+      isSecret: [namespace, item.namespace].some((name) => isRestrictedKey(policies.get(name) ?? {}, item.key)),
+    }));
+    return resolvedDocument(namespace, marked, query, names);
+  };
   return { ...read, data: shared.document(layers, ['resolved', query], render) };
 }
 

@@ -7,6 +7,7 @@ import type { RequestReceipt } from '../../../../lib/contract/schemas/change-req
 import type { Skipped } from '../../plan/skipped.ts';
 import { type PlanStops, agree, skippedData, skippedError, stopNotes, stopsOfPlan } from '../../plan/stops.ts';
 import { excessesOf, warnOfSplits } from '../../plan/batches.ts';
+import { hasSecrets } from '../../plan/secrets.ts';
 import { overwriteNotes } from '../../plan/overwrites.ts';
 import { flagOption, refuseOptions, textOption } from '../../arguments.ts';
 import { CommandError, EXIT, UsageError } from '../../exit.ts';
@@ -134,14 +135,16 @@ export async function showPlan(run: Run, [path = '']: readonly string[]): Promis
       plan,
       { open: [...open, ...published].map(({ request }) => request), stops: stops.covered },
       resolve(run.io.cwd, out),
-      planner.saved?.source ?? sourceToSave(run, path),
+      planner.saved?.source ?? sourceToSave(run, path, plan),
     );
   return flagOption(run, 'exitCode') && plan.changes.length > 0 ? EXIT.drift : EXIT.ok;
 }
 
-function sourceToSave(run: Run, path: string): SavedSource | undefined {
+function sourceToSave(run: Run, path: string, plan: Plan): SavedSource | undefined {
   const names = [...PLANNING_OPTIONS, 'secrets'].filter(run.explicit);
-  return run.explicit('secrets') ? { path, options: Object.fromEntries(names.map((name) => [name, run.options[name]])) } : undefined;
+  return run.explicit('secrets') || hasSecrets(plan)
+    ? { path, options: Object.fromEntries(names.map((name) => [name, run.options[name]])) }
+    : undefined;
 }
 
 export async function apply(run: Run, [path = '']: readonly string[]): Promise<void> {

@@ -14,7 +14,7 @@ import { hazardsOf } from '../../plan/hazards.ts';
 import type { LinkedNamespaces } from '../../plan/linked.ts';
 import type { Change, Plan } from '../../plan/plan.ts';
 import { layerChanges, outcomesOf, previewOf } from '../../plan/preview.ts';
-import { secretDetector, withoutExposedSecrets } from '../../plan/secrets.ts';
+import { secretDetector, sourceSecretSummaries, withoutExposedSecrets } from '../../plan/secrets.ts';
 import { secrecyIn } from '../../plan/show-plan.ts';
 import { originOf } from '../../plan/source.ts';
 import { splitNotes } from '../../plan/batches.ts';
@@ -69,6 +69,10 @@ async function withoutHazards(run: Run, plan: Plan, linked: LinkedNamespaces, co
     ({ namespace, key, value }) => value === undefined && coverage?.covers(namespace, key) === true && !coverage.has(namespace, key),
   );
   const hazards = groupBy(await hazardsOf(run, linked, edits, stored, dropped), editId);
+  const exposed = edits.filter(
+    (edit) => edit.after?.secretIn !== undefined && hazards.get(editId(edit))?.some((one) => one.kind === 'unrestricted' && !one.isAllowed),
+  );
+  const summaries = sourceSecretSummaries(exposed, linked.policyOf);
   const checked: Plan = { ...plan, changes: [], refused: [...plan.refused], notes: [...plan.notes], masked: new Set(hazards.keys()) };
   for (const change of plan.changes) {
     const { isExported, value = '' } = contentOf(plan, change) ?? {};
@@ -77,9 +81,15 @@ async function withoutHazards(run: Run, plan: Plan, linked: LinkedNamespaces, co
     const found = (hazards.get(idOf(change)) ?? []).map((one) =>
       isRestored && one.kind === 'encrypted' ? { ...one, isAllowed: true } : one,
     );
-    for (const { isAllowed, reason } of found)
+    for (const { kind, isAllowed, reason } of found)
       if (isAllowed) checked.notes.push({ ...originOf(change), text: reason });
-      else checked.refused.push({ ...originOf(change), reason, isHazard: true });
+      else
+        checked.refused.push({
+          ...originOf(change),
+          reason,
+          isHazard: true,
+          summary: kind === 'unrestricted' ? summaries.get(idOf(change)) : undefined,
+        });
     if (found.every(({ isAllowed }) => isAllowed)) checked.changes.push(change);
   }
   return checked;
@@ -96,7 +106,7 @@ export async function checkPlan(
   const { policyOf } = linked;
   await linked.readReach(new Set(draft.changes.map(({ namespace }) => namespace)));
   const outcomes = outcomesOf(linked, draft.changes);
-  const safeDraft = await withoutHazards(run, withoutExposedSecrets(draft, policyOf), linked, draft.coverage);
+  const safeDraft = await withoutHazards(run, withoutExposedSecrets(run, draft, policyOf), linked, draft.coverage);
   const checkedDraft = checkFiles(run, safeDraft, policyOf, outcomes);
   const putKeys = new Set(checkedDraft.changes.flatMap(({ operation }) => (operation.op === 'put' ? operation.key : [])));
   // The server validates each namespace alone, before a key that moves has arrived in another.
@@ -128,7 +138,10 @@ function withPreview(plan: Plan, linked: LinkedNamespaces): Plan {
     return { ...change, isRestricted, ...(hasHints && { hints }) };
   });
   const hasSecret = secretDetector(plan);
-  const copies = changes.filter((one) => hasSecret(one.operation.key, one.now?.value, contentOf(plan, one)?.value)).map(idOf);
+  const copies = changes.flatMap((one) => {
+    const after = contentOf(plan, one);
+    return after?.isSecret === true || hasSecret(one.operation.key, one.now?.value, after?.value) ? idOf(one) : [];
+  });
   const resolved = rows.map((row) =>
     hasSecret(row.key, row.before?.value, row.after?.value) ? { ...row, secrecy: 'whole' as const } : row,
   );

@@ -48,7 +48,7 @@ const applyOptions = [
   ...sourceOptions,
   ['--prune', 'delete entries that the files lack; needs --prefix or --namespace'],
   ...pruneOptions,
-  ['--secrets-from <path>', 'with a saved plan and --secrets: the file or folder that was planned'],
+  ['--secrets-from <path>', 'with a saved plan that has secrets: the file or folder that was planned'],
   ['--allow-split', 'write a namespace in several batches if it does not fit in one'],
 ] as const;
 
@@ -112,7 +112,7 @@ export const importExportCommands: readonly Declaration[] = [
     kind: 'read',
     options: [
       ...applyOptions,
-      ['--out <file>', 'save the plan for apply; the file contains the new values, except those of --secrets'],
+      ['--out <file>', 'save the plan for apply; the file contains the new values, except secrets that need restricted keys'],
       ['--read-only', 'validate schemas and required keys here, without write permission'],
       exitCodeOption,
       confirmOption,

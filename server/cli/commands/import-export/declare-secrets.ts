@@ -2,7 +2,7 @@
 import { resolve, sep } from 'node:path';
 import { matchesPattern } from '../../../../lib/contract/patterns.ts';
 import { UsageError } from '../../exit.ts';
-import type { Origin, Refused, Source, SourceEntry } from '../../plan/source.ts';
+import type { Origin, Refused, Source } from '../../plan/source.ts';
 
 const SYNTAX_REASON =
   'this line is not valid: check its syntax, and put the value in quotes. Details could show a secret, and are left out';
@@ -42,13 +42,8 @@ function filesOf(pattern: string, { files, refused }: Source, declaration: Decla
   throw new UsageError(`--secrets ${pattern} matches no file that is read: give ${example}; * stops at /, and ** does not`);
 }
 
-/** Every viewer can read a description, so the comments of such a file do not become one. */
-function asSecret(entry: SourceEntry): SourceEntry {
-  return { ...entry, isSecret: true, description: entry.isExported === true ? entry.description : undefined };
-}
-
 /** A parser may quote the file, and an invalid key may be a piece of a value. */
-function withoutContent(refused: Refused): Refused {
+export function withoutContent(refused: Refused): Refused {
   return refused.line === undefined ? refused : { path: refused.file ?? refused.path, line: refused.line, reason: SYNTAX_REASON };
 }
 
@@ -66,7 +61,9 @@ export function declareSecrets(source: Source, declaration: Declaration): Source
   const isInValidFile = ({ path, file = path }: Origin): boolean => !invalidFiles.has(file);
   return {
     ...source,
-    entries: source.entries.filter(isInValidFile).map((entry) => (isDeclared(entry) ? asSecret(entry) : entry)),
+    entries: source.entries
+      .filter(isInValidFile)
+      .map((entry) => (isDeclared(entry) ? { ...entry, isSecret: true, secretIn: undefined } : entry)),
     notes: source.notes.filter(isInValidFile),
     refused: [...source.refused.filter((one) => !isDeclared(one)), ...errors.map((one) => ({ ...one, isHazard: true }))],
   };

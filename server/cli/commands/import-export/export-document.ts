@@ -11,6 +11,7 @@ import { CommandError, UsageError } from '../../exit.ts';
 import { resolvedEntries } from '../../../../lib/changes/resolved-entries.ts';
 import { readLayers } from '../../inherited.ts';
 import { noteInherited } from './left-out.ts';
+import { type MarkedEntry, readMarked, readOwnEntries } from './marked-entries.ts';
 import { printable } from '../../text-table.ts';
 import { readSecretTest, warnOfSecretFiles } from './secret-files.ts';
 import { shapeOption } from './shape-options.ts';
@@ -20,11 +21,11 @@ import { planImport } from '../../../../lib/changes/plan-import.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
 import { withStatedTypes } from '../../plan/earlier-types.ts';
-import { skippedLines, skipRestricted } from '../../restricted.ts';
+import { skippedLines } from '../../restricted.ts';
 
 const KEYS_SHOWN_MAX = 10;
 
-type Writer = (entries: readonly (Entry & { readonly value: string })[]) => string | Promise<string>;
+type Writer = (entries: readonly (MarkedEntry & { readonly value: string })[]) => string | Promise<string>;
 
 /** Writes a namespace as one document to a file, or to standard output for `-`. */
 export async function exportDocument(run: Run, format: ImportFormat, path: string): Promise<undefined> {
@@ -40,10 +41,10 @@ export async function exportDocument(run: Run, format: ImportFormat, path: strin
   await writeDocuments(run, connection, format, { root: path === '-' ? null : file, paths: [[namespace, '']] });
 }
 
-async function readEntries(run: Run, { client, read }: Connection, format: ImportFormat, namespace: string): Promise<readonly Entry[]> {
-  const options = { ...read, ...skipRestricted(run), limit: 1000 };
-  if (!flagOption(run, 'resolved')) return client.config.list(namespace, options).all();
-  const layers = await readLayers(client, namespace, options);
+async function readEntries(run: Run, connection: Connection, format: ImportFormat, namespace: string): Promise<readonly MarkedEntry[]> {
+  if (!flagOption(run, 'resolved')) return readOwnEntries(run, connection, namespace);
+  const { client, read } = connection;
+  const layers = await readMarked(run, async (restricted) => readLayers(client, namespace, { ...read, restricted }));
   const entries = resolvedEntries(namespace, layers);
   // The list of layers does not tell an empty namespace from a mistyped one.
   if (entries.length === 0) await client.namespaces.get(namespace, read);

@@ -7,6 +7,7 @@ import { EXIT, UsageError } from '../../exit.ts';
 import { askOrWarn } from '../../likely-mistake.ts';
 import { Progress } from '../../progress.ts';
 import { noteInherited } from './left-out.ts';
+import { type MarkedEntry, readOwnEntries } from './marked-entries.ts';
 import { readSecretTest, warnOfSecretFiles } from './secret-files.ts';
 import { TreeWriter } from './write-tree.ts';
 import type { Namespace } from '../../../../lib/contract/model.ts';
@@ -14,7 +15,7 @@ import type { Entry } from '../../../../lib/contract/schemas/entries.ts';
 import type { ImportFormat } from '../../../../lib/values/documents.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
-import { skippedLines, skipRestricted } from '../../restricted.ts';
+import { skippedLines } from '../../restricted.ts';
 import { givenOptions, hint } from '../../hints.ts';
 
 /** Writes entries as files, all from one state of the cluster. The exit code is 1 if any entry was refused. */
@@ -112,15 +113,15 @@ async function findNamespaces(
 }
 
 /** Reads a restricted value by itself, so that those outside the export are neither needed nor audited. Null if it has no value. */
-async function reveal({ client, read }: Connection, entry: Entry): Promise<Entry | null> {
+async function reveal({ client, read }: Connection, entry: Entry): Promise<MarkedEntry | null> {
   const { value } = (await client.config.getRevision(entry.namespace, entry.key, entry.revision, read)).data;
-  return value === null ? null : { ...entry, value };
+  return value === null ? null : { ...entry, value, isSecret: true };
 }
 
-function entriesOf(run: Run, { client, read }: Connection, namespace: string | undefined): AsyncIterable<Entry> {
-  if (namespace !== undefined) return client.config.list(namespace, { ...read, ...skipRestricted(run), limit: 1000 });
+async function* entriesOf(run: Run, connection: Connection, namespace: string | undefined): AsyncIterable<MarkedEntry> {
+  if (namespace !== undefined) return yield* await readOwnEntries(run, connection, namespace);
   // All entries are read, even if only some of them are exported, because one search shows one state.
-  return client.search({ ...read, limit: 1000, values: true, restricted: 'omit' });
+  yield* connection.client.search({ ...connection.read, limit: 1000, values: true, restricted: 'omit' });
 }
 
 /** Returns the folder of a namespace within the tree: '' for the top, or null if the namespace is not exported. */

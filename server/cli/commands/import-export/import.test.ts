@@ -80,5 +80,5 @@ test('descriptions are imported without a new revision, kept, and exported', asy
   await confman('export out');
   expect((await confman('plan out --exit-code')).code).toBe(0);
   expect((await confman('apply out --prefix copy -y')).stdout).toContain('description: "Pool size"');
-  expect((await confman('export -n copy/app --format env')).stdout).toBe('# Pool size\nA=1\n');
+  expect((await confman('export -n copy/app --format env')).stdout).toBe('# Pool size\n# confman: {"key":"A","type":"text"}\nA=1\n');
 });

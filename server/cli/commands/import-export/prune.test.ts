@@ -79,7 +79,7 @@ describe('restricted entries', () => {
     expect(JSON.parse(readFileSync(cli.path('out/.confman.json'), 'utf8'))).toEqual({
       format: 'confman-export-2',
       scope: 'namespace shop/prod',
-      files: { host: {}, 'db%2Fpassword': { key: 'db/password' } },
+      files: { host: {}, 'db%2Fpassword': { key: 'db/password', restricted: true } },
     });
   });
 });

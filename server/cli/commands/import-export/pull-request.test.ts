@@ -54,7 +54,7 @@ test.for([
   ['json', '--flatten', sopsJson({ db: { port: enc('float'), user: '' }, on: enc('bool') }), 'db/port db/user on'],
   ['ini', '--dialect php', `; ${enc('comment')}\n[db]\nuser = ${enc()}\n${METADATA.ini}`, 'db/user'],
 ] as const)('a plan has the keys of an encrypted file, and nothing stores it: %s %s %#', async ([extension, shape, text, names]) => {
-  await ok('policy set shop restricted=**');
+  await ok('policy set shop restricted=** --yes');
   write({ [`c/prod.${extension}`]: text });
   const source = `c --documents --prefix shop ${shape} --secrets prod.*`;
   const additions = (names.match(/\S+/g) ?? []).map((key) => ({ action: 'add', key, type: null, encrypted: true }));

@@ -6,9 +6,11 @@ import { formatOfExport } from '../../../../lib/values/documents.ts';
 import { readKeptKeys } from '../../../../lib/values/kept-keys.ts';
 import { SourceError, type SourceFile } from '../../../../lib/values/importers/types.ts';
 import { type ConvertOptions, type Source as System, convertSource, isFormat } from '../../../../lib/values/importers/convert.ts';
+import { hasRestrictedKeys } from '../../../../lib/values/restricted-keys.ts';
 import { isReadable, sopsOutline } from '../../../../lib/values/sops.ts';
 import { shellWord } from '../../../../lib/kernel/shell-word.ts';
 import { UsageError } from '../../exit.ts';
+import { withoutContent } from './declare-secrets.ts';
 import { walkFolder } from './walk.ts';
 import type { Io } from '../../io.ts';
 import type { Source, SourceEntry } from '../../plan/source.ts';
@@ -21,6 +23,8 @@ export interface SecretFiles {
 }
 
 type DocumentOptions = ConvertOptions & { readonly secrets: SecretFiles };
+
+const KUBERNETES_SECRET = /\bkind"?: *["']?Secret/;
 
 const EMPTY_SOURCE: Source = {
   files: [],
@@ -107,11 +111,10 @@ async function parseFiles(system: System, files: readonly SourceFile[], file: st
   } catch (error) {
     if (!(error instanceof SourceError)) throw error;
     const line = /\bline (\d+)/.exec(error.message)?.[1];
-    return {
-      ...EMPTY_SOURCE,
-      files: [file],
-      refused: [{ path: file, line: line === undefined ? undefined : Number(line), reason: error.message }],
-    };
+    const refused = { path: file, line: line === undefined ? undefined : Number(line), reason: error.message };
+    const text = textOf(files[0]);
+    const hasSecrets = system === 'vault' || KUBERNETES_SECRET.test(text) || hasRestrictedKeys(text);
+    return { ...EMPTY_SOURCE, files: [file], refused: [hasSecrets ? withoutContent(refused) : refused] };
   }
 }
 

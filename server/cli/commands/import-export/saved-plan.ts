@@ -42,7 +42,7 @@ const MAYBE_STALE_NOTE = 'it was deleted, perhaps after the plan was made: a pla
 /** The optional fields are those that format 1 lacks. */
 const SavedPlan = z.strictObject({
   format: z.enum(['confman-plan-1', 'confman-plan-2', 'confman-plan-3']),
-  /** Only in format 3, which is that of plans with `--secrets`. Their puts with `ifRestricted` have an empty value. */
+  /** Only in format 3, which is that of plans with secrets. Their puts with `ifRestricted` have an empty value. */
   source: SavedSource.optional(),
   /** Cluster id and lineage. Versions of entries mean nothing in another one. */
   cluster: z.string(),

@@ -23,7 +23,7 @@ export type SavedSource = z.infer<typeof SavedSource>;
 export type Secrets = ReadonlyMap<string, SourceEntry & { readonly value: string }>;
 
 function isPathRepeated(run: Run, path: string): boolean {
-  const given = textOption(run, 'secretsFrom') ?? '-';
+  const given = textOption(run, 'secretsFrom') ?? (run.explicit('secrets') ? '-' : '');
   if ([given, path].some((one) => one === '-' || one === '')) return given === path;
   return resolve(run.io.cwd, given) === resolve(run.io.cwd, path);
 }
@@ -32,10 +32,10 @@ function isPathRepeated(run: Run, path: string): boolean {
 export async function readSecrets(run: Run, { path, options }: SavedSource, listExisting: Parameters<SourceReader>[0]): Promise<Secrets> {
   const [saved, given] = [listOption({ ...run, options }, 'secrets'), listOption(run, 'secrets')];
   if (!isPathRepeated(run, path) || saved.length !== given.length || !saved.every((pattern) => given.includes(pattern))) {
-    const flags = saved.map((pattern) => `--secrets ${shellWord(pattern)}`).join(' ');
-    const from = path === '-' ? '' : ` --secrets-from ${shellWord(path)}`;
+    const flags = saved.map((pattern) => `--secrets ${shellWord(pattern)}`);
+    if (path !== '-' || saved.length === 0) flags.push(`--secrets-from ${shellWord(path)}`);
     throw new UsageError(
-      printable(`the plan holds no secrets, and reads them again from "${path}": if you expect that, repeat ${flags}${from}`),
+      printable(`the plan holds no secrets, and reads them again from "${path}": if you expect that, repeat ${flags.join(' ')}`),
     );
   }
   const source = await openSource({ ...run, options, explicit: (name) => name in options }, path)(listExisting);
@@ -62,6 +62,6 @@ export function operationToApply(namespace: string, operation: BatchOperation, s
   if (operation.op !== 'put' || operation.ifRestricted !== true) return operation;
   const id = editId({ namespace, key: operation.key });
   const secret = secrets.get(id);
-  if (secret === undefined) throw new CommandError(`the files of --secrets no longer have ${id}: plan again`, EXIT.conflict);
+  if (secret === undefined) throw new CommandError(`the files no longer have the secret ${id}: plan again`, EXIT.conflict);
   return { ...operation, value: valueOf(secret, operation.type ?? 'text') };
 }

@@ -182,11 +182,11 @@ test.for(['', '--when-approved'])('a pipeline without reveal makes no revision f
   expect(await ok(`apply ${source}`, `a=${SECRET}s`)).toContain('shop: applied (0 added, 1 changed');
 });
 
-test('a new comment on an unchanged secret makes no revision', async () => {
+test('a new description of an unchanged secret makes no revision', async () => {
   await ok('policy set shop restricted=a');
   const line = `apply - --from env -n shop -y --key ${await keyOf('editor')}`;
   await ok(line, `a=${SECRET}`);
-  expect(await ok(line, `# For the database\na=${SECRET}`)).toContain('1 to change, 0 to delete');
+  expect(await ok(line, `# confman: {"description":"For the database"}\na=${SECRET}`)).toContain('1 to change, 0 to delete');
   expect(cli.api.entry('shop', 'a')).toMatchObject({ revision: 1, description: 'For the database' });
 });
 

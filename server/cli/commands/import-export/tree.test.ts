@@ -250,7 +250,7 @@ describe('import --from', () => {
 
   test('maps a Vault secret to the same entry, whether its file or the whole folder is imported', async () => {
     writeTree({ 'shop/db.json': '{"request_id":"r","data":{"data":{"user":"u"},"metadata":{}}}', 'notes.txt': 'x' }, 'secret');
-    expect((await confman(['import', '--from', 'vault', 'secret/'])).stdout).toContain('1 new');
+    expect((await confman(['import', '--from', 'vault', 'secret/', '--allow-unrestricted'])).stdout).toContain('1 new');
     expect(fixture.api.entries('secret')).toMatchObject([{ key: 'shop/db/user', value: 'u' }]);
     expect((await confman(['import', '--from', 'vault', 'secret/shop/db.json'])).stdout).toContain('0 new, 0 changed, 1 equal');
   });

@@ -15,7 +15,7 @@ import {
 } from '../../../../lib/values/manifest.ts';
 import { distinctName, fileNameOf, foldedPath } from './file-name.ts';
 import { writeWholeFile } from './write-file.ts';
-import type { Entry } from '../../../../lib/contract/schemas/entries.ts';
+import type { MarkedEntry } from './marked-entries.ts';
 
 export interface RefusedEntry {
   readonly namespace: string;
@@ -66,7 +66,7 @@ export class TreeWriter {
   }
 
   /** Writes an entry. @param folder the entry's namespace within the tree; empty for the top */
-  write(entry: Entry, folder: string, secret = false): void {
+  write(entry: MarkedEntry, folder: string, secret = false): void {
     const { namespace, key, value = '', type } = entry;
     // The server's names are checked, because they must not be able to place files outside the tree.
     const nameError = (folder === '' ? null : namespaceError(folder)) ?? keyError(key);
@@ -89,6 +89,7 @@ export class TreeWriter {
       ...(name === key ? {} : { key }),
       ...(type === typeOfName(path) ? {} : { type }),
       description: entry.description,
+      restricted: entry.isSecret === true || undefined,
     });
   }
 
