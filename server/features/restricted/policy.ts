@@ -15,9 +15,10 @@ import { canReveal } from '../../services/reveal-permission.ts';
 
 const KEYS_MAX = 10_000;
 
-/** Patterns that only the first policy restricts. The other one may have a pattern in its nested forms. */
+/** Patterns that only the first policy restricts. The other one may have a pattern in its nested forms, or restrict everything. */
 export function restrictedOnlyBy({ restricted = [] }: PolicyContent, other: PolicyContent): readonly string[] {
   const isInOther = (pattern: string): boolean => other.restricted?.includes(pattern) === true;
+  if (isInOther('**')) return [];
   return restricted.filter((pattern) => !isInOther(pattern) && !nestedForms(pattern).every(isInOther));
 }
 
