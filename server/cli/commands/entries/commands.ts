@@ -190,6 +190,7 @@ export const entryCommands: readonly Declaration[] = [
       ['--prefix <text>', 'only keys that start with this'],
       ['--since <version>', 'continue after this version'],
       ['--values', 'with the values'],
+      revealOption,
     ],
     examples: ['watch shop --subtree --values'],
     load: async () => (await import('./watch.ts')).watch,

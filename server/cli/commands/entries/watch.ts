@@ -1,6 +1,7 @@
 import { isConfmanError } from '../../../../lib/client/errors.ts';
 import { flagOption, namespaceArgument, textOption, versionOption } from '../../arguments.ts';
 import { CommandError, EXIT } from '../../exit.ts';
+import { changeMasker } from '../../masking.ts';
 import { streamClient } from '../../named-node.ts';
 import { preview } from '../../text-table.ts';
 import type { WatchChange, WatchEvent } from '../../../../lib/contract/schemas/audit.ts';
@@ -12,6 +13,7 @@ export async function watch(run: Run, [namespaceText]: readonly string[]): Promi
   const namespace = namespaceText === undefined ? undefined : namespaceArgument(namespaceText);
   const connection = await run.connect();
   const { read, output } = connection;
+  const mask = (output ?? 'table') === 'table' && !flagOption(run, 'reveal') ? changeMasker(connection) : undefined;
   try {
     const client = await streamClient(run, connection);
     for await (const item of client.watch({
@@ -24,7 +26,9 @@ export async function watch(run: Run, [namespaceText]: readonly string[]): Promi
       values: flagOption(run, 'values'),
     })) {
       if (item.type === 'compacted') throw new CommandError(`${item.message}; list again and watch from there`, EXIT.conflict);
-      if (item.type === 'change') await run.io.stdout.write(await render(item.change, item.token, output));
+      if (item.type !== 'change') continue;
+      const changes = (await mask?.(item.change.changes)) ?? item.change.changes;
+      await run.io.stdout.write(await render({ ...item.change, changes: [...changes] }, item.token, output));
     }
   } catch (error) {
     // An interruption is the normal end of a watch.
