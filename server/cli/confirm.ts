@@ -1,7 +1,9 @@
 /** The one place that asks for confirmation, so that every question names the cluster that it concerns. */
 import { isConfmanError } from '../../lib/client/errors.ts';
+import { flagOption } from './arguments.ts';
 import type { Connection } from './connect.ts';
 import type { Run } from './declaration.ts';
+import { CommandError, ConsentError } from './exit.ts';
 import { unusedOptions } from './help/global-options.ts';
 import { printable } from './text-table.ts';
 import { withClient } from './with-client.ts';
@@ -17,6 +19,18 @@ export async function confirm(run: Run, question: string): Promise<boolean> {
   await stderr.write(`${isClient ? `${question.trimEnd()}\n${await withClient(run, clusterText)}` : question} [y/N] `);
   const answer = await stdin.readLine();
   return answer !== null && /^y(?:es)?$/i.test(answer.trim());
+}
+
+/**
+ * Requires `--yes`, or a yes on the terminal.
+ * @param outcome such as "nothing was deleted"
+ * @param subject what a script has to consent to, such as "deleting a namespace"
+ */
+export async function requireConsent(run: Run, question: string, outcome: string, subject: string): Promise<void> {
+  if (flagOption(run, 'yes') || (await confirm(run, question))) return;
+  const { stdin, stderr } = run.io;
+  if (stdin.isTerminal && stderr.isTerminal) throw new CommandError(outcome);
+  throw new ConsentError(`without a terminal, ${subject} needs --yes; ${outcome}`);
 }
 
 async function clusterText({ client, endpoints, read, target }: Connection): Promise<string> {

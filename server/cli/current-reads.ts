@@ -2,12 +2,11 @@
 import { ConfmanError } from '../../lib/client/errors.ts';
 import type { Fetch } from '../../lib/client/transport/fetch.ts';
 import { metaOfResponse } from '../../lib/client/transport/meta.ts';
-import { hidePasswords } from '../../lib/kernel/hide-passwords.ts';
 import { flagOption } from './arguments.ts';
 import type { Connection } from './connect.ts';
 import type { Run } from './declaration.ts';
 import { CommandError, EXIT, explain } from './exit.ts';
-import { givenOptions, hint, keyedWords } from './hints.ts';
+import { repeatedWith } from './hints.ts';
 
 /** With this pause, the retries of a command outlast an election. */
 const RETRY_AFTER_MS = 500;
@@ -29,12 +28,7 @@ function needsAllowStale(error: unknown): boolean {
 
 /** Returns the line that follows the error of the command `name`; empty if `--allow-stale` would not help. */
 export function staleAdvice(error: unknown, name: string, operands: readonly string[]): string {
-  if (!needsAllowStale(error)) return '';
-  const options = [...givenOptions(name), '--allow-stale'];
-  const words = (name === 'run' ? [...options, '--', ...operands] : keyedWords(operands, options)).map((word) =>
-    hidePasswords(String(word)),
-  );
-  return `  to take values that may be out of date: ${hint(name, ...words)}\n`;
+  return needsAllowStale(error) ? `  to take values that may be out of date: ${repeatedWith(name, operands, '--allow-stale')}\n` : '';
 }
 
 /** Connects a command that has the option `--allow-stale`. */

@@ -39,6 +39,9 @@ export class CommandError extends Error {
   }
 }
 
+/** The command would ask a question, but has no terminal. The message is followed by the same command with `--yes`. */
+export class ConsentError extends CommandError {}
+
 export function exitCodeOf(error: unknown): number {
   if (error instanceof UsageError || error instanceof SettingsError) return EXIT.usage;
   if (error instanceof CommandError) return error.exitCode;

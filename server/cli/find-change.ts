@@ -6,11 +6,6 @@ import { CommandError, EXIT } from './exit.ts';
 import { printable } from './text-table.ts';
 import { givenOptions, hint } from './hints.ts';
 
-export interface FoundChange {
-  readonly change: TimelineChange;
-  readonly warning?: string;
-}
-
 /** @param keys only a change of one of these counts */
 export async function latestChange(
   { client, compare }: Connection,
@@ -33,9 +28,9 @@ export async function latestChange(
   return null;
 }
 
-export async function changeOfVersion(connection: Connection, path: string, version: string): Promise<FoundChange | null> {
+export async function changeOfVersion(connection: Connection, path: string, version: string): Promise<TimelineChange | null> {
   for await (const change of connection.client.timeline(path, { ...connection.compare, include: ['rollouts', 'waiting'] }))
-    if (change.parts.some((part) => part.version === version)) return { change };
+    if (change.parts.some((part) => part.version === version)) return change;
   return null;
 }
 
@@ -55,19 +50,19 @@ export async function idOfFormerVersion({ client, compare }: Connection, path: s
 /**
  * A token also has the versions that its command has only read, and those can be of anybody's write. It does not say which are which.
  *
- * @throws CommandError if it covers both a write of the caller and a later one of somebody else
+ * @throws CommandError unless the latest write that it covers is the caller's
  */
 export async function changeOfToken(
   { client, compare }: Connection,
   path: string,
   versions: readonly string[],
-): Promise<FoundChange | null> {
+): Promise<TimelineChange | null> {
   const { name } = (await client.signIn.whoAmI(compare)).data.key;
   let foreign: TimelineChange | null = null;
   for await (const change of client.timeline(path, { ...compare, include: ['rollouts'] })) {
     if (!change.parts.some(({ version }) => versions.includes(version))) continue;
     if (change.author === name) {
-      if (foreign === null) return { change };
+      if (foreign === null) return change;
       const both = `your change ${change.version}, and the later ${foreign.version} by ${printable(foreign.author)}`;
       throw new CommandError(
         `nothing was written: the token covers ${both}. Name one: ${hint('revert', path, change.version, ...givenOptions('revert'))}`,
@@ -78,6 +73,8 @@ export async function changeOfToken(
     if (versions.length === 1) break;
   }
   if (foreign === null) return null;
-  const warning = `Warning: this token names a write by ${foreign.author}. If its command changed nothing, that is the write before it. A script should pass the change id`;
-  return { change: foreign, warning };
+  const change = foreign;
+  const named = `the token names a write by ${printable(change.author)}, and none of yours: its command may have changed nothing`;
+  const command = hint('revert', path, change.version, ...givenOptions('revert'));
+  throw new CommandError(`nothing was written: ${named}. To revert that write: ${command}`, EXIT.conflict);
 }

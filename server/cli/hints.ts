@@ -1,6 +1,7 @@
 /** Formats every command that a message suggests, so that it reaches the cluster of the running command as the same user. */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { type RequestOperand, requestWords } from '../../lib/contract/change-requests.ts';
+import { hidePasswords } from '../../lib/kernel/hide-passwords.ts';
 import { shellWord } from '../../lib/kernel/shell-word.ts';
 import { COMMAND } from '../libraries/config/command-name.ts';
 import { type CommandKind, unusedOptions } from './help/global-options.ts';
@@ -51,6 +52,13 @@ export function givenOptions(command: string, ...replaced: readonly string[]): r
   const own = [...(invocation?.options?.(command) ?? [])].flatMap(([name, words]) => (replaced.includes(name) ? [] : words));
   const flags = Object.entries(invocation?.given().flags ?? {}).filter(([name]) => !TARGET_OPTIONS.includes(name));
   return [...own, ...flags.flatMap(([name, value]) => [`--${name}`, value])];
+}
+
+/** Returns the running command with one more flag. */
+export function repeatedWith(name: string, operands: readonly string[], flag: string): string {
+  const options = [...givenOptions(name), flag];
+  const words = name === 'run' ? [...options, '--', ...operands] : keyedWords(operands, options);
+  return hint(name, ...words.map((word) => hidePasswords(String(word))));
 }
 
 /** Orders the last words of a hint, of which one is a key. Unless it follows "--", a key that begins with "-" is taken for an option. */

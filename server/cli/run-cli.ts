@@ -1,7 +1,7 @@
 /** Runs one command, and returns its exit code. */
 import { type Command, CommanderError } from 'commander';
 import { usageText } from './cli-command.ts';
-import { exitCodeOf, EXIT, explain, NOT_STARTED, UsageError } from './exit.ts';
+import { ConsentError, exitCodeOf, EXIT, explain, NOT_STARTED, UsageError } from './exit.ts';
 import { examplesText } from './help/add-help.ts';
 import { escapeValues, unescapeValue } from './hidden-values.ts';
 import { COMMANDS, createProgram, flagsOf, type Outcome } from './program.ts';
@@ -10,7 +10,9 @@ import { printVersion } from './version.ts';
 import type { Flags } from './connect.ts';
 import type { Io } from './io.ts';
 import { optionWords } from './given-options.ts';
-import { type Invocation, withHints } from './hints.ts';
+import { type Invocation, repeatedWith, withHints } from './hints.ts';
+import { pathOf } from './option-hint.ts';
+import { printable } from './text-table.ts';
 
 /** @param argv arguments without the program and the script */
 export async function runCli(argv: readonly string[], io: Io): Promise<number> {
@@ -77,6 +79,10 @@ async function reportFailure(error: unknown, argv: readonly string[], io: Io, { 
       }
       if (isConfmanError(error, 'reveal-required') && command?.options.some(({ long }) => long === '--skip-restricted') === true)
         await io.stderr.write('  to leave out restricted values, add --skip-restricted\n');
+      if (error instanceof ConsentError && command !== undefined) {
+        const name = pathOf(command).split(' ').slice(1).join(' ');
+        await io.stderr.write(`  to go on: ${printable(repeatedWith(name, command.args.map(unescapeValue), '--yes'))}\n`);
+      }
       if (command?.options.some(({ long }) => long === '--allow-stale') === true) {
         const { staleAdvice } = await import('./current-reads.ts');
         await io.stderr.write(staleAdvice(error, command.name(), command.args.map(unescapeValue)));

@@ -76,7 +76,6 @@ const IN_FILE: Readonly<Record<string, Samples>> = {
   'rollouts/wait.ts': { isPending: [true, false] },
   'webhooks/webhooks.ts': { name: ['chat'] },
   'cli/connect.ts': { ownEndpoints: [[]], endpoint: ['URL'], context: ['staging', null] },
-  'cli/current-reads.ts': { name: ['get'], words: [[NAMESPACE, 'k', '--allow-stale']] },
   'cli/find-change.ts': { change: [{ version: '1:3' }] },
   'cli/guesses.ts': { revert: REVERTS, line: GUESSES.flatMap(([, ...lines]) => lines) },
   'plan/plan.ts': { source: [{ prefix: 'shop' }], format: ['json'] },

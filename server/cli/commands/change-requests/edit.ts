@@ -8,7 +8,7 @@ import { flagOption, keyArgument, numberArgument, readValueFile, refuseOptions, 
 import { editValue } from '../../editor.ts';
 import type { Connection } from '../../connect.ts';
 import { CommandError, EXIT, UsageError, exitCodeOf, explain } from '../../exit.ts';
-import { confirm } from '../../confirm.ts';
+import { requireConsent } from '../../confirm.ts';
 import type { Run } from '../../declaration.ts';
 import { printable } from '../../text-table.ts';
 import { type Change, readNamespace } from '../../plan/plan.ts';
@@ -136,8 +136,7 @@ export async function update(run: Run, args: readonly string[]): Promise<void> {
   const namespaces = new Map([[namespace, { current, desired, hasSource: true, demands: () => false }]]);
   const plan = { namespaces, changes, equal: request.changes.length - outdated.length, refused: [], notes };
   await run.io.stderr.write(planText(plan, await readSecrecy(connection, plan)));
-  if (!flagOption(run, 'yes') && !(await confirm(run, 'Base the request on these entries? It then needs new approvals.')))
-    throw new CommandError(`the request was not updated${run.io.stdin.isTerminal ? '' : ': without a terminal, add --yes'}`);
+  await requireConsent(run, 'Base the request on these entries? It then needs new approvals.', 'the request was not updated', 'this');
   const operations = changes.map(({ operation, now }): Operation => ({ ...operation, revision: now?.revision ?? 0 }));
   return save(run, connection, request, { operations: [...operations, ...droppedKeys.map((key) => ({ op: 'drop' as const, key }))] });
 }

@@ -5,8 +5,8 @@ import { isConfmanError } from '../../../../lib/client/errors.ts';
 import type { WriteOptions } from '../../../../lib/client/types.ts';
 import { ActivateKeyRequest, type KeyActivated } from '../../../../lib/contract/schemas/encryption.ts';
 import { flagOption } from '../../arguments.ts';
-import { CommandError, UsageError } from '../../exit.ts';
-import { confirm } from '../../confirm.ts';
+import { UsageError } from '../../exit.ts';
+import { requireConsent } from '../../confirm.ts';
 import type { Run } from '../../declaration.ts';
 import { waitUntilIdle } from './status.ts';
 import { hint } from '../../hints.ts';
@@ -33,9 +33,8 @@ export async function activate(run: Run, [keyId = '']: readonly string[]): Promi
   const connection = await run.connect();
   const { client, write, print } = connection;
   const { activeKeyId, keys } = (await client.cluster.encryption(write)).data;
-  const needsConfirmation = activeKeyId === null && !flagOption(run, 'yes');
-  if (needsConfirmation && !(await confirm(run, 'Encryption cannot be turned off, and the values are lost if the key is. Enable it?')))
-    throw new CommandError(io.stdin.isTerminal ? 'nothing was changed' : 'without a terminal, enabling encryption needs --yes');
+  const question = 'Encryption cannot be turned off, and the values are lost if the key is. Enable it?';
+  if (activeKeyId === null) await requireConsent(run, question, 'nothing was changed', 'enabling encryption');
   const activated = await activateKey(client, keyId, keys.length === 0 ? 0 : RELOAD_MS, write);
   await print(activated, () => `the key ${keyId} is active, version ${activated.version}\n`);
   if (activated.pending.length > 0)

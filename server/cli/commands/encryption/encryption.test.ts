@@ -33,25 +33,21 @@ test.each([
   const path = join(workspace.cwd, 'existing');
   writeFileSync(path, text, { mode: 0o640 });
   const { mode } = statSync(path);
-  expect((await workspace.run(['encryption', 'keygen', path])).stderr).toContain(count === 1 ? 'the only key' : 'now has 2 keys');
+  expect((await workspace.run(['encryption', 'keygen', path, '--yes'])).stderr).toContain(count === 1 ? 'the only key' : 'now has 2 keys');
   expect([readKeyFile(path, null).length, statSync(path).mode]).toEqual([count, mode]);
 });
 
 test('keygen asks before it extends a file that it did not write, such as the cluster secret', async () => {
-  const [secret, text] = [join(workspace.cwd, 'secret'), `${NEW_KEY.toString('base64')}\n`];
+  const text = `${NEW_KEY.toString('base64')}\n`;
   for (const name of ['secret', 'by-hand']) writeFileSync(join(workspace.cwd, name), text, { mode: 0o600 });
-  expect(await workspace.run(['encryption', 'keygen', secret])).toMatchObject({
-    code: 1,
-    stderr: expect.stringContaining('--yes') as unknown,
-  });
-  expect((await workspace.run(['encryption', 'keygen', 'by-hand'], { terminal: true, typed: ['n'] })).code).toBe(1);
-  for (const name of ['secret', 'by-hand']) expect(readFileSync(join(workspace.cwd, name), 'utf8')).toBe(text);
-  expect(await workspace.run(['encryption', 'keygen', 'by-hand'])).toMatchObject({
-    code: 0,
-    stderr: expect.stringContaining('remove its last two lines') as unknown,
-  });
-  expect((await workspace.run(['encryption', 'keygen', 'by-hand'], { terminal: true })).stderr).toContain('now has 3 keys');
-  expect((await workspace.run(['encryption', 'keygen', secret, '--yes'])).code).toBe(0);
+  for (const name of ['secret', 'by-hand']) {
+    const refused = await workspace.run(['encryption', 'keygen', name]);
+    expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining(`encryption keygen ${name} --yes\n`)]);
+    expect((await workspace.run(['encryption', 'keygen', name], { terminal: true, typed: ['n'] })).code).toBe(1);
+    expect(readFileSync(join(workspace.cwd, name), 'utf8')).toBe(text);
+  }
+  expect((await workspace.run(['encryption', 'keygen', 'by-hand', '--yes'])).code).toBe(0);
+  expect((await workspace.run(['encryption', 'keygen', 'by-hand'])).stderr).toContain('now has 3 keys');
 });
 
 test.each([

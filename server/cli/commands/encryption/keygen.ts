@@ -1,14 +1,13 @@
 /** `encryption keygen`: creates or extends a key file. */
 import { randomBytes } from 'node:crypto';
 import { closeSync, existsSync, fstatSync, fsyncSync, ftruncateSync, openSync, statSync, writeFileSync } from 'node:fs';
-import { basename, dirname, resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { makeDirectory } from '../../../../lib/client/node/make-directory.ts';
 import { fsyncDir } from '../../../libraries/disk/durable.ts';
 import { parseKeyFile, readKeyFile, readKeyText } from '../../../libraries/encryption/key-file.ts';
 import { idOfKey, KEY_BYTES } from '../../../libraries/encryption/keyring.ts';
-import { flagOption } from '../../arguments.ts';
 import { CommandError, EXIT } from '../../exit.ts';
-import { confirm } from '../../confirm.ts';
+import { requireConsent } from '../../confirm.ts';
 import type { Run } from '../../declaration.ts';
 
 export const KEEP_A_COPY = 'Keep a copy of the file apart from the backups: without it, the values cannot be recovered';
@@ -60,28 +59,18 @@ function isForeign(path: string): boolean {
   }
 }
 
-async function confirmForeign(run: Run, path: string): Promise<void> {
-  const { io } = run;
-  const warning = `keygen did not write ${path}. If it is the cluster secret, adding a key damages it`;
-  if (io.stdin.isTerminal && io.stderr.isTerminal) {
-    if (!(await confirm(run, `${warning}. Add a key?`))) throw new CommandError('no key was added');
-  } else if (/^(?:cluster-)?secret$/.test(basename(path))) {
-    throw new CommandError(`${warning}. No key was added: name another file, or add --yes`);
-  }
-}
-
 export async function keygen(run: Run, [file = '']: readonly string[]): Promise<undefined> {
   const { io } = run;
   const path = resolve(io.cwd, file);
-  const mayBeOtherFile = !flagOption(run, 'yes') && isForeign(path);
-  if (mayBeOtherFile) await confirmForeign(run, path);
+  if (isForeign(path)) {
+    const doubt = `keygen did not write ${path}. If it is the cluster secret, adding a key damages it`;
+    await requireConsent(run, `${doubt}. Add a key?`, 'no key was added', 'extending a file that may be the cluster secret');
+  }
   await io.stdout.write(`${addKey(path)}\n`);
   const { length } = readKeyFile(path, null);
   const result =
     length === 1 ? `this is the only key in ${path}; to rotate, name the file that the nodes use` : `${path} now has ${length} keys`;
   await io.stderr.write(`confman: ${result}. ${KEEP_A_COPY}\n`);
-  if (mayBeOtherFile)
-    await io.stderr.write(`confman: WARNING: keygen did not write ${path}. If it is a cluster secret, remove its last two lines\n`);
   const mode = statSync(path).mode & 0o777;
   if ((mode & EXPOSING_BITS) !== 0 && process.platform !== 'win32')
     await io.stderr.write(

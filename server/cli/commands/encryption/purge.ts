@@ -1,8 +1,8 @@
 /** `purge`: previews, confirms and erases old values. */
 import type { PurgeDryRun } from '../../../../lib/contract/schemas/encryption.ts';
 import { flagOption, keyArgument, namespaceArgument, numberArgument, textOption } from '../../arguments.ts';
-import { CommandError, UsageError } from '../../exit.ts';
-import { confirm } from '../../confirm.ts';
+import { UsageError } from '../../exit.ts';
+import { requireConsent } from '../../confirm.ts';
 import type { Run } from '../../declaration.ts';
 import { hint, keyedWords } from '../../hints.ts';
 
@@ -40,8 +40,7 @@ export async function purge(run: Run, [namespaceText, keyText, ...revisionTexts]
   const { data: plan } = await client.config.dryRunPurge(namespace, key, body, write);
   const preview = textOf(`${namespace} ${key}: would purge`, plan);
   if (flagOption(run, 'dryRun')) return print(plan, () => preview);
-  if (!flagOption(run, 'yes') && !(await confirm(run, `${preview}This cannot be undone. Purge?`)))
-    throw new CommandError(io.stdin.isTerminal ? 'nothing was purged' : 'without a terminal, a purge needs --yes');
+  await requireConsent(run, `${preview}This cannot be undone. Purge?`, 'nothing was purged', 'a purge');
   const { data } = await client.config.purge(namespace, key, body, { ...write, confirm: namespace });
   const pending = data.pending.map((group) => `Pending: group ${group} has not confirmed, and is retried\n`).join('');
   await print(data, () => textOf(`${namespace} ${key}: purged, version ${data.version}`, { ...plan, ...data }) + pending);

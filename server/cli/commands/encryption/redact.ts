@@ -1,8 +1,8 @@
 /** `redact`: previews, confirms and erases a text from messages. */
 import type { Redaction } from '../../../../lib/contract/schemas/redaction.ts';
 import { flagOption, readValueFile, textOption } from '../../arguments.ts';
-import { CommandError, UsageError } from '../../exit.ts';
-import { confirm } from '../../confirm.ts';
+import { ConsentError, UsageError } from '../../exit.ts';
+import { requireConsent } from '../../confirm.ts';
 import type { Run } from '../../declaration.ts';
 import { hint } from '../../hints.ts';
 
@@ -27,9 +27,8 @@ export async function redact(run: Run): Promise<void> {
   if (flagOption(run, 'dryRun') || !flagOption(run, 'yes')) {
     const { data: plan } = await client.cluster.dryRunRedact(body, slowWrite);
     if (flagOption(run, 'dryRun')) return print(plan, () => textOf(plan));
-    const canPrompt = io.stdin.isTerminal && file !== '-';
-    if (!canPrompt || !(await confirm(run, `${textOf(plan)}This cannot be undone. Redact?`)))
-      throw new CommandError(canPrompt ? 'nothing was redacted' : 'without a terminal to ask on, a redaction needs --yes');
+    if (file === '-') throw new ConsentError('without a terminal to ask on, a redaction needs --yes');
+    await requireConsent(run, `${textOf(plan)}This cannot be undone. Redact?`, 'nothing was redacted', 'a redaction');
   }
   const { data } = await client.cluster.redact(body, slowWrite);
   await print(data, () => textOf(data));

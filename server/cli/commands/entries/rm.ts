@@ -1,8 +1,8 @@
 import type { Answer } from '../../../../lib/client/types.ts';
 import { confirmOption, flagOption, keyArgument, namespaceArgument, textOption, versionOption, warnOfOptions } from '../../arguments.ts';
-import { CommandError, UsageError } from '../../exit.ts';
+import { UsageError } from '../../exit.ts';
 import { failWithSource, inheritedOrigins } from '../../inherited.ts';
-import { confirm } from '../../confirm.ts';
+import { requireConsent } from '../../confirm.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
 import { isProposing, propose, proposeAll } from '../change-requests/propose.ts';
@@ -24,9 +24,7 @@ export async function rm(run: Run, [namespaceText, ...keyTexts]: readonly string
 
 async function removeNamespace(run: Run, connection: Connection, namespace: string): Promise<void> {
   const { client, write, print } = connection;
-  if (!flagOption(run, 'yes') && !(await confirm(run, `Delete the namespace ${namespace} with all its entries?`))) {
-    throw new CommandError(run.io.stdin.isTerminal ? 'nothing was deleted' : 'without a terminal, deleting a namespace needs --yes');
-  }
+  await requireConsent(run, `Delete the namespace ${namespace} with all its entries?`, 'nothing was deleted', 'deleting a namespace');
   if (isProposing(run)) {
     const stored = await client.config.list(namespace, { ...write, consistency: 'linearizable', values: false, limit: 1000 }).all();
     await proposeAll(run, connection, [[namespace, stored.map(({ key, version }) => ({ op: 'delete', key, ifMatch: version }))]]);

@@ -39,7 +39,8 @@ test("a token does not silently revert somebody else's write", async () => {
   const foreign = (await other.config.put('shop', 'port', { value: '81' })).meta.token;
   expect(await revert('shop', `${own},${foreign}`)).toMatchObject(result(4, 'the token covers your change'));
   expect(await port()).toBe('81');
-  expect(await revert('shop', foreign)).toMatchObject(result(0, 'Warning: this token names a write by key-'));
+  expect(await revert('shop', foreign)).toMatchObject(result(4, 'the token names a write by key-'));
+  expect(await port()).toBe('81');
 });
 
 test.each(['open', 'published'])('a request that a rerun has kept is part of that change: %s', async (state) => {

@@ -4,7 +4,7 @@ import { isConfmanError } from '../../../../lib/client/errors.ts';
 import { CHANGE_ID } from '../../../../lib/contract/change-key.ts';
 import { isWithin } from '../../../../lib/contract/hierarchy.ts';
 import { reachText } from '../../../../lib/contract/reach-text.ts';
-import type { TimelinePart } from '../../../../lib/contract/schemas/timeline.ts';
+import type { TimelineChange, TimelinePart } from '../../../../lib/contract/schemas/timeline.ts';
 import type { UndoPlan } from '../../../../lib/contract/schemas/undo.ts';
 import { isRolloutPart, isUnfinished, standingParts } from '../../../../lib/contract/timeline.ts';
 import { shellWord } from '../../../../lib/kernel/shell-word.ts';
@@ -15,7 +15,7 @@ import { CommandError, EXIT, UsageError, withHint } from '../../exit.ts';
 import { revertWords } from '../../guesses.ts';
 import { readRequest } from '../../read-request.ts';
 import { preview, printable } from '../../text-table.ts';
-import { type FoundChange, changeOfToken, changeOfVersion, idOfFormerVersion, latestChange } from '../../find-change.ts';
+import { changeOfToken, changeOfVersion, idOfFormerVersion, latestChange } from '../../find-change.ts';
 import { restore as restoreKey } from './history.ts';
 import { POINT_FORMS, parseRestorePoint } from './restore-point.ts';
 import { type Undo, keysOf, runUndo } from './run-undo.ts';
@@ -79,13 +79,7 @@ function undoOfId(path: string, change: string): Undo {
   return { target: { change, within: [path] }, path, command: `revert ${path} ${change}`, heading };
 }
 
-async function undoOfChange(
-  run: Run,
-  connection: Connection,
-  path: string,
-  { change, warning }: FoundChange,
-  isNamed: boolean,
-): Promise<Undo> {
+async function undoOfChange(run: Run, connection: Connection, path: string, change: TimelineChange, isNamed: boolean): Promise<Undo> {
   const { id, version, message } = change;
   const keys = keysOf(run);
   const parts = standingParts(change).filter((part) => isNamed || keys === undefined || part.keys.some(({ key }) => keys.includes(key)));
@@ -96,7 +90,7 @@ async function undoOfChange(
     (part.kind === 'rollout' && id !== undefined && (isNamed || isUnfinished(part)));
   const own = parts.filter((part) => !part.inherited && isUndoable(part));
   const advice = await Promise.all(parts.filter((part) => !own.includes(part)).map(async (part) => adviceFor(run, connection, part)));
-  const heading = [titleOf(version, message, change), warning ?? [], advice].flat();
+  const heading = [titleOf(version, message, change), advice].flat();
   if (own.length === 0) {
     const next = `To revert an earlier change, or to close the requests of a rolled-back one, name its version: see ${hint('history', path)}`;
     await say(run, isNamed ? heading : [...heading, next]);
@@ -115,7 +109,7 @@ async function undoOfLatest(run: Run, connection: Connection, path: string): Pro
   if (rollout !== null) return rollout;
   const change = await latestChange(connection, path, keysOf(run));
   if (change === null) throw notFound(path, keysOf(run) === undefined ? 'to revert' : `of ${printable(keysOf(run)?.join(' or ') ?? '')}`);
-  return undoOfChange(run, connection, path, { change }, false);
+  return undoOfChange(run, connection, path, change, false);
 }
 
 /** @param wanted a change id, a version or a version token */

@@ -18,14 +18,21 @@ async function start() {
 test('access put keeps what is omitted, and says what the rule grants', async () => {
   const { api, admin } = await start();
   await admin('users add ana --role editor --scope shop');
-  const granted = await admin('access put user-ana --issuer local --when sub=ana --role editor --reveal');
+  const widening = 'access put user-ana --issuer local --when sub=ana --role editor --reveal';
+  const refused = await admin(widening);
+  expect([refused.code, refused.stdout, refused.stderr]).toEqual([
+    1,
+    '',
+    expect.stringMatching(/to go on: .*access put user-ana .*--reveal --yes\n$/),
+  ]);
+  const granted = await admin(`${widening} --yes`);
   expect((await api.ok('GET /access-rules/user-ana'))['rule']).toMatchObject({ namespaces: ['shop'], reveal: true });
   expect(granted.stdout).toContain('editor in shop, may read restricted values, for sub = ana');
   expect(granted.stderr).toContain('widens access: it allows reading restricted values');
   const narrowed = await admin('access put user-ana --role viewer');
   expect(narrowed.stdout).toContain('viewer in shop, may read restricted values');
   expect(narrowed.stderr).not.toContain('widens');
-  expect((await admin('access put user-ana --no-reveal --all-namespaces')).stdout).toContain('viewer in all namespaces, for');
+  expect((await admin('access put user-ana --no-reveal --all-namespaces --yes')).stdout).toContain('viewer in all namespaces, for');
   expect((await admin('access put user-ana --scope shop --all-namespaces')).code).toBe(2);
   expect(await admin('access put other --role viewer')).toMatchObject({ code: 2, stderr: expect.stringContaining('--issuer') as unknown });
 });

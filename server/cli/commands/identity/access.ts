@@ -5,9 +5,9 @@ import { ruleEffect, widenings } from '../../../../lib/contract/rule-changes.ts'
 import type { AccessRule, AccessRuleChange, AccessRuleDocument } from '../../../../lib/contract/schemas/people.ts';
 import type { Connection } from '../../connect.ts';
 import { flagOption, textOption } from '../../arguments.ts';
-import { CommandError, UsageError } from '../../exit.ts';
+import { CommandError, ConsentError, exitCodeOf, explain, UsageError } from '../../exit.ts';
 import type { Run } from '../../declaration.ts';
-import { confirm } from '../../confirm.ts';
+import { confirm, requireConsent } from '../../confirm.ts';
 import { grantsText, roleText } from './grant-text.ts';
 import { listOption } from './options.ts';
 
@@ -61,13 +61,10 @@ function applySettings(name: string, before: AccessRule | undefined, settings: P
   return { issuer, when, role, ...rest, ...(isDemoted ? { manageRules: undefined } : {}) };
 }
 
-/** Asks on a terminal before access is widened, and warns otherwise. */
 async function confirmWidening(run: Run, name: string, widens: readonly string[]): Promise<void> {
   if (widens.length === 0) return;
-  const { io } = run;
-  await io.stderr.write(`confman: this change of ${name} widens access: ${widens.join('; ')}\n`);
-  if (!flagOption(run, 'yes') && io.stdin.isTerminal && io.stderr.isTerminal && !(await confirm(run, 'Save it?')))
-    throw new CommandError('nothing was changed');
+  await run.io.stderr.write(`confman: this change of ${name} widens access: ${widens.join('; ')}\n`);
+  await requireConsent(run, 'Save it?', 'nothing was changed', 'that');
 }
 
 async function currentRule({ client, write }: Connection, name: string): Promise<AccessRuleDocument | undefined> {
@@ -117,7 +114,8 @@ async function sendWithConfirmation(
   send: (isConfirmed: boolean) => Promise<{ readonly data: AccessRuleChange }>,
 ): Promise<AccessRuleChange> {
   const { data } = await send(flagOption(run, 'yes')).catch(async (error: unknown) => {
-    if (!isConfmanError(error, 'confirmation-needed') || !run.io.stdin.isTerminal) throw error;
+    if (!isConfmanError(error, 'confirmation-needed')) throw error;
+    if (!run.io.stdin.isTerminal) throw new ConsentError(explain(error), exitCodeOf(error), { cause: error });
     if (!(await confirm(run, `${error.message} Do it?`))) throw new CommandError('nothing was changed', undefined, { cause: error });
     return send(true);
   });

@@ -10,7 +10,7 @@ import { excessesOf, warnOfSplits } from '../../plan/batches.ts';
 import { hasSecrets } from '../../plan/secrets.ts';
 import { overwriteNotes } from '../../plan/overwrites.ts';
 import { flagOption, refuseOptions, textOption } from '../../arguments.ts';
-import { CommandError, EXIT, UsageError } from '../../exit.ts';
+import { CommandError, ConsentError, EXIT, UsageError } from '../../exit.ts';
 import { confirm } from '../../confirm.ts';
 import { type AppliedPlan, type ApplyMode, applyPlan, operationsOf, warnOfNewNamespaces } from './apply-plan.ts';
 import { checkPlan } from './check-plan.ts';
@@ -219,7 +219,7 @@ export async function confirmPlan(
   plan: Plan,
   mayPrompt: boolean,
   open: readonly OpenRequest[],
-  scriptAdvice = 'apply needs --yes or a saved plan',
+  scriptAdvice?: string,
 ): Promise<void> {
   const { output } = connection;
   const { stdin, stdout, stderr } = run.io;
@@ -229,7 +229,10 @@ export async function confirmPlan(
   if ((output ?? 'table') === 'table') await stdout.write(planText(plan, secrecy));
   else if (shouldPrompt) await stderr.write(planText(plan, secrecy));
   else await warnOfSplits(run, connection, operationsOf(plan));
-  if (shouldPrompt && !stdin.isTerminal) throw new UsageError(`without a terminal, ${scriptAdvice}; nothing was applied`);
+  if (shouldPrompt && !stdin.isTerminal) {
+    const refusal = `without a terminal, ${scriptAdvice ?? 'apply needs --yes or a saved plan'}; nothing was applied`;
+    throw scriptAdvice === undefined ? new ConsentError(refusal, EXIT.usage) : new UsageError(refusal);
+  }
   if (shouldPrompt && !(await confirm(run, 'Apply this?'))) throw new CommandError('nothing was applied');
 }
 

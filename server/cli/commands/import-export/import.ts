@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { flagOption, refuseOptions, textOption } from '../../arguments.ts';
-import { CommandError, EXIT, UsageError } from '../../exit.ts';
+import { CommandError, ConsentError, EXIT } from '../../exit.ts';
 import { confirm } from '../../confirm.ts';
 import { printable } from '../../text-table.ts';
 import { type AppliedPlan, applyPlan, operationsOf, warnOfNewNamespaces } from './apply-plan.ts';
@@ -118,8 +118,9 @@ async function confirmImport(run: Run, plan: Plan): Promise<void> {
       .join('\n')}\n${countsText(plan)}${plan.refused.length === 0 ? '' : `, ${plan.refused.length} refused`}\n`,
   );
   if (!canPrompt)
-    throw new UsageError(
+    throw new ConsentError(
       `${overwrites.length} existing entries would change, and without a terminal this needs --yes; nothing was imported`,
+      EXIT.usage,
     );
   if (!(await confirm(run, 'Store this?'))) throw new CommandError('nothing was imported');
 }

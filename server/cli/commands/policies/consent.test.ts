@@ -91,3 +91,11 @@ describe('a restriction that misses nested keys', () => {
     });
   });
 });
+
+test('a policy that some group does not enforce yet is no success', async () => {
+  const saved = JSON.parse((await cli.confman('policy set shop restricted=pin -o json')).stdout) as object;
+  const body = JSON.stringify({ ...saved, pending: ['eu'] });
+  cli.api.intercept = ({ method }) => (method === 'PUT' ? { headers: { 'content-type': 'application/json' }, body } : null);
+  const { code, stderr } = await cli.confman('policy set shop restricted=pin --yes');
+  expect([code, stderr]).toEqual([5, expect.stringContaining('not yet in force in eu')]);
+});

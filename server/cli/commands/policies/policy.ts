@@ -4,7 +4,7 @@ import { yamlData } from '../../../../lib/values/yaml-entries.ts';
 import { yamlViolation } from '../../../../lib/values/yaml.ts';
 import { confirmOption, flagOption, namespaceArgument, readValueFile, textOption } from '../../arguments.ts';
 import { isConfmanError } from '../../../../lib/client/errors.ts';
-import { UsageError, withHint } from '../../exit.ts';
+import { CommandError, EXIT, UsageError, withHint } from '../../exit.ts';
 import { preview } from '../../text-table.ts';
 import { stringify } from '../../yaml.ts';
 import { askOrWarn } from '../../likely-mistake.ts';
@@ -87,6 +87,8 @@ export async function setPolicy(run: Run, [pathText, ...assignments]: readonly s
   const isOutdated = data.links !== undefined && !data.dryRun && (output ?? 'table') === 'table';
   const covers = coverageText(isOutdated ? await readCoverage(connection, path) : before, policy);
   await print(data, () => changeText(data, 'saved', `covers: ${covers}\n`, shown));
+  if (data.pending.length > 0)
+    throw new CommandError(`the policy is saved, but not yet in force in ${data.pending.join(', ')}: repeat the command`, EXIT.unavailable);
 }
 
 /** A path that covers nothing, but resembles one that does, is probably mistyped. */

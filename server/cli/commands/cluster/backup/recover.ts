@@ -1,8 +1,8 @@
 import { COMMAND } from '../../../../libraries/config/command-name.ts';
 import { resolve } from 'node:path';
-import { flagOption, textOption } from '../../../arguments.ts';
-import { CommandError, UsageError } from '../../../exit.ts';
-import { confirm } from '../../../confirm.ts';
+import { textOption } from '../../../arguments.ts';
+import { UsageError } from '../../../exit.ts';
+import { requireConsent } from '../../../confirm.ts';
 import { printable } from '../../../text-table.ts';
 import type { Findings, GroupFindings } from '../../../../main/offline/recovery.ts';
 import type { Run } from '../../../declaration.ts';
@@ -24,9 +24,7 @@ export async function recover(run: Run): Promise<undefined> {
     const findings = recovery.findings();
     await run.io.stderr.write(warning(dir, findings));
     const question = `Give up the other members and make this the only node of ${printable(findings.clusterName)} (${findings.clusterId})?`;
-    if (!flagOption(run, 'yes') && !(await confirm(run, question))) {
-      throw new CommandError(run.io.stdin.isTerminal ? 'nothing was changed' : 'nothing was changed: without a terminal, this needs --yes');
-    }
+    await requireConsent(run, question, 'nothing was changed', 'this');
     const { lineageId, groups, keptIn, warnings } = await recovery.run(textOption(run, 'recreateEmpty')?.split(','));
     for (const text of warnings) await run.io.stderr.write(`confman: WARNING: ${printable(text)}\n`);
     const forks = groups.map(({ group, fork }) => `${group} at ${fork.term}:${fork.index}`).join(', ');
