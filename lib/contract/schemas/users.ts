@@ -46,6 +46,7 @@ export const LocalUser = z
     username: z.string(),
     name: z.string(),
     groups: z.array(z.string()),
+    etag: z.string().meta({ description: 'Changes with the name and the groups. For `If-Match`' }),
     state: z.enum(['invited', 'invitation-expired', 'invitation-revoked', 'active']),
     grants: z.array(Grant),
   })

@@ -1,4 +1,5 @@
 /** Invites, lists, changes, resets and removes users. For cluster administrators. */
+import { hash } from 'node:crypto';
 import type { AccessRule } from '../../../lib/contract/schemas/people.ts';
 import type {
   ChangedUser,
@@ -11,6 +12,7 @@ import type {
 } from '../../../lib/contract/schemas/users.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
 import { LOCAL_ISSUER } from '../../../lib/contract/users.ts';
+import { must } from '../../../lib/kernel/assert.ts';
 import { namedUsers } from '../../auth/access-rules.ts';
 import { hashSecret, mintSecret } from '../../auth/secret.ts';
 import type { LocalUserRow, UserCommandBody } from '../../state/identity/users/types.ts';
@@ -18,7 +20,7 @@ import { linearizable } from '../../services/routing/linearizable.ts';
 import { requireMayGrant, requireMayIssue } from '../../services/credential-guards.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { writeOrThrow } from '../../services/write/refusals.ts';
-import type { AppliedWrite } from '../../services/write/write-command.ts';
+import type { AppliedWrite, CommandInput } from '../../services/write/write-command.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/call.ts';
 import { checkRuleUnused } from '../change-requests/review-policy.ts';
 import type { Services } from '../../services/context.ts';
@@ -31,10 +33,14 @@ import { listOwnedResources } from './owned-resources.ts';
 import { grantsOfUser, grantsOfUserAt, localUserId, requireLocalUsers, userStateOf } from './local-users.ts';
 import { pendingNodes } from './pending-nodes.ts';
 
+function etagOf({ name, groups }: Pick<LocalUser, 'name' | 'groups'>): string {
+  return hash('sha256', JSON.stringify([name, groups])).slice(0, 16);
+}
+
 function describeUser(services: Services, row: LocalUserRow): LocalUser {
   const { person: id, username, name } = row;
   const [groups, grants] = [JSON.parse(row.groups) as string[], grantsOfUser(services, row).map(mutableGrant)];
-  return { id, username, name, groups, state: userStateOf(row, services.sources.wallMs()), grants };
+  return { id, username, name, groups, etag: etagOf({ name, groups }), state: userStateOf(row, services.sources.wallMs()), grants };
 }
 
 async function readUser({ reads }: Services, call: Call, username: string): Promise<LocalUserRow | null> {
@@ -63,8 +69,14 @@ export async function listUsers(services: Services, call: Call): Promise<ReadRes
 }
 
 /** @param beginsEpoch whether the command begins a new epoch of the rules, which every group has to learn */
-async function writeUserCommand(services: Services, call: WriteCall, body: UserCommandBody, beginsEpoch: boolean): Promise<AppliedWrite> {
-  const written = await writeOrThrow(services, call, { namespace: null, body, frees: beginsEpoch });
+async function writeUserCommand(
+  services: Services,
+  call: WriteCall,
+  body: UserCommandBody,
+  beginsEpoch: boolean,
+  check?: CommandInput['check'],
+): Promise<AppliedWrite> {
+  const written = await writeOrThrow(services, call, { namespace: null, body, frees: beginsEpoch, check });
   if (beginsEpoch) await propagateEpoch(services, call, written.position.index, written.deadlineMs);
   return written;
 }
@@ -93,24 +105,33 @@ export async function issueInvitation(
   return { ...written, data: { id: person, username, url, version: formatVersion(CLUSTER_GROUP, written.position) } };
 }
 
-/** Changes the display name or the groups of a user, whose password, sessions and tokens stay. */
+/**
+ * Changes the display name or the groups of a user, whose password, sessions and tokens stay.
+ *
+ * @param expectedTag the `etag` that the user must have; null for no condition
+ */
 export async function updateUser(
   services: Services,
   call: WriteCall,
   username: string,
   { name, groups }: ResetUserRequest,
+  expectedTag: string | null,
 ): Promise<WriteResult<ChangedUser>> {
   requireCluster(call.principal);
-  const before = await findUser(services, call, username);
-  const joinedGroup = groups?.find((group) => !before.groups.includes(group));
-  if (joinedGroup !== undefined) requireMayGrant(services, call.principal, `${username} joins the group ${joinedGroup}`);
-  const written = await writeUserCommand(
-    services,
-    call,
-    { type: 'update-user', person: before.id, name: name ?? null, groups: groups ?? null },
-    true,
-  );
-  const user = { ...before, name: name ?? before.name, groups: groups ?? before.groups };
+  let changed: LocalUser | undefined;
+  const check = async (): Promise<void> => {
+    const before = await findUser(services, call, username);
+    const profile = { name: name ?? before.name, groups: groups ?? before.groups };
+    changed = { ...before, ...profile, etag: etagOf(profile) };
+    // A retry finds the result of its first attempt.
+    if (expectedTag !== null && expectedTag !== before.etag && changed.etag !== before.etag)
+      throw new ServiceError('version-conflict', `the name or the groups of ${username} have changed meanwhile`);
+    const joinedGroup = groups?.find((group) => !before.groups.includes(group));
+    if (joinedGroup !== undefined) requireMayGrant(services, call.principal, `${username} joins the group ${joinedGroup}`);
+  };
+  const body = { type: 'update-user', person: localUserId(username), name: name ?? null, groups: groups ?? null } as const;
+  const written = await writeUserCommand(services, call, body, true, check);
+  const user = must(changed, 'the check has run');
   const grants = grantsOfUser(services, { username, groups: JSON.stringify(user.groups) }).map(mutableGrant);
   return { ...written, data: { ...user, grants, version: formatVersion(CLUSTER_GROUP, written.position) } };
 }

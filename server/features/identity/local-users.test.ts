@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto';
 import { expect, test, vi } from 'vitest';
+import type { LocalUser } from '../../../lib/contract/schemas/users.ts';
 import { COMMAND_LEVEL_MAX } from '../../../lib/contract/command-levels.ts';
 import { Passwords } from '../../auth/passwords.ts';
 import { IdentityFixture, HOUR_MS, PASSWORD, type Reply } from './testing/identity-fixture.ts';
@@ -160,4 +161,17 @@ test('with local-users off, nobody is invited or signs in with a password', asyn
   const fixture = await IdentityFixture.start({ localUsers: false });
   for (const { text } of [await fixture.send(fixture.admin, 'POST /users', { username: 'ana' }), await signIn(fixture, 'ana', PASSWORD)])
     expect(text).toContain('local users are disabled');
+});
+
+test('of concurrent changes of a user with the same etag, one applies, and may be repeated', async () => {
+  const fixture = await IdentityFixture.start();
+  await fixture.ok('POST /users', { username: 'ana' });
+  const read = async (): Promise<LocalUser | undefined> => ((await fixture.ok('GET /users'))['items'] as LocalUser[])[0];
+  const conditional = { ...fixture.admin, 'if-match': `"${(await read())?.etag}"` };
+  const join = async (group: string): Promise<number> => (await fixture.send(conditional, 'PUT /users/ana', { groups: [group] })).status;
+  const groups = ['a', 'b', 'c', 'd'];
+  const statuses = await Promise.all(groups.map(join));
+  expect(statuses.toSorted((a, b) => a - b)).toEqual([200, 412, 412, 412]);
+  const winner = groups[statuses.indexOf(200)] ?? '';
+  expect([(await read())?.groups, await join(winner)]).toEqual([[winner], 200]);
 });

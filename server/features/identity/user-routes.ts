@@ -8,6 +8,7 @@ import { inviteUser, issueInvitation, listUsers, removeUser, revokeInvitation, u
 import { findOwnedResources } from './owned-resources.ts';
 import { localUserId } from './local-users.ts';
 import { plainResponse, readResponse, writeResponse } from '../../http/response.ts';
+import { expectedTag } from '../../http/preconditions.ts';
 import { publicUrlOf } from '../../http/public-url.ts';
 import { checkOrigin, isSecure } from './key-routes.ts';
 import { identityRoute } from './runtime.ts';
@@ -72,9 +73,11 @@ export const userRoutes = [
     kind: 'write',
     summary: 'Change the name or groups of a local user',
     description: '`id` is the username. Omitted fields are kept. Applies at once to sessions and tokens, which stay valid.',
+    headers: { 'If-Match': 'Only if the user has this `etag`' },
     body: users.UpdateUserRequest,
     responses: { 200: { description: 'Changed', schema: users.ChangedUser } },
-    handle: async ({ api, writeCall, body, params }) => writeResponse(await updateUser(api.services, writeCall(), params.id, body)),
+    handle: async ({ api, writeCall, body, params, request }) =>
+      writeResponse(await updateUser(api.services, writeCall(), params.id, body, expectedTag(request))),
   }),
   identityRoute({
     id: 'revokeInvitation',

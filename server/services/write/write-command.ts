@@ -36,7 +36,10 @@ export interface CommandInput extends Pick<WriteToCheck, 'right' | 'pointerTo'> 
   readonly body: CommandBody;
   /** Whether the command frees space or is needed for that, like the sign-in of an approver. It is accepted when storage is nearly full. */
   readonly frees: boolean;
-  /** Runs before each attempt, once its epoch is fixed. What it finds holds for the command, if a change of that begins a new epoch. */
+  /**
+   * Without a namespace: runs before each attempt, once its epoch is fixed. What it finds holds for the command, if a change of that begins
+   * a new epoch.
+   */
   readonly check?: (() => Promise<void>) | undefined;
 }
 
@@ -70,9 +73,8 @@ export async function writeCommand(
   for (let attempt = 1; ; attempt += 1) {
     const { epoch, body } =
       namespace === null
-        ? { epoch: clusterWriteEpoch(services, call), body: input.body }
+        ? await checkClusterWrite(services, call, input)
         : await checkWrite(services, call, { namespace, body: wanted, right, pointerTo, attempt });
-    await input.check?.();
     const placement = await placementOfWrite(services, namespace, call, deadlineMs);
     const { group } = placement;
     const encryptionKeyId = namespace === null ? null : rules.encryptionKeyId;
@@ -121,6 +123,16 @@ export async function writeCommand(
     const recordedUnder = isRecorded ? call.write.idempotencyKey : null;
     return { ...written, replayed, recordedUnder, warnings: await warningsOf(services, call, namespace, data) };
   }
+}
+
+async function checkClusterWrite(
+  services: Services,
+  call: Call,
+  { body, check }: CommandInput,
+): Promise<{ readonly epoch: number; readonly body: CommandBody }> {
+  const epoch = clusterWriteEpoch(services, call);
+  await check?.();
+  return { epoch, body };
 }
 
 /** Level 12 wants to know which stops a write of a stopped key ends. */
