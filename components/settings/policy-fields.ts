@@ -4,6 +4,7 @@ import { POLICY_COLOURS } from '../../lib/contract/policy.ts';
 import type { Policy } from '../../lib/contract/schemas/policies.ts';
 import { addedShallow, shallowReason } from '../../lib/contract/shallow-patterns.ts';
 import { leafOf } from '../../lib/contract/stages.ts';
+import { parseList } from '../../lib/kernel/parse-list.ts';
 import { parseLimit, parseStages } from '../policies/plan-input.ts';
 import { type RuleForm, formOf, schemaOf, typeError } from '../schemas/rule-form.ts';
 
@@ -24,18 +25,14 @@ export type MetricForm = Readonly<Record<'name' | 'query' | 'min' | 'max', strin
 /** The text of a checked box. An unchecked one is empty. */
 export const ON = 'on';
 
-/** Splits at line breaks and commas. A key may contain a comma, so a line that is a stored item stays whole. */
-function parseList(typed: string, stored: readonly string[] = []): string[] | undefined {
-  const all = typed
-    .split('\n')
-    .flatMap((line) => (stored.includes(line.trim()) ? [line] : line.split(',')))
-    .map((item) => item.trim())
-    .filter(Boolean);
+/** Returns undefined for an empty list. A key may contain a comma, so a line that is a stored item stays whole. */
+function parseItems(typed: string, stored: readonly string[] = []): string[] | undefined {
+  const all = typed.split('\n').flatMap((line) => (stored.includes(line.trim()) ? [line.trim()] : parseList(line)));
   return all.length === 0 ? undefined : [...new Set(all)];
 }
 
 function parsePaths(typed: string, path: string): string[] | undefined {
-  return parseList(typed)?.map((name) => {
+  return parseItems(typed)?.map((name) => {
     if (name === path || name === leafOf(path))
       throw new Error(
         `The policy of ${path} can only exempt paths below it, written in full. To exempt ${name} itself, edit a policy above`,
@@ -54,7 +51,7 @@ function keyList(name: 'own' | 'restricted' | 'required' | 'inherits' | 'sharedW
     label,
     pointer: `/${name}`,
     read: (policy) => policy[name]?.join('\n') ?? '',
-    write: (policy, text) => ({ ...policy, [name]: parseList(text, policy[name]) }),
+    write: (policy, text) => ({ ...policy, [name]: parseItems(text, policy[name]) }),
   };
 }
 
@@ -67,7 +64,7 @@ function secretList(label: string, prefix: '' | '!'): PolicyField {
     pointer: '/secret',
     read: (policy) => patternsOf(policy).join('\n'),
     write: (policy, text) => {
-      const typed = parseList(text, patternsOf(policy)) ?? [];
+      const typed = parseItems(text, patternsOf(policy)) ?? [];
       if (typed.some((pattern) => pattern.startsWith('!') && !patternsOf(policy).includes(pattern)))
         throw new Error('To unmask a key, enter it without ! under “Unmasked keys”');
       const secret = [...(policy.secret ?? []).filter((pattern) => !isMine(pattern)), ...typed.map((pattern) => prefix + pattern)];
@@ -122,12 +119,12 @@ function metricsOf(forms: readonly MetricForm[]): Rollout['metrics'] {
 function schemasOf(rules: readonly RuleForm[], { schemas: stored }: Policy): Policy['schemas'] {
   const schemas = rules.flatMap((rule, at) => {
     const schemaError = (text: string): Error => new Error(`Schema ${at + 1}: ${text}`);
-    const patterns = parseList(
+    const patterns = parseItems(
       rule.keys,
       stored?.map(({ keys }) => keys),
     );
     if (patterns === undefined) throw schemaError('enter a key or pattern');
-    if (rule.kind === 'values' && parseList(rule.values) === undefined) throw schemaError('enter the allowed values');
+    if (rule.kind === 'values' && parseItems(rule.values) === undefined) throw schemaError('enter the allowed values');
     const mismatch = typeError(rule);
     if (mismatch !== null) throw schemaError(mismatch);
     const round = (text: string, toInteger: (bound: number) => number): number =>
@@ -152,8 +149,8 @@ export const FIELDS = {
     write: (policy, text) => ({ ...policy, review: text === '' ? undefined : (policy.review ?? { approvals: 1 }) }),
   },
   approvals: reviewField('approvals', 'Approvals', parseWholeNumber),
-  approvers: reviewField('approvers', 'Approvers', (text) => parseList(text)),
-  trusted: reviewField('trustedProposers', 'Trusted proposers', (text) => parseList(text)),
+  approvers: reviewField('approvers', 'Approvers', (text) => parseItems(text)),
+  trusted: reviewField('trustedProposers', 'Trusted proposers', (text) => parseItems(text)),
   unreviewed: reviewField('except', 'Paths without approval', parsePaths),
   emergency: {
     label: 'Administrators may publish in an emergency',
@@ -190,7 +187,7 @@ export const FIELDS = {
   restricted: {
     ...keyList('restricted', 'Restricted keys'),
     write: (policy, text) => {
-      const restricted = parseList(text, policy.restricted);
+      const restricted = parseItems(text, policy.restricted);
       const [shallow] = addedShallow(restricted ?? [], policy.restricted);
       if (shallow !== undefined) throw new Error(shallowReason(shallow));
       return { ...policy, restricted };

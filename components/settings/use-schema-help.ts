@@ -5,6 +5,7 @@ import type { EntryType } from '../../lib/contract/model.ts';
 import { matchesEntry } from '../../lib/contract/coverage.ts';
 import { byStage } from '../../lib/contract/stages.ts';
 import { currentEntries } from '../entries/queries/change.ts';
+import { parseList } from '../../lib/kernel/parse-list.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { useFirstNamesBelow, useNamesAt } from '../shell/queries/use-namespace-names.ts';
 import { keys } from '../shell/queries/keys.ts';
@@ -37,7 +38,7 @@ export function useSchemaHelp(path: string): SchemaHelp {
     })),
   }).map(({ data }) => data?.data.items ?? []);
   const typesOf = (text: string): readonly EntryType[] => {
-    const patterns = text.split(',').map((pattern) => pattern.trim());
+    const patterns = parseList(text);
     const matching = lists.flat().filter(({ namespace, key }) => patterns.some((pattern) => matchesEntry(pattern, path, namespace, key)));
     return [...new Set(matching.map(({ type }) => type))].toSorted();
   };

@@ -55,14 +55,7 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
     namespaceError(service) ??
     (conflict === undefined ? null : `${conflict.namespace} already exists`) ??
     (forbidden === undefined ? null : `You do not have permission to create ${forbidden}`);
-  const listError =
-    environments.length === 0
-      ? 'Name at least one environment'
-      : namesText.includes('/')
-        ? 'The name of an environment has no slash'
-        : nameError === null
-          ? (environments.map(namespaceError).find(Boolean) ?? null)
-          : null;
+  const listError = namesError(namesText) ?? (nameError === null ? (environments.map(namespaceError).find(Boolean) ?? null) : null);
   const valid = nameError === null && listError === null;
   const { data: within, notice: withinNotice } = useExisting(service, { within: service, count: LISTED_MAX });
   // A pattern of the service would also change who can read the namespaces that it has already, at any depth.
@@ -135,4 +128,9 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
       {notice ?? withinNotice}
     </Review>
   );
+}
+
+function namesError(text: string): string | null {
+  if (parseList(text).length === 0) return 'Name at least one environment';
+  return text.includes('/') ? 'The name of an environment has no slash' : null;
 }
