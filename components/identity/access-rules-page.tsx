@@ -11,9 +11,9 @@ import { SkeletonLines } from '../ui/skeleton.tsx';
 import type { AccessRuleDocument, TryAccessRequest } from '../../lib/contract/schemas/people.ts';
 import { keys } from '../shell/queries/keys.ts';
 import { useConsole } from '../shell/console-provider.tsx';
+import { errorText } from '../shell/field-errors.ts';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import { readState } from '../shell/reads/read-state.ts';
-import { useChangeRule } from './use-change-rule.ts';
 import { ConsolePage } from '../shell/console-page.tsx';
 import { fullClient } from '../../lib/client/create-client.ts';
 import { MatchingRows, useListFilter } from '../ui/list-filter.tsx';
@@ -23,10 +23,7 @@ import { accessRulesQuery } from './queries.ts';
 
 const RuleDialog = lazyPart(async () => (await import('./rule-dialog.tsx')).RuleDialog);
 const TestAccessDialog = lazyPart(async () => (await import('./test-access-dialog.tsx')).TestAccessDialog);
-const ConfirmDialog = lazyPart(async () => (await import('../shell/writes/confirm-dialog.tsx')).ConfirmDialog);
-
-/** Revision of a rule that somebody else has deleted while it was being changed. */
-const DELETED_REVISION = 0;
+const DeleteRuleDialog = lazyPart(async () => (await import('./delete-rule-dialog.tsx')).DeleteRuleDialog);
 
 /** Page with the access rules, which give access to accounts and tokens of other systems. */
 export function AccessRulesPage(): ReactElement {
@@ -35,18 +32,6 @@ export function AccessRulesPage(): ReactElement {
   const [editedRule, setEditedRule] = useState<AccessRuleDocument | 'new' | null>(null);
   const [ruleToDelete, setRuleToDelete] = useState<AccessRuleDocument | null>(null);
   const [isTesting, setTesting] = useState(false);
-  const change = useChangeRule(
-    () => {
-      setEditedRule(null);
-      setRuleToDelete(null);
-    },
-    (current) => {
-      // The open dialog keeps what was typed. Another attempt replaces the version that the user was warned about, or creates the rule
-      // anew.
-      setEditedRule((open) => (open === null || open === 'new' ? open : (current ?? { ...open, revision: DELETED_REVISION })));
-      setRuleToDelete((open) => (open === null ? null : current));
-    },
-  );
   const ruleTest = useMutation({ mutationFn: async (body: TryAccessRequest) => fullClient(api.client).accessRules.try(body) });
   const rules = list.data?.data.items;
   return (
@@ -57,7 +42,7 @@ export function AccessRulesPage(): ReactElement {
       actions={
         <>
           <Button onClick={() => (ruleTest.reset(), setTesting(true))}>Test rules</Button>
-          <Button variant="primary" disabled={rules === undefined} onClick={() => (change.reset(), setEditedRule('new'))}>
+          <Button variant="primary" disabled={rules === undefined} onClick={() => setEditedRule('new')}>
             <Plus aria-hidden />
             New access rule
           </Button>
@@ -74,52 +59,25 @@ export function AccessRulesPage(): ReactElement {
       ) : rules.length === 0 ? (
         <p className="text-ink-soft">No access rules yet: everybody uses an API key.</p>
       ) : (
-        <FilteredRules rules={rules} onChange={(rule) => (change.reset(), setEditedRule(rule))} />
+        <FilteredRules rules={rules} onChange={setEditedRule} />
       )}
       <Suspense>
         {editedRule === null ? null : (
           <RuleDialog
             stored={editedRule === 'new' ? null : editedRule}
             issuers={list.data?.data.issuers ?? []}
-            pending={change.pending}
-            error={change.error}
-            needsConfirmation={change.needsConfirmation}
-            onSubmit={(name, rule, confirm) =>
-              change.submit({
-                name,
-                rule,
-                confirm,
-                revision: editedRule === 'new' || editedRule.revision === DELETED_REVISION ? null : editedRule.revision,
-              })
-            }
             onRemove={() => {
-              change.reset();
               setRuleToDelete(editedRule === 'new' ? null : editedRule);
               setEditedRule(null);
             }}
             onClose={() => setEditedRule(null)}
           />
         )}
-        {ruleToDelete === null ? null : (
-          <ConfirmDialog
-            title={`Delete the access rule ${ruleToDelete.name}?`}
-            submit={change.needsConfirmation ? 'Delete anyway' : 'Delete rule'}
-            submitting="Deleting"
-            danger
-            pending={change.pending}
-            error={change.error}
-            onSubmit={() =>
-              change.submit({ name: ruleToDelete.name, rule: null, revision: ruleToDelete.revision, confirm: change.needsConfirmation })
-            }
-            onClose={() => setRuleToDelete(null)}
-          >
-            <p>Whoever has access only through this rule loses it immediately.</p>
-          </ConfirmDialog>
-        )}
+        {ruleToDelete === null ? null : <DeleteRuleDialog stored={ruleToDelete} onClose={() => setRuleToDelete(null)} />}
         {isTesting ? (
           <TestAccessDialog
             pending={ruleTest.isPending}
-            error={ruleTest.error?.message ?? null}
+            error={ruleTest.error && errorText(ruleTest.error)}
             result={ruleTest.data?.data ?? null}
             onSubmit={(body) => ruleTest.mutate(body)}
             onClose={() => setTesting(false)}

@@ -38,7 +38,7 @@ test('creates a key whose secret is shown once and works, and revokes it by name
   await click(the('radio', /^Editor/));
   await fill(/^Only in these/, 'teams//pay');
   await press('Create key');
-  await expectText(the('alert'), 'teams//pay');
+  await expectText(dialog, 'teams//pay:');
   await fill(/^Only in these/, 'teams/pay\nteams/shop');
   await select('Expires', 'in 30 days');
   await press('Create key');
@@ -59,7 +59,7 @@ test('creates a key whose secret is shown once and works, and revokes it by name
   expect((await service.signIn.whoAmI()).data).toMatchObject({ role: 'editor', scope: ['teams/pay', 'teams/shop'] });
 
   await press('Revoke billing');
-  await expectText(dialog, 'Revoke billing?');
+  await expectText(dialog, /Revoke billing\?.*No use of it is recorded.*may be in use now/);
   await press('Revoke billing');
   await expectNoDialog();
   await expectNo('row', /billing/);
@@ -68,7 +68,7 @@ test('creates a key whose secret is shown once and works, and revokes it by name
   await expectText(row('billing'), 'revoked');
 });
 
-test('saves no access rule over the change of somebody else without confirmation, and loses nothing that is typed', async ({ as, api }) => {
+test('saves no access rule over the change of somebody else, and loses nothing that is typed', async ({ as, api }) => {
   const rules = api.client.accessRules;
   const conditions = field('Conditions');
   await as('admin', paths.accessRules);
@@ -79,34 +79,73 @@ test('saves no access rule over the change of somebody else without confirmation
   await fill(conditions, 'sub = typed');
   await rules.put('deploy', RULE);
   await press(SAVE);
-  await expectText(the('alert'), 'A rule with this name already exists');
+  await expectText(dialog, 'This name is already in use');
   expect(conditions()).toHaveValue('sub = typed');
   await press('Cancel');
 
   await press('Edit deploy');
   await fill(conditions, 'sub = typed');
-  await rules.put('deploy', { ...RULE, role: 'editor' });
+  await click(field(/May reveal/));
+  await fill(/^Also those inherited/, 'shared, base');
+  await rules.put('deploy', { ...RULE, namespaces: ['shop'] });
   await press(SAVE);
-  await expectText(the('alert'), 'Somebody else has just changed it');
-  expect(conditions()).toHaveValue('sub = typed');
+  await expectText(dialog, 'Namespaces is now: shop');
   await press(SAVE);
   await expectNoDialog();
+  const saved = { when: [{ is: 'typed' }], namespaces: ['shop'], reveal: true, revealSources: ['shared', 'base'] };
+  expect((await rules.get('deploy')).data.rule).toMatchObject(saved);
+  await expectText(row('deploy'), 'Viewer in shop, may reveal, also what it inherits from shared, base');
 
   await press('Edit deploy');
   await fill(conditions, 'sub = typed again');
   await rules.delete('deploy');
   await press(SAVE);
-  await expectText(the('alert'), 'Somebody else has just deleted it');
-  await press(SAVE);
-  await expectText(row('deploy'), 'typed again');
+  await expectText(dialog, 'somebody else has deleted it');
+  expect(conditions()).toHaveValue('sub = typed again');
+});
 
-  await press('Edit deploy');
+test('deletes no access rule that somebody else has changed', async ({ as, api }) => {
+  const rules = api.client.accessRules;
+  const askToDelete = async (): Promise<void> => {
+    await press('Edit old');
+    await press('Delete rule');
+    await expectText(dialog, 'Delete the access rule old?');
+  };
+  await rules.put('old', RULE);
+  await as('admin', paths.accessRules);
+  await askToDelete();
+  await rules.put('old', { ...RULE, role: 'editor' });
   await press('Delete rule');
-  await expectText(dialog, 'Delete the access rule deploy?');
-  await rules.delete('deploy');
+  await expectText(dialog, 'somebody else has changed it');
+  await press('Cancel');
+  await expectText(row('old'), 'Editor');
+  await askToDelete();
+  await rules.delete('old');
   await press('Delete rule');
   await expectNoDialog();
-  await expectNo('row', /deploy/);
+  await expectNo('row', /old/);
+});
+
+test('saving the unchanged rule of a removed user applies it to their namesake', async ({ as, api }) => {
+  const { accessRules, users } = api.client;
+  await users.invite({ username: 'gone' });
+  await accessRules.put('for-gone', { issuer: 'local', when: [{ claim: 'sub', is: 'gone' }], role: 'viewer' });
+  await users.remove('gone');
+  await as('admin', paths.accessRules);
+  await press('Edit for-gone');
+  await press('Widen access');
+  await expectNoDialog();
+  expect((await accessRules.get('for-gone')).data.removedUser).toBeUndefined();
+});
+
+test('a token for a scope without access is refused at its field', async ({ as }) => {
+  await as({ username: 'ed', role: 'editor', namespaces: ['shop'] }, paths.ownKeys);
+  await press('New token');
+  await fill('Name', 'laptop');
+  await fill('Only in these namespaces', 'shop, pay');
+  await press('Create token');
+  await expectText(dialog, /you have no access to pay.*Check: Namespaces/);
+  expect(dialog()).not.toHaveTextContent('May reveal');
 });
 
 test('says how a change of a rule widens access before it is saved, and afterwards what the rule grants', async ({ as, api }) => {
@@ -125,9 +164,10 @@ test('says how a change of a rule widens access before it is saved, and afterwar
 for (const role of ['viewer', 'editor'] as const)
   test(`explains to the role ${role} why there is nothing for it, and what its own key may do`, async ({ as }) => {
     const tab = await as(role);
-    for (const path of [paths.access, paths.accessRules, paths.people]) {
+    for (const [title, path] of Object.entries({ 'API keys': paths.access, 'Access rules': paths.accessRules, Users: paths.people })) {
       await tab.visit(path);
       expect(await find(the('main'))).toHaveTextContent(new RegExp(`Only administrators can manage access.*${role}-\\d`));
+      await find(the('heading', title));
       expect(all('button', /^New /)).toEqual([]);
     }
   });

@@ -86,12 +86,12 @@ export function ApiKeysPage({ failure }: { readonly failure: FirstFailure | null
   );
 }
 
-/** Text for users who may not manage keys: the reason, and what their own key allows. */
-export function NoAccess(): ReactElement {
+/** Text for users who may not manage access: the reason, and what their own key allows. */
+export function NoAccess({ title }: { readonly title: string }): ReactElement {
   const { session } = useConsole();
   const { grants, key } = session;
   return (
-    <ConsolePage title="API keys" lead={LEAD}>
+    <ConsolePage title={title}>
       <div className="flex max-w-3xl flex-col gap-4">
         <Notice variant="info" title="Only administrators can manage access">
           This needs the admin role for the whole cluster. Ask an administrator if you need more permissions.

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { ApiKey } from '../../lib/contract/model.ts';
-import { expiryOf, keyState, parseNames } from './key-state.ts';
+import { expiryOf, keyState } from './key-state.ts';
 
 const NOW = Date.parse('2026-03-01T12:00:00.000Z');
 
@@ -34,8 +34,4 @@ test('computes when a key expires', () => {
   expect(expiryOf('week', '', NOW)).toBe('2026-03-08T12:00:00.000Z');
   expect(expiryOf('date', '2026-03-01', NOW)).toBe('2026-03-01T23:59:59.999Z');
   for (const day of ['2026-02-28', '', '2026-02-31', 'soon']) expect(expiryOf('date', day, NOW)).toBeUndefined();
-});
-
-test('reads namespaces line by line', () => {
-  expect(parseNames(' teams/a \n\nteams/b c, teams/a,')).toEqual(['teams/a', 'teams/b', 'c']);
 });

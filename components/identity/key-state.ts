@@ -2,6 +2,8 @@ import type { ApiKey } from '../../lib/contract/model.ts';
 
 export type KeyState = 'active' | 'soon' | 'expired' | 'revoked';
 
+export const USE_DELAY_HINT = 'Uses of about the last ten minutes may not be recorded yet';
+
 const EXPIRES_SOON_MS = 7 * 86_400_000;
 
 /** State of a key: whether it is in force, and for how much longer. */
@@ -30,9 +32,4 @@ export function expiryOf(lifetime: Lifetime, day: string, nowMs: number): string
   const expiry = new Date(end).toISOString();
   // JavaScript moves a day that the month does not have, such as 31 June, into the next month.
   return expiry.startsWith(day) ? expiry : undefined;
-}
-
-/** Reads names of namespaces or groups from a text, separated by white space or commas. Each is returned once. */
-export function parseNames(text: string): readonly string[] {
-  return [...new Set(text.match(/[^\s,]+/g))];
 }

@@ -1,14 +1,14 @@
 import { Ban } from 'lucide-react';
 import type { ReactElement } from 'react';
 import type { ApiKey } from '../../lib/contract/model.ts';
-import { grantLines } from '../shell/grant-lines.ts';
+import { grantLines, revealText } from '../shell/grant-lines.ts';
 import { ROLE_LABELS } from '../shell/labels.ts';
 import { Ago, Moment } from '../ui/time.tsx';
 import { Badge } from '../ui/badge.tsx';
 import { Button } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
 import { Table, Td, Th, TableHead, ActionsTh } from '../ui/table.tsx';
-import { type KeyState, keyState } from './key-state.ts';
+import { type KeyState, USE_DELAY_HINT, keyState } from './key-state.ts';
 import { tableStyle } from '../ui/table-style.ts';
 import { isInForce } from '../../lib/contract/api-key-search.ts';
 
@@ -28,9 +28,9 @@ export function KeysTable({ keys, ownKeyId, nowMs, onRevoke }: KeysTableProps): 
     <Table label="API keys" className="table-fixed [&_tbody>tr:last-child>td]:border-b-0">
       <TableHead>
         <Th>Name</Th>
-        <Th className="w-20">Role</Th>
+        <Th className="w-20 md:w-36">Role</Th>
         <Th className="max-md:hidden">Namespaces</Th>
-        <Th className="w-28 max-md:hidden" title="May be a few minutes out of date">
+        <Th className="w-28 max-md:hidden" title={USE_DELAY_HINT}>
           Last used
         </Th>
         <Th className="w-44 max-lg:hidden">Expires</Th>
@@ -85,15 +85,15 @@ function Row({ apiKey, isOwn, state, inForce, onRevoke }: RowProps): ReactElemen
         </div>
         {owner === undefined ? null : <p className="truncate text-xs text-ink-faint">Personal access token of {owner.name}</p>}
       </Td>
-      <Td>
+      <Td className="break-words">
         {backupOnly === true ? 'Backup' : grantsText === null ? ROLE_LABELS[role] : '–'}
-        {apiKey.reveal === true ? ', may reveal' : null}
+        {grantsText === null ? revealText(apiKey) : null}
       </Td>
       <Td className="truncate text-ink-soft max-md:hidden" title={grantsText ?? scope?.join('\n')}>
         {grantsText ??
           (scope === null || backupOnly === true ? 'all' : <span className="font-mono text-[0.8125rem]">{scope.join(', ')}</span>)}
       </Td>
-      <Td className="tnum text-ink-soft max-md:hidden">{lastUsedAt === null ? 'never' : <Ago time={lastUsedAt} />}</Td>
+      <Td className="tnum text-ink-soft max-md:hidden">{lastUsedAt === null ? 'not recorded' : <Ago time={lastUsedAt} />}</Td>
       <Td className="tnum truncate text-ink-soft max-lg:hidden">
         {revokedAt !== null ? (
           <>

@@ -1,15 +1,20 @@
 'use client';
 
 import { type ReactElement, useState } from 'react';
+import { fullClient } from '../../lib/client/create-client.ts';
 import { type Role, ROLES } from '../../lib/contract/model.ts';
-import { scopeError } from '../../lib/contract/names.ts';
-import type { CreateKeyRequest } from '../../lib/contract/schemas/access.ts';
-import { FormDialog, type FormStateProps } from '../shell/writes/form-dialog.tsx';
-import { type Lifetime, expiryOf, parseNames } from './key-state.ts';
-import { RevealField } from '../restricted/reveal-field.tsx';
-import { ScopeField } from './scope-field.tsx';
+import { grantsReveal } from '../../lib/contract/restricted.ts';
+import type { CreateKeyAnswer, CreateKeyRequest } from '../../lib/contract/schemas/access.ts';
+import { useConsole } from '../shell/console-provider.tsx';
+import { FormDialog } from '../shell/writes/form-dialog.tsx';
+import type { FieldSpecs } from '../shell/writes/form-draft.ts';
+import { useForm } from '../shell/writes/use-form.ts';
+import { TextField, SelectField, Options } from '../ui/form-fields.tsx';
+import { GRANT_FIELDS, type GrantValues, NO_LIMITS, grantErrors, parseGrant } from './grant-form.ts';
+import { type Lifetime, expiryOf } from './key-state.ts';
+import { RevealFields } from './reveal-fields.tsx';
 import { RoleChoice } from './role-choice.tsx';
-import { fieldText, TextField, SelectField, Options } from '../ui/form-fields.tsx';
+import { ScopeField } from './scope-field.tsx';
 
 const LIFETIME_LABELS = {
   never: 'never',
@@ -22,78 +27,89 @@ const LIFETIME_LABELS = {
 
 type KeyRole = Role | 'backup';
 
-export interface NewKeyDialogProps extends FormStateProps {
-  /** Highest role of the user, if the key is their personal access token. */
-  readonly ownerRole?: Role | undefined;
-  readonly onSubmit: (request: CreateKeyRequest) => void;
+interface Values extends GrantValues {
+  readonly name: string;
+  readonly role: KeyRole;
+  readonly lifetime: Lifetime;
+  readonly day: string;
 }
 
-/** Dialog for a new API key: its name, role, namespaces and expiry. */
-export function NewKeyDialog({ ownerRole, onSubmit, ...state }: NewKeyDialogProps): ReactElement {
-  const choices: readonly KeyRole[] = ownerRole === undefined ? [...ROLES, 'backup'] : ROLES.slice(0, ROLES.indexOf(ownerRole) + 1);
-  const [role, setRole] = useState<KeyRole>(ownerRole ?? 'viewer');
-  const [lifetime, setLifetime] = useState<Lifetime>(ownerRole === undefined ? 'never' : 'quarter');
-  const [fieldErrors, setFieldErrors] = useState<{ readonly name?: string; readonly scope?: string; readonly day?: string }>({});
+const FIELDS: FieldSpecs<Values> = {
+  name: { label: 'Name' },
+  role: { label: 'Role' },
+  ...GRANT_FIELDS,
+  namespaces: { ...GRANT_FIELDS.namespaces, pointer: '/scope' },
+  lifetime: { label: 'Expires', pointer: '/expiresAt' },
+  day: { label: 'Last day' },
+};
 
-  const submit = (form: FormData): void => {
-    const name = fieldText(form, 'name');
-    const scope = parseNames(fieldText(form, 'scope'));
-    const invalid = scope.map((namespace) => ({ namespace, message: scopeError(namespace) })).find(({ message }) => message !== null);
-    const expiresAt = expiryOf(lifetime, fieldText(form, 'day'), Date.now());
-    const errors = {
-      ...(name === '' ? { name: 'Enter a name.' } : {}),
-      ...(invalid === undefined ? {} : { scope: `${invalid.namespace}: ${invalid.message ?? ''}` }),
-      ...(expiresAt === undefined ? { day: 'Choose a day in the future.' } : {}),
-    };
-    setFieldErrors(errors);
-    if (Object.keys(errors).length > 0 || expiresAt === undefined) return;
-    onSubmit({
-      name,
-      ...(role === 'backup' ? { role: 'viewer', backupOnly: true } : { role }),
-      ...(scope.length === 0 ? {} : { scope: [...scope] }),
-      ...(form.has('reveal') ? { reveal: true } : {}),
-      ...(expiresAt === null ? {} : { expiresAt }),
-    });
-  };
+function requestOf(values: Values, nowMs: number): CreateKeyRequest {
+  const { role, lifetime, day } = values;
+  const { namespaces: scope, ...reveal } = parseGrant(values);
+  const permissions = role === 'backup' ? ({ role: 'viewer', backupOnly: true } as const) : { role, scope, ...reveal };
+  return { name: values.name.trim(), ...permissions, expiresAt: expiryOf(lifetime, day, nowMs) };
+}
 
+export interface NewKeyDialogProps {
+  /** Whether the key is a personal access token of the user. */
+  readonly isOwn: boolean;
+  readonly onCreated: (key: CreateKeyAnswer) => void;
+  readonly onClose: () => void;
+}
+
+/** Dialog for a new API key: its name, role, namespaces and expiry. A repeated request creates at most one key. */
+export function NewKeyDialog({ isOwn, onCreated, onClose }: NewKeyDialogProps): ReactElement {
+  const { api, session } = useConsole();
+  // A retry needs the same expiry.
+  const [openedMs] = useState(Date.now);
+  const form = useForm<Values>({
+    fields: FIELDS,
+    stored: {
+      values: { name: '', role: isOwn ? session.role : 'viewer', lifetime: isOwn ? 'quarter' : 'never', day: '', ...NO_LIMITS },
+      version: null,
+    },
+    validate: (values) => ({
+      name: values.name.trim() === '' ? 'Enter a name.' : null,
+      ...(values.role === 'backup' ? {} : grantErrors(values)),
+      day: expiryOf(values.lifetime, values.day, openedMs) === undefined ? 'Choose a day in the future.' : null,
+    }),
+    write: async ({ values, options }) =>
+      onCreated((await fullClient(api.client)[isOwn ? 'ownKeys' : 'keys'].create(requestOf(values, openedMs), options)).data),
+    onDone: onClose,
+  });
+  const { role, reveal, lifetime } = form.values;
+  const choices: readonly KeyRole[] = isOwn ? ROLES.slice(0, ROLES.indexOf(session.role) + 1) : [...ROLES, 'backup'];
   return (
     <FormDialog
-      title={ownerRole === undefined ? 'New API key' : 'New personal access token'}
+      title={isOwn ? 'New personal access token' : 'New API key'}
       description="The secret is shown only once, in the next step."
-      submit={ownerRole === undefined ? 'Create key' : 'Create token'}
+      submit={isOwn ? 'Create token' : 'Create key'}
       submitting="Creating"
       noValidate
-      {...state}
-      onSubmit={submit}
+      {...form.state}
+      onClose={onClose}
     >
       <TextField
-        label="Name"
-        hint={ownerRole === undefined ? 'Who or what uses it, for example billing-service' : 'What it is for, for example laptop'}
-        error={fieldErrors.name}
-        name="name"
+        {...form.field('name')}
+        hint={isOwn ? 'What it is for, for example laptop' : 'Who or what uses it, for example billing-service'}
         maxLength={100}
         spellCheck={false}
         autoCapitalize="none"
       />
-      <RoleChoice roles={choices} value={role} onChange={setRole} />
+      <RoleChoice roles={choices} value={role} onChange={(next) => form.set('role', next)} />
       <ScopeField
+        {...form.field('namespaces')}
         limitedHint={role === 'admin' ? 'An admin key that is limited to namespaces cannot manage keys or cluster members.' : undefined}
-        error={fieldErrors.scope}
         disabled={role === 'backup'}
       />
-      {role === 'backup' ? null : <RevealField />}
+      {role === 'backup' || !session.grants.some(grantsReveal) ? null : (
+        <RevealFields reveal={reveal} onChange={(next) => form.set('reveal', next)} sources={form.field('revealSources')} />
+      )}
       <div className="flex flex-wrap gap-4">
-        <SelectField
-          label="Expires"
-          layout="min-w-36 flex-1"
-          value={lifetime}
-          onChange={(event) => setLifetime(event.target.value as Lifetime)}
-        >
+        <SelectField {...form.field('lifetime')} layout="min-w-36 flex-1">
           <Options values={Object.keys(LIFETIME_LABELS) as Lifetime[]} labels={LIFETIME_LABELS} />
         </SelectField>
-        {lifetime === 'date' ? (
-          <TextField label="Last day" error={fieldErrors.day} layout="min-w-36 flex-1" name="day" type="date" />
-        ) : null}
+        {lifetime === 'date' ? <TextField {...form.field('day')} layout="min-w-36 flex-1" type="date" /> : null}
       </div>
     </FormDialog>
   );

@@ -1,10 +1,11 @@
-import { infiniteQueryOptions, queryOptions } from '@tanstack/react-query';
+import { type QueryClient, infiniteQueryOptions, queryOptions } from '@tanstack/react-query';
 import type { Answer, ReadOptions } from '../../lib/client/types.ts';
 import type { ApiKeyList } from '../../lib/contract/schemas/access.ts';
 import { keys } from '../shell/queries/keys.ts';
 import type { ConsoleApi } from '../shell/queries/console-api.ts';
 import { fullClient } from '../../lib/client/create-client.ts';
 import { dependsOn } from '../shell/queries/depends-on.ts';
+import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
 
 const PAGE_SIZE = 50;
 const LAST_USED_POLL_MS = 30_000;
@@ -34,4 +35,8 @@ export function accessRulesQuery({ client }: ConsoleApi, options: ReadOptions = 
     meta: DEPENDS_ON_USERS,
     queryFn: async ({ signal }) => fullClient(client).accessRules.list({ ...options, signal }),
   });
+}
+
+export function showChangedRules(queries: QueryClient): void {
+  for (const queryKey of [keys.accessRules(), keys.people()]) void showAcknowledged(queries, queryKey);
 }

@@ -5,6 +5,7 @@ import type { ApiKey } from '../../lib/contract/model.ts';
 import { Ago } from '../ui/time.tsx';
 import { FormDialog, type FormStateProps } from '../shell/writes/form-dialog.tsx';
 import { Notice } from '../ui/notice.tsx';
+import { USE_DELAY_HINT } from './key-state.ts';
 
 export interface RevokeDialogProps extends FormStateProps {
   readonly apiKey: ApiKey;
@@ -30,12 +31,13 @@ export function RevokeDialog({ apiKey, own, pending, error, onRevoke, onClose }:
     >
       <p className="text-sm">
         {lastUsedAt === null ? (
-          'It has never been used.'
+          'No use of it is recorded.'
         ) : (
           <>
-            It was last used <Ago time={lastUsedAt} />.
+            Its last recorded use was <Ago time={lastUsedAt} />.
           </>
-        )}
+        )}{' '}
+        {USE_DELAY_HINT}, so it may be in use now.
       </p>
       {own ? <Notice variant="warn" title="You are signed in with this key, so you will be signed out." /> : null}
     </FormDialog>

@@ -3,11 +3,10 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { type ReactElement, Suspense, useState } from 'react';
 import type { ApiKey } from '../../lib/contract/model.ts';
-import type { CreateKeyRequest } from '../../lib/contract/schemas/access.ts';
+import type { CreateKeyAnswer } from '../../lib/contract/schemas/access.ts';
 import { keys } from '../shell/queries/keys.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
-import { useIdempotent } from '../shell/writes/use-idempotent.ts';
 import { writeFailure } from '../shell/writes/write-failure.ts';
 import { paths } from '../shell/paths.ts';
 import { lazyPart } from '../ui/lazy-part.ts';
@@ -29,24 +28,19 @@ interface KeyDialogs {
   readonly dialogs: ReactElement;
 }
 
-/** Dialogs that create and revoke keys. A repeated request keeps its idempotency key, so it creates at most one key. */
+/** Dialogs that create and revoke keys. */
 export function useKeyDialogs(list: KeyList): KeyDialogs {
   const { api, session } = useConsole();
   const queries = useQueryClient();
-  const idempotent = useIdempotent();
   const [creating, setCreating] = useState(false);
+  // The secret is stored nowhere else.
+  const [created, setCreated] = useState<CreateKeyAnswer | null>(null);
   const [keyToRevoke, setKeyToRevoke] = useState<ApiKey | null>(null);
   const sessionKeyId = list === 'keys' ? session.key.id : null;
-  const create = useMutation({
-    mutationFn: async (request: CreateKeyRequest) =>
-      idempotent(request, async (options) => (await fullClient(api.client)[list].create(request, options)).data),
-    onSuccess: () => {
-      setCreating(false);
-      void showAcknowledged(queries, QUERY_KEYS[list]);
-    },
-    // The response contains the secret, which must not stay in a cache. It is stored nowhere else, so `reset` deletes it permanently.
-    gcTime: 0,
-  });
+  const onCreated = (key: CreateKeyAnswer): void => {
+    setCreated(key);
+    void showAcknowledged(queries, QUERY_KEYS[list]);
+  };
   const revoke = useMutation({
     mutationFn: async (id: string) => warnOfPendingNodes((await fullClient(api.client)[list].revoke(id)).data),
     onSuccess: (_, id) => {
@@ -56,20 +50,12 @@ export function useKeyDialogs(list: KeyList): KeyDialogs {
     },
   });
   return {
-    openCreate: () => (create.reset(), setCreating(true)),
+    openCreate: () => setCreating(true),
     openRevoke: (key) => (revoke.reset(), setKeyToRevoke(key)),
     dialogs: (
       <Suspense>
-        {creating ? (
-          <NewKeyDialog
-            ownerRole={list === 'ownKeys' ? session.role : undefined}
-            pending={create.isPending}
-            error={writeFailure(create.error)}
-            onSubmit={create.mutate}
-            onClose={() => setCreating(false)}
-          />
-        ) : null}
-        {create.data === undefined ? null : <SecretDialog name={create.data.name} secret={create.data.secret} onDone={create.reset} />}
+        {creating ? <NewKeyDialog isOwn={list === 'ownKeys'} onCreated={onCreated} onClose={() => setCreating(false)} /> : null}
+        {created === null || creating ? null : <SecretDialog name={created.name} secret={created.secret} onDone={() => setCreated(null)} />}
         {keyToRevoke === null ? null : (
           <RevokeDialog
             apiKey={keyToRevoke}

@@ -1,29 +1,57 @@
 'use client';
 
 import type { ReactElement } from 'react';
-import type { LocalUser, ResetUserRequest } from '../../lib/contract/schemas/users.ts';
-import { FormDialog, type FormStateProps } from '../shell/writes/form-dialog.tsx';
+import { fullClient } from '../../lib/client/create-client.ts';
+import type { LocalUser } from '../../lib/contract/schemas/users.ts';
+import { parseList } from '../../lib/kernel/parse-list.ts';
+import { useConsole } from '../shell/console-provider.tsx';
+import { LATEST } from '../shell/queries/console-api.ts';
+import { FormDialog } from '../shell/writes/form-dialog.tsx';
+import type { FieldSpecs, Stored } from '../shell/writes/form-draft.ts';
+import { useForm } from '../shell/writes/use-form.ts';
+import { TextField } from '../ui/form-fields.tsx';
 import { GROUPS_HINT } from './groups-hint.ts';
-import { fieldText, TextField } from '../ui/form-fields.tsx';
 
-export interface UserDialogProps extends FormStateProps {
+interface Values {
+  readonly groups: string;
+  readonly name: string;
+}
+
+const FIELDS: FieldSpecs<Values> = { groups: { label: 'Groups' }, name: { label: 'Display name' } };
+
+const storedOf = ({ name, groups, etag }: LocalUser): Stored<Values> => ({ values: { name, groups: groups.join(', ') }, version: etag });
+
+export interface UserDialogProps {
   readonly user: LocalUser;
-  readonly onSubmit: (request: ResetUserRequest) => void;
+  readonly onSaved: (user: LocalUser) => void;
+  /** Also called after a save. */
+  readonly onClose: () => void;
 }
 
 /** Dialog for the display name and groups of a local user. */
-export function UserDialog({ user, onSubmit, ...state }: UserDialogProps): ReactElement {
-  const shownGroups = user.groups.join(', ');
-  const submit = (form: FormData): void => {
-    const typed = fieldText(form, 'groups');
-    // Groups that were not edited are not sent, which would undo a change that somebody else has made meanwhile.
-    const groups = typed === shownGroups ? undefined : typed.split(',').flatMap((group) => group.trim() || []);
-    onSubmit({ name: fieldText(form, 'name') || user.username, groups });
-  };
+export function UserDialog({ user, onSaved, onClose }: UserDialogProps): ReactElement {
+  const { users } = fullClient(useConsole().api.client);
+  const { username } = user;
+  const form = useForm({
+    fields: FIELDS,
+    stored: storedOf(user),
+    read: async () => {
+      const latest = (await users.list(LATEST)).data.items.find((one) => one.username === username);
+      return latest === undefined ? null : storedOf(latest);
+    },
+    write: async ({ changes: { name, groups }, options }) => {
+      const body = {
+        name: name === undefined ? undefined : name.trim() || username,
+        groups: groups === undefined ? undefined : parseList(groups),
+      };
+      onSaved((await users.update(username, body, options)).data);
+    },
+    onDone: onClose,
+  });
   return (
-    <FormDialog title={`Edit groups of ${user.username}`} submit="Save user" submitting="Saving" {...state} onSubmit={submit}>
-      <TextField label="Groups (optional)" hint={GROUPS_HINT} name="groups" defaultValue={shownGroups} spellCheck={false} />
-      <TextField label="Display name (optional)" name="name" defaultValue={user.name} autoComplete="off" maxLength={100} />
+    <FormDialog title={`Edit groups of ${username}`} submit="Save user" submitting="Saving" {...form.state} onClose={onClose}>
+      <TextField {...form.field('groups')} label="Groups (optional)" hint={GROUPS_HINT} spellCheck={false} />
+      <TextField {...form.field('name')} label="Display name (optional)" autoComplete="off" maxLength={100} />
     </FormDialog>
   );
 }

@@ -10,7 +10,7 @@ import { SkeletonLines } from '../ui/skeleton.tsx';
 import { lazyPart } from '../ui/lazy-part.ts';
 import { toast } from '../ui/toast.ts';
 import { revokeLeftover } from '../../lib/client/revoke-leftover.ts';
-import type { Invitation, InviteUserRequest, Leftover, Leftovers, LocalUser, ResetUserRequest } from '../../lib/contract/schemas/users.ts';
+import type { Invitation, Leftover, Leftovers, LocalUser } from '../../lib/contract/schemas/users.ts';
 import { keys } from '../shell/queries/keys.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
@@ -81,13 +81,14 @@ function useUserChanges() {
     },
     onError: () => void queries.invalidateQueries({ queryKey: keys.people() }),
   });
-  const invite = (body: InviteUserRequest): void =>
-    change.mutate(async () => setInvitation((await idempotent(body, async (options) => client.users.invite(body, options))).data));
-  const update = (username: string, body: ResetUserRequest): void =>
-    change.mutate(async () => {
-      const { name, grants } = (await client.users.update(username, body)).data;
-      toast({ title: `${name}: ${grantLines(grants).join('; ')}` });
-    });
+  const invited = (created: Invitation): void => {
+    setInvitation(created);
+    refetch();
+  };
+  const updated = ({ name, grants }: LocalUser): void => {
+    toast({ title: `${name}: ${grantLines(grants).join('; ')}` });
+    refetch();
+  };
   const remove = async ({ id, name }: UserRow): Promise<void> => {
     const { data } = await idempotent(['remove', id], async (options) => client.people.remove(id, options));
     const { leftovers = { items: [], complete: false } } = data;
@@ -110,7 +111,7 @@ function useUserChanges() {
     change.reset();
     setOpen(dialog);
   };
-  return { open, setOpen, invitation, setInvitation, removed, setRemoved, end, change, invite, update, revoke, confirmed, show };
+  return { open, setOpen, invitation, setInvitation, removed, setRemoved, end, change, invited, updated, revoke, confirmed, show };
 }
 
 /** Opens the dialog once if the URL requests it. `canInvite` is undefined while the page loads. */
@@ -127,7 +128,8 @@ function useInviteLink(canInvite: boolean | undefined, open: () => void): void {
 
 /** Page with all users, and their permissions under the current rules. */
 export function UsersPage(): ReactElement {
-  const client = fullClient(useConsole().api.client);
+  const { api, session } = useConsole();
+  const client = fullClient(api.client);
   const list = useQuery({
     queryKey: keys.people(),
     meta: DEPENDS_ON_USERS,
@@ -136,7 +138,7 @@ export function UsersPage(): ReactElement {
       return { users: userRows(people, data.items), canInvite: data.enabled };
     },
   });
-  const { open, setOpen, invitation, setInvitation, removed, setRemoved, end, change, invite, update, revoke, confirmed, show } =
+  const { open, setOpen, invitation, setInvitation, removed, setRemoved, end, change, invited, updated, revoke, confirmed, show } =
     useUserChanges();
   const { search, renderField } = useListFilter('Filter users');
   const people = list.data?.users;
@@ -174,17 +176,11 @@ export function UsersPage(): ReactElement {
       )}
       <Suspense>
         {open === null ? null : open === 'invite' ? (
-          <InviteDialog pending={change.isPending} error={writeFailure(change.error)} onSubmit={invite} onClose={() => setOpen(null)} />
+          <InviteDialog onInvited={invited} onClose={() => setOpen(null)} />
         ) : open.action === 'role' && 'username' in open.user ? (
           <RoleDialog username={open.user.username} onClose={() => setOpen(null)} />
         ) : open.action === 'edit' && 'username' in open.user ? (
-          <UserDialog
-            user={open.user}
-            pending={change.isPending}
-            error={writeFailure(change.error)}
-            onSubmit={update.bind(null, open.user.username)}
-            onClose={() => setOpen(null)}
-          />
+          <UserDialog user={open.user} onSaved={updated} onClose={() => setOpen(null)} />
         ) : (
           <ConfirmDialog
             title={`${USER_ACTION_LABELS[open.action]} of ${open.user.name}?`}
@@ -198,7 +194,9 @@ export function UsersPage(): ReactElement {
           >
             <p>
               {open.action === 'reset'
-                ? 'The password stops working, sessions end, and personal access tokens are revoked. You get a new invitation link to send.'
+                ? open.user.id === session.actor.id
+                  ? 'Your password stops working, your personal access tokens are revoked, and you are signed out. You get a link, which you need to set a new password.'
+                  : 'The password stops working, sessions end, and personal access tokens are revoked. You get a new invitation link to send.'
                 : 'username' in open.user
                   ? 'This deletes the account, ends its sessions, revokes its personal access tokens and voids its approvals. API keys and invitations that the user created stay valid, and are listed next.'
                   : 'This ends their sessions, revokes their personal access tokens and voids their approvals. API keys and invitations that they created stay valid, and are listed next. They can sign in again while an access rule matches, so remove them at the identity provider too.'}

@@ -14,7 +14,7 @@ export default async function Page(): Promise<ReactElement> {
   const who = await getSignInState();
   if (who.kind === 'signed-in' && !isClusterAdmin(who.session) && who.session.issuer !== undefined) redirect(paths.ownKeys);
   // Only people who may manage the whole cluster see its keys. For all others, the request would fail.
-  if (who.kind !== 'signed-in' || !isClusterAdmin(who.session)) return <NoAccess />;
+  if (who.kind !== 'signed-in' || !isClusterAdmin(who.session)) return <NoAccess title="API keys" />;
   const { api, queries, hydrate } = await startPrefetch();
   const failure = await failureOf(queries.infiniteQuery(apiKeysQuery(api)));
   return hydrate(<ApiKeysPage failure={failure} />);

@@ -9,5 +9,5 @@ export const metadata: Metadata = { title: 'Users' };
 
 export default async function Page(): Promise<ReactElement> {
   const who = await getSignInState();
-  return who.kind === 'signed-in' && isClusterAdmin(who.session) ? <UsersPage /> : <NoAccess />;
+  return who.kind === 'signed-in' && isClusterAdmin(who.session) ? <UsersPage /> : <NoAccess title="Users" />;
 }

@@ -9,5 +9,5 @@ export const metadata: Metadata = { title: 'Access rules' };
 
 export default async function Page(): Promise<ReactElement> {
   const who = await getSignInState();
-  return who.kind === 'signed-in' && isClusterAdmin(who.session) ? <AccessRulesPage /> : <NoAccess />;
+  return who.kind === 'signed-in' && isClusterAdmin(who.session) ? <AccessRulesPage /> : <NoAccess title="Access rules" />;
 }
