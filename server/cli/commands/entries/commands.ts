@@ -159,7 +159,7 @@ export const entryCommands: readonly Declaration[] = [
   },
   {
     usage: 'restore <namespace> [key] [revision]',
-    description: 'roll back an entry to a revision, or a namespace to a version or time',
+    description: 'roll back an entry to a revision, or a namespace without its secrets to a version or time',
     section: 'History and rollback',
     kind: 'write',
     options: [
@@ -227,7 +227,7 @@ export const environmentCommands: readonly Declaration[] = [
   {
     usage: 'promote <from> <to> [keys...]',
     description:
-      'copy differences to another namespace atomically; deletions, secrets, inherited and environment-specific keys only if they are named',
+      'copy differences to another namespace atomically; deletions, secrets, inherited and environment-specific keys, and values that the target had first, only if they are named',
     section: 'Environments and policies',
     kind: 'update',
     options: [
