@@ -1,3 +1,4 @@
+import { errorSentence } from '../shell/field-errors.ts';
 import type { FormError } from '../shell/writes/form-dialog.tsx';
 import { outcomeOf } from '../entries/review/save-outcome.ts';
 import { UNKNOWN_OUTCOME } from '../../lib/contract/problem-types.ts';
@@ -15,6 +16,6 @@ export function memberFailure(error: Error): FormError {
       }
     : {
         title: 'Nothing was changed',
-        body: `${error.message.charAt(0).toUpperCase()}${error.message.slice(1).replace(/\.$/, '')}.`,
+        body: errorSentence(error),
       };
 }

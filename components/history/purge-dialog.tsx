@@ -9,6 +9,7 @@ import { useConsole } from '../shell/console-provider.tsx';
 import { formatNumber, pluralize } from '../ui/format.ts';
 import { MessageField } from '../ui/message-field.tsx';
 import { paths } from '../shell/paths.ts';
+import { errorText } from '../shell/field-errors.ts';
 import { ConfirmDialog } from '../shell/writes/confirm-dialog.tsx';
 import { InfoDialog } from '../ui/info-dialog.tsx';
 import { CheckField } from '../ui/form-fields.tsx';
@@ -98,7 +99,7 @@ function PurgeForm({ newest, revision, onClose }: PurgeDialogProps): ReactElemen
       submitting="Purging…"
       pending={purge.isPending}
       disabled={plan === undefined || typedName.trim() !== namespace}
-      error={purge.error && { title: 'The purge was not confirmed', body: purge.error.message }}
+      error={purge.error && { title: 'The purge was not confirmed', body: errorText(purge.error) }}
       onSubmit={() => purge.mutate()}
       onClose={onClose}
     >

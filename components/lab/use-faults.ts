@@ -3,6 +3,7 @@
 import { useMutation, useQuery, useQueryClient, queryOptions } from '@tanstack/react-query';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import type { LabRequest, LabState } from '../../lib/contract/schemas/cluster.ts';
+import { errorText } from '../shell/field-errors.ts';
 import { keys } from '../shell/queries/keys.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { fullClient } from '../../lib/client/create-client.ts';
@@ -96,7 +97,7 @@ export function useFaults(status: ClusterStatus | null, via: string, enabled: bo
     nodes: ids.map((id) => ({ id, isLeader: leaders.includes(id), lab: labOf(id), isolated: isIsolated(id) })),
     isLoaded: data !== undefined,
     busy: mutation.isPending,
-    error: mutation.error?.message ?? null,
+    error: mutation.error && errorText(mutation.error),
     setPaused: (node, holdApply) => mutation.mutate([{ node, change: { holdApply } }]),
     clock: (node, clockOffsetMs) => mutation.mutate([{ node, change: { clockOffsetMs } }]),
     setIsolated: (node, isolated) => {

@@ -16,7 +16,7 @@ import type { Answer } from '../../lib/client/types.ts';
 import { UNKNOWN_OUTCOME } from '../../lib/contract/problem-types.ts';
 import { keys } from '../shell/queries/keys.ts';
 import { useConsole } from '../shell/console-provider.tsx';
-import { errorText } from '../shell/field-errors.ts';
+import { errorSentence } from '../shell/field-errors.ts';
 import { conditionOf } from '../shell/writes/form-draft.ts';
 import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
 import { useIdempotent } from '../shell/writes/use-idempotent.ts';
@@ -197,10 +197,6 @@ function formErrorOf(error: Error, isPlanning: boolean): FormError {
   const problem = error instanceof ConfmanError ? error.problem : null;
   return {
     title: problem?.title ?? (isPlanning ? 'The plan could not be made' : 'Nothing was changed'),
-    body: toSentence(errorText(error)),
+    body: errorSentence(error),
   };
-}
-
-function toSentence(message: string): string {
-  return `${message.charAt(0).toUpperCase()}${message.slice(1).replace(/\.$/, '')}.`;
 }

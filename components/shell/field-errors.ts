@@ -14,3 +14,8 @@ export function errorText(error: Error): string {
   const words = name.replaceAll(/(?<=[a-z])[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
   return error.message.replace(`${pointer}: ${detail}`, () => `${words.charAt(0).toUpperCase()}${words.slice(1)}: ${detail}`);
 }
+
+export function errorSentence(error: Error): string {
+  const text = errorText(error);
+  return `${text.charAt(0).toUpperCase()}${text.slice(1).replace(/\.$/, '')}.`;
+}

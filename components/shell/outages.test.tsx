@@ -2,7 +2,7 @@ import { expect, onTestFinished, vi } from 'vitest';
 import { paths } from './paths.ts';
 import { consoleTest } from '../testing/console-test.ts';
 import { amendStatus, refusal, respond, THREE_NODES } from '../testing/faults.ts';
-import { click, dialog, editCell, expectText, fill, find, isDisabled, main, press, submitButton, the } from '../testing/page.ts';
+import { choose, click, dialog, editCell, expectText, fill, find, isDisabled, main, press, submitButton, the } from '../testing/page.ts';
 import { diff, expectOf, first, freshness, replaceCode, strip, submitDialog, way } from '../testing/steps.ts';
 
 const test = consoleTest(THREE_NODES);
@@ -122,4 +122,22 @@ test('offers production a rollout while the nodes of its instances are unreachab
   partitioned.clear();
   await expectText(dialog, '0 instances can take part');
   expect(way('Gradually')()).toBeChecked();
+});
+
+test('the error of a form ends with the outage that has caused it', async ({ as, api, namespace }) => {
+  await api.fill(namespace, { limit: 'old' });
+  let isDown = true;
+  amendStatus(api, (status) => (isDown ? { ...status, cluster: { ...status.cluster, verdict: 'unavailable' } } : status));
+  await as('admin', paths.namespace(namespace));
+  await choose('More actions', /^Edit description and owner/);
+  await fill(/^Who is responsible/, 'ops');
+  await expectText(dialog, 'Cannot save');
+  const heal = respond(/^PUT /, () => refusal());
+  await press('Save');
+  await expectText(dialog, 'The request failed');
+  heal();
+  isDown = false;
+  await expectOf(dialog).not.toHaveTextContent('The request failed');
+  await submitDialog();
+  expect((await api.client.namespaces.get(namespace, { consistency: 'linearizable' })).data.owner).toBe('ops');
 });

@@ -6,7 +6,7 @@ import { pluralize } from '../../ui/format.ts';
 import { Review } from '../review/review.tsx';
 import { useSnapshot } from '../../shell/queries/use-snapshot.tsx';
 import { DELETE_LEAD, deleteLabel, deleteTitle } from './action-messages.ts';
-import { useDeleteNamespace, useEditNamespace } from './use-namespace-actions.ts';
+import { useDeleteNamespace } from './use-namespace-actions.ts';
 import { useImport } from '../../import-export/use-import.ts';
 import { type Edit, storedContentOf } from '../../../lib/changes/edit.ts';
 import { DeleteNamespaceDialog } from './delete-namespace-dialog.tsx';
@@ -15,7 +15,7 @@ import { ImportPreview, ImportProblems } from '../../import-export/import-previe
 import { usePolicies } from '../../policies/environment.tsx';
 import { ImportSourceFields } from '../../import-export/import-source.tsx';
 import { paths } from '../../shell/paths.ts';
-import { CheckField, fieldText, TextField, TextAreaField } from '../../ui/form-fields.tsx';
+import { CheckField } from '../../ui/form-fields.tsx';
 import { toast } from '../../ui/toast.ts';
 import type { Entry, Namespace } from '../../../lib/contract/model.ts';
 import { importEdits } from '../../../lib/changes/import-edits.ts';
@@ -27,8 +27,7 @@ import { CopyNamespace } from './copy-namespace-dialog.tsx';
 import { NewKey } from './new-key-dialog.tsx';
 import { NewService } from './new-service-dialog.tsx';
 import { CreateNamespace } from './create-namespace.tsx';
-import { FormDialog, type FormStateProps } from '../../shell/writes/form-dialog.tsx';
-import { ChangesIn } from '../../policies/changes-in.tsx';
+import { EditNamespace } from './edit-namespace-dialog.tsx';
 
 /** An action that opens a dialog, with the entries that it concerns. */
 export type EntryAction =
@@ -74,7 +73,7 @@ export function ActionDialog({ work, ...props }: ActionDialogProps): ReactElemen
     case 'rename-namespace':
       return <CopyNamespace {...props} rename={work.kind === 'rename-namespace'} />;
     case 'edit-namespace':
-      return <EditNamespace {...props} about={work.about} />;
+      return <EditNamespace about={work.about} onClose={props.onClose} />;
     case 'delete-namespace':
       return <DeleteNamespace {...props} about={work.about} />;
   }
@@ -139,14 +138,6 @@ function BulkDelete({ namespace, entries, onClose, onChanged }: Props & { readon
   );
 }
 
-function EditNamespace({ namespace, onClose, about }: Props & { readonly about: Namespace }): ReactElement {
-  const { pending, error, run } = useEditNamespace(namespace, () => {
-    onClose();
-    toast({ title: 'Namespace saved' });
-  });
-  return <EditNamespaceDialog about={about} pending={pending} error={error} onSubmit={run} onClose={onClose} />;
-}
-
 function DeleteNamespace({ namespace, onClose, about }: Props & { readonly about: Namespace }): ReactElement {
   const router = useRouter();
   const { pending, error, run } = useDeleteNamespace(namespace, () => {
@@ -155,26 +146,4 @@ function DeleteNamespace({ namespace, onClose, about }: Props & { readonly about
     router.push(paths.home);
   });
   return <DeleteNamespaceDialog about={about} pending={pending} error={error} onSubmit={() => run()} onClose={onClose} />;
-}
-
-interface EditNamespaceDialogProps extends FormStateProps {
-  readonly about: Namespace;
-  readonly onSubmit: (about: { readonly description: string; readonly owner: string }) => void;
-}
-
-/** Dialog for the description and the owner of a namespace. */
-function EditNamespaceDialog({ about, onSubmit, ...state }: EditNamespaceDialogProps): ReactElement {
-  return (
-    <FormDialog
-      writesTo={[about.namespace]}
-      where={<ChangesIn namespace={about.namespace} />}
-      title="Edit namespace"
-      submit="Save"
-      {...state}
-      onSubmit={(form) => onSubmit({ description: fieldText(form, 'description'), owner: fieldText(form, 'owner') })}
-    >
-      <TextAreaField label="What is it for? (optional)" name="description" rows={3} maxLength={2000} defaultValue={about.description} />
-      <TextField label="Who is responsible for it? (optional)" name="owner" maxLength={200} defaultValue={about.owner} />
-    </FormDialog>
-  );
 }

@@ -25,6 +25,8 @@ import { useRolloutPreviews } from '../../rollouts/use-rollout-previews.ts';
 
 const CONFLICT_HINT = 'Their change was not overwritten. The list shows the latest values: check them, then save again.';
 
+const EXISTS_HINT = 'Its value was not replaced. Choose another name, or check the list and save again.';
+
 const trim = ({ after, ...edit }: Edit): Edit => ({
   ...edit,
   after: after && { ...after, value: after.value.trim() },
@@ -168,7 +170,7 @@ function RunFailure({
     if (culprit?.before === null)
       return (
         <Notice variant="warn" live="assertive" title={`The key ${culprit.key} already exists`}>
-          {indivisible ? null : CONFLICT_HINT}
+          {indivisible ? null : EXISTS_HINT}
         </Notice>
       );
     return (

@@ -4,6 +4,12 @@ import { problem } from '../../../lib/client/testing/scripted-server.ts';
 import { withoutRefusal } from '../../../lib/client/transport/write-outcome.ts';
 import { writeFailure } from './write-failure.ts';
 
+test('a field of the request is named in words', () => {
+  const errors = [{ pointer: '/rollout/maxSilent/0', detail: 'too large' }];
+  const { body } = problem('invalid-body', { detail: '/rollout/maxSilent/0: too large', errors });
+  expect(writeFailure(errorOfResponse(400, JSON.stringify(body), {}))?.body).toBe('Max silent: too large');
+});
+
 test('an unknown outcome names the refusal of another attempt', () => {
   const refusal = errorOfResponse(403, JSON.stringify(problem('review-required', { detail: 'shop requires review' }).body), {});
   expect(writeFailure(withoutRefusal(refusal))?.body).toMatch(

@@ -1,0 +1,89 @@
+import { expect } from 'vitest';
+import { paths } from '../../shell/paths.ts';
+import { consoleTest } from '../../testing/console-test.ts';
+import { choose, click, dialog, expectNo, expectText, field, fill, main, press, the } from '../../testing/page.ts';
+import { expectOf, submitDialog } from '../../testing/steps.ts';
+
+const test = consoleTest();
+
+const DESCRIPTION = the('textbox', 'Description');
+const describing = (description: string, ifDescription?: string) => ({
+  operations: [{ op: 'describe' as const, key: 'pool', description, ifDescription }],
+});
+
+test('the description of a key outlasts a change of tab, and does not overwrite one that arrives during the save', async ({
+  as,
+  api,
+  namespace,
+}) => {
+  await api.fill(namespace, { pool: 5 });
+  const tab = await as('editor', paths.entry(namespace, 'pool'));
+  await press('Edit description');
+  await fill(DESCRIPTION, 'Mine');
+  await click(the('link', 'History'));
+  await expectNo('textbox', 'Description');
+  await choose('1 unsaved', `Description of pool in ${namespace}`);
+  await expectOf(DESCRIPTION).toHaveValue('Mine');
+
+  const release = tab.hold(/^POST .*batch/);
+  await press('Save');
+  await api.client.config.batch(namespace, describing('Theirs'));
+  release();
+  await expectText(main, 'Description is now: Theirs');
+  expect((await api.entry(namespace, 'pool')).description).toBe('Theirs');
+  await press('Keep mine: Description');
+  // A new value is no conflict.
+  await api.fill(namespace, { pool: 6 });
+  await press('Save');
+  await expectNo('textbox', 'Description');
+  await expectNo('button', /unsaved/);
+  expect(await api.entry(namespace, 'pool')).toMatchObject({ description: 'Mine', value: '6' });
+});
+
+test('a description is not proposed over one that its author has not seen', async ({ as, api, namespace }) => {
+  const { config, policies } = api.client;
+  await api.fill(namespace, { pool: 5 });
+  await as('editor', paths.entry(namespace, 'pool'));
+  await press('Edit description');
+  await fill(DESCRIPTION, 'Mine');
+  await config.batch(namespace, describing('Theirs'));
+  const conflict = { code: 'version-conflict' };
+  await expect(config.dryRunBatch(namespace, describing('Late', ''))).rejects.toMatchObject(conflict);
+  await policies.put(namespace, { review: { approvals: 1 } }, { confirm: true });
+  await press('Propose');
+  await press('Keep mine: Description');
+  await press('Propose');
+  await expectText(dialog, 'Description: Mine');
+  await submitDialog();
+  await expectNo('button', /unsaved/);
+});
+
+test('an edit of a namespace keeps the owner that somebody else has set', async ({ as, api, namespace }) => {
+  await api.fill(namespace, { pool: 5 });
+  const tab = await as('admin', paths.namespace(namespace));
+  await choose('More actions', /^Edit description and owner/);
+  await fill(/^What is it for/, 'Mine');
+  await api.client.namespaces.put(namespace, { owner: 'ops' });
+  await press('Save');
+  await expectText(dialog, 'Owner is now: ops');
+  expect(field(/^Who is responsible/)()).toHaveValue('ops');
+  await submitDialog();
+  expect((await api.client.namespaces.get(namespace)).data).toMatchObject({ description: 'Mine', owner: 'ops' });
+  expect(tab.sent(/^PUT /).at(-1)?.body).toBe('{"description":"Mine"}');
+});
+
+test('a new environment does not change one that is created during the save', async ({ as, api, namespace }) => {
+  const prod = `${namespace}/prod`;
+  await api.fill(`${namespace}/dev`, { pool: 5 });
+  const tab = await as('admin', paths.service(namespace));
+  await choose('More actions', /^Add environment/);
+  await fill('Path', prod);
+  await fill(/^Who is responsible/, 'mine');
+  const release = tab.hold(/^PUT /);
+  await press('Create environment');
+  await expect.poll(() => tab.sent(/^PUT /)).toHaveLength(1);
+  await api.client.namespaces.put(prod, { owner: 'ops' });
+  release();
+  await expectOf(field('Path')).toHaveAccessibleDescription('This name is already in use.');
+  expect((await api.client.namespaces.get(prod)).data.owner).toBe('ops');
+});
