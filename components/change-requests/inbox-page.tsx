@@ -9,6 +9,7 @@ import { readState } from '../shell/reads/read-state.ts';
 import { useLoadMore } from '../shell/queries/use-load-more.ts';
 import { EmptyState } from '../ui/empty-state.tsx';
 import { EnvironmentBadge } from '../policies/environment.tsx';
+import { withQueueFirst } from '../rollouts/queues.ts';
 import { paths } from '../shell/paths.ts';
 import { pluralize } from '../ui/format.ts';
 import { RequestBadge } from './request-badge.tsx';
@@ -40,7 +41,8 @@ export function InboxPage(): ReactElement {
   const options = requestsQuery(api, filter);
   const list = useInfiniteQuery(options);
   const more = useLoadMore(list, options.queryKey);
-  const loaded = hydrated ? list.data?.pages.flatMap(({ data }) => data.items) : undefined;
+  const items = hydrated ? list.data?.pages.flatMap(({ data }) => data.items) : undefined;
+  const loaded = items && (filter === 'open' ? withQueueFirst(items) : items);
   const { search, renderField } = useListFilter('Filter requests');
   const matches = nameFilter(search);
   const requests = loaded?.filter(({ title, namespace, number, author }) => matches(`${title} ${namespace} #${number} ${author.name}`));

@@ -47,6 +47,11 @@ export function queuesOf(
     .map(({ queue }) => queue);
 }
 
+/** Puts the active rollouts first, and then those that are set to roll out, in their order. The other requests keep theirs. */
+export function withQueueFirst(requests: readonly RequestSummary[]): readonly RequestSummary[] {
+  return [...new Set([...requests.filter(({ rollout }) => isActive(rollout?.state)), ...inQueueOrder(requests), ...requests])];
+}
+
 /** Names the request whose turn comes when a rollout ends; undefined if none waits for it. */
 export function nextText(open: readonly RequestSummary[], ended: RequestName): string | undefined {
   const follows = (one: RequestSummary): boolean => one.namespace === ended.namespace || isSameRequest(ended, one.waiting?.behind);
