@@ -52,7 +52,11 @@ export function RequestTimeline({ request: { steps, changes, iteration } }: { re
               ) : step.kind === 'rollout-resume' && step.text !== '' ? (
                 <span className="font-medium text-ink">Resumed automatically</span>
               ) : step.kind === 'rollout-stage' ? (
-                step.text.replace(/^stage .*?:/, 'Reached')
+                step.reached === undefined ? (
+                  step.text
+                ) : (
+                  `Reached ${step.reached.instances} of ${step.reached.total} instances`
+                )
               ) : (
                 <>
                   <span className="font-medium text-ink">{step.actor.name}</span> {STEP_LABELS[step.kind]}

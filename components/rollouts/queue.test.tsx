@@ -50,6 +50,22 @@ test('every page has the steps in instances, and the queue in its order', async 
   expect(dialog()).not.toHaveTextContent('10%');
 });
 
+test('the inbox lists a queue in its order, and says when the rollout in front is paused', async ({ as, api, namespace }) => {
+  await queue(api, namespace, ['a', 'b', 'c']);
+  const { changeRequests, keys } = api.client;
+  const first = async () => (await changeRequests.get({ namespace, number: 1 })).data;
+  await expect.poll(async () => (await first()).steps.at(-1)?.reached).toEqual({ instances: 1, total: 3 });
+  const data = await first();
+  await changeRequests.controlRollout(data, { id: data.rollout!.id, action: 'pause' });
+  const { secret } = (await keys.create({ name: 'inbox', role: 'editor', scope: [namespace] })).data;
+  const tab = await as({ key: secret! }, `${paths.requests}?show=open`);
+  await expectText(main, /Set a.*Set b.*which is paused.*Set c/);
+  await tab.visit(paths.request({ namespace, number: 2 }));
+  await expectText(main, 'Waiting for the rollout of #1, which is paused.');
+  await tab.visit(paths.request(data));
+  await expectText(the('list', 'Activity'), 'Reached 1 of 3 instances');
+});
+
 test('environments without a link have a queue each', async ({ as, api, namespace }) => {
   for (const name of ['dev', 'prod']) await queue(api, `${namespace}/${name}`, ['a', 'b']);
   await as('editor', paths.service(namespace));

@@ -1,7 +1,7 @@
 /**
  * Records that were stored up to 0.6.0 have some facts only in messages, titles and descriptions, and users may state a dependency in a
  * description. This is the one module that reads and writes that text. The formats are frozen.
- * `formerNameIn`, `sourceOf`, `messageText` and `withoutRequestNumber` also read new records, but only for display.
+ * `formerNameIn`, `sourceOf`, `messageText` and `withoutRequestNumber` also read new records, but only for display. So does `reachedOf`.
  */
 import type { Dependency } from './change-requests.ts';
 import type { AuditEvent, Revision } from './model.ts';
@@ -47,6 +47,12 @@ export function withAddedDependencies(
 /** Whether a user has caused a rollback whose step has no `cause`. */
 export function isRollbackTextByUser(text: string, actor: string): boolean {
   return text.startsWith('requested by ') || text.startsWith(`${actor} `);
+}
+
+/** The numbers of a stage, which its step stores only as text. */
+export function reachedOf(text: string): Readonly<Record<'instances' | 'total', number>> | undefined {
+  const match = /^stage \d+ of \d+: (\d+) of (\d+) instances$/.exec(text);
+  return match === null ? undefined : { instances: Number(match[1]), total: Number(match[2]) };
 }
 
 /** The `keepResolvedAt` of all deletions of a request. */

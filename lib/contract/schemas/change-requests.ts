@@ -360,6 +360,10 @@ const RequestStep = z
     subject: z.string().nullable().meta({ description: 'The key of a comment; the name of the dismissed reviewer' }),
     text: z.string(),
     cause: z.enum(ROLLOUT_CAUSES).optional().meta({ description: 'Of a rollback. Absent if it happened before 0.7.0' }),
+    reached: z
+      .object({ instances: z.int(), total: z.int() })
+      .optional()
+      .meta({ description: 'Of a stage: how many instances have the candidate with it' }),
   })
   .meta({ id: 'RequestStep' });
 

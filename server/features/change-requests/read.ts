@@ -1,4 +1,5 @@
 /** Reads and lists change requests. */
+import { reachedOf } from '../../../lib/contract/text-v06.ts';
 import type { StepKind } from '../../../lib/contract/change-requests.ts';
 import type { ChangeRequest, RequestList, RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
 import type { QueryResult, Query, RequestSortKey, RequestRow } from '../../state/types.ts';
@@ -139,6 +140,7 @@ export async function getRequest(services: Services, call: Call, name: RequestNa
     subject,
     text,
     cause: cause ?? undefined,
+    reached: kind === 'rollout-stage' ? reachedOf(text) : undefined,
   }));
   return {
     ...read,
