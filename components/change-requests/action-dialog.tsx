@@ -7,6 +7,7 @@ import { PlanChoice, type PlanInput, UNLISTED_INSTANCES, planOf } from '../rollo
 import { placeOf } from '../../lib/contract/queue.ts';
 import { mapConcurrently } from '../../lib/kernel/concurrently.ts';
 import { toastEnded } from '../rollouts/ended-toast.ts';
+import { FailedValuesNotice, writesOf } from '../rollouts/failed-values.tsx';
 import { QueueNotice } from '../rollouts/queue-notice.tsx';
 import { useConsole } from '../shell/console-provider.tsx';
 import { afterSteps } from '../shell/writes/after-steps.ts';
@@ -190,7 +191,9 @@ function PublishDialog({ action: how, guarded, ...props }: ActionDialogProps): R
           variant="warn"
           title="A value in this request was rolled back. Publishing sends it to every client at once, with no automatic rollback."
         />
-      ) : null}
+      ) : (
+        <FailedValuesNotice writes={writesOf(request)} />
+      )}
       {isEmergency ? <TextField required label="Reason" name="reason" /> : null}
       {guarded ? <ConfirmName request={request} /> : null}
     </StepDialog>

@@ -142,3 +142,30 @@ test('an emergency keeps the published value against a waiting request', async (
   await submitDialog();
   expect([await phases(), await api.values(namespace)]).toEqual([['running', 'cancelled'], { pool: '5' }]);
 });
+
+test('an emergency warns of the value with which a rollout has failed, and of no other', async ({ as, api, namespace }) => {
+  const prod = `${namespace}/prod`;
+  const { changeRequests, policies } = api.client;
+  await api.fill(prod, { pool: 5 });
+  await runInstances(api, prod, ['web-1'], {
+    apply: ({ entries }) => {
+      if (entries.get('pool')?.value === '0') throw new Error('empty');
+    },
+  });
+  await policies.put(prod, REQUIRED, { confirm: true });
+  const { data } = await changeRequests.create(prod, { title: 'Shrink', operations: [{ op: 'put', key: 'pool', value: '0' }] });
+  await changeRequests.publish(data, { iteration: 1, whenApproved: true, rollout: {} });
+  await expect.poll(async () => phaseOf((await changeRequests.get(data)).data)).toBe('rolled-back');
+  const tab = await as('admin');
+  const review = async (value: string): Promise<void> => {
+    await tab.visit(paths.service(namespace));
+    await editCell('pool in prod', value);
+    await press(/^Review/);
+    await chooseEmergency();
+    await expectText(dialog, 'This changes stopped keys');
+  };
+  await review('0');
+  await expectText(dialog, 'This publishes a value that has failed in a rollout');
+  await review('7');
+  await expectOf(dialog).not.toHaveTextContent('a value that has failed');
+});

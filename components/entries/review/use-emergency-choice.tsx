@@ -6,6 +6,7 @@ import type { EditBatch } from '../../../lib/changes/edit.ts';
 import type { PolicyOf } from '../../../lib/contract/policy.ts';
 import type { RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
+import { FailedValuesNotice } from '../../rollouts/failed-values.tsx';
 import { RequestLinks } from '../../rollouts/queue-notice.tsx';
 import { pendingFor } from '../../rollouts/rivals.ts';
 import { RolloutNotices } from '../../rollouts/rollout-notice.tsx';
@@ -70,6 +71,11 @@ export function useEmergencyChoice(
     ),
     notices: (
       <>
+        <FailedValuesNotice
+          writes={guarded
+            .flatMap(({ edits }) => edits)
+            .map(({ namespace, key, after }) => ({ namespace, key, value: after && after.value }))}
+        />
         <EmergencyNotice groups={guarded} policyOf={resolution.policies.get} overruled={overruled} />
         <RolloutNotices previews={rollouts} entries={direct} />
       </>
