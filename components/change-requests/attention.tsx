@@ -4,12 +4,11 @@ import { useInfiniteQuery } from '@tanstack/react-query';
 import { CircleAlert, CircleCheck } from 'lucide-react';
 import { type ReactElement, type ReactNode, useState } from 'react';
 import { type StopGroup, groupText } from '../../lib/changes/stops.ts';
-import { type Phase, isCancelledByUser, phaseOf } from '../../lib/contract/life-cycle.ts';
-import { inQueueOrder } from '../../lib/contract/queue.ts';
 import type { RequestSummary } from '../../lib/contract/schemas/change-requests.ts';
 import { isProduction } from '../../lib/contract/stages.ts';
 import { joinTruncated } from '../../lib/kernel/truncate.ts';
 import { useRecentStops, useTroubles } from '../rollouts/cluster-lists.ts';
+import type { NamespaceFailures } from '../rollouts/instance-troubles.ts';
 import { useListed } from '../rollouts/listed-health.tsx';
 import { useConsole } from '../shell/console-provider.tsx';
 import { useStaleness } from '../shell/live/live-provider.tsx';
@@ -22,6 +21,7 @@ import { formatNumber, pluralize } from '../ui/format.ts';
 import { Link } from '../ui/link.tsx';
 import { Panel } from '../ui/page.tsx';
 import { useHydrated } from '../ui/use-hydrated.ts';
+import { type Problem, type RankedProblems, rankProblems } from './problems.ts';
 import { RequestBadge } from './request-badge.tsx';
 import { WaitNote } from './wait-note.tsx';
 
@@ -29,13 +29,6 @@ import { WaitNote } from './wait-note.tsx';
 const SHOWN_MAX = 4;
 const NAMED_MAX = 3;
 const ROW = 'flex flex-wrap items-center gap-x-3 gap-y-0.5 px-4 py-2.5 text-sm -outline-offset-2 hover:bg-ink/4';
-
-/** Rollouts that have gone wrong come first, then reviews, which have rank 0, and then what proceeds by itself. */
-const RANKS: Partial<Record<Phase, number>> = { 'rolled-back': -2, cancelled: -2, paused: -1, running: 1, waiting: 2 };
-const rankOf = (request: RequestSummary): number => RANKS[phaseOf(request)] ?? 0;
-
-const productionFirst = ([a]: readonly [string, unknown], [b]: readonly [string, unknown]): number =>
-  Number(isProduction(b)) - Number(isProduction(a));
 
 function RequestRow({ request }: { readonly request: RequestSummary }): ReactElement {
   const { namespace, number, title, waitingForMe, allowed, approved } = request;
@@ -54,24 +47,6 @@ function RequestRow({ request }: { readonly request: RequestSummary }): ReactEle
   );
 }
 
-/** A rollout that is under way concerns everybody. One that has failed concerns those who had a part in it. */
-function concerns(userId: string, request: RequestSummary): boolean {
-  const { mine, reviews, stopped } = request;
-  const phase = phaseOf(request);
-  if (phase === 'waiting' || phase === 'running' || phase === 'paused') return true;
-  const hasFailed = phase === 'rolled-back' || (phase === 'cancelled' && stopped !== undefined && !isCancelledByUser(stopped));
-  return hasFailed && (mine === true || stopped?.by.id === userId || reviews.some(({ reviewer }) => reviewer.id === userId));
-}
-
-/** Returns the requests that wait for the user, and the rollouts that concern them. Waiting ones are in the order of the queue. */
-function useRequests(): readonly RequestSummary[] {
-  const { api, session } = useConsole();
-  const reviews = useInfiniteQuery(requestsQuery(api, 'waiting')).data?.pages[0]?.data.items ?? [];
-  const rollouts = useOpenRequests().filter((request) => concerns(session.actor.id, request));
-  const all = [...new Map([...reviews, ...rollouts].map((request) => [paths.request(request), request])).values()];
-  return [...new Set([...inQueueOrder(all), ...all])].toSorted((a, b) => rankOf(a) - rankOf(b));
-}
-
 /** Returns sentences that say why problems may be missing; null while the lists are loading. */
 function useGaps(): readonly string[] | null {
   const [troubles, stops] = [useTroubles(), useRecentStops()];
@@ -86,9 +61,9 @@ function useGaps(): readonly string[] | null {
   return gaps.length === 0 && (troubles.state === 'loading' || stops.state === 'loading' || open.isPending) ? null : gaps;
 }
 
-function failureRow(namespace: string, count: number, exit: string | undefined): ReactElement {
+function FailuresRow({ namespace, count, exit }: NamespaceFailures): ReactElement {
   return (
-    <li key={`failing ${namespace}`}>
+    <li>
       <Link href={paths.clients(namespace)} className={ROW}>
         <span className="min-w-0 font-medium break-words">{namespace}</span>
         <Badge tone="bad">{pluralize(count, 'failing instance', 'failing instances')}</Badge>
@@ -98,11 +73,10 @@ function failureRow(namespace: string, count: number, exit: string | undefined):
   );
 }
 
-/** One row for all, because an instance is stuck in its sources too. */
-function stuckRow(namespaces: readonly string[]): ReactElement {
+function ListedRow({ label, namespaces }: Readonly<{ label: string; namespaces: readonly string[] }>): ReactElement {
   return (
-    <li key="stuck" className="flex flex-wrap items-center gap-x-3 gap-y-1 px-4 py-2.5 text-sm">
-      <Badge tone="bad">Stuck instances</Badge>
+    <li className="flex flex-wrap items-center gap-x-3 gap-y-1 px-4 py-2.5 text-sm">
+      <Badge tone="bad">{label}</Badge>
       {namespaces.map((namespace) => (
         <Link key={namespace} href={paths.clients(namespace)} className="min-w-0 py-0.5 font-medium break-words hover:underline">
           {namespace}
@@ -112,21 +86,10 @@ function stuckRow(namespaces: readonly string[]): ReactElement {
   );
 }
 
-/** Returns the rows of failing instances, those in production and those that have exited first, and of the stuck ones in listed services. */
-function useInstanceRows(): readonly ReactElement[] {
-  const { byNamespace, failures } = useTroubles();
-  const stuck = useListed('bad').filter((namespace) => (byNamespace.get(namespace)?.failing.size ?? 0) === 0);
-  const exitOf = (namespace: string): string | undefined => byNamespace.get(namespace)?.exit;
-  const rows = failures
-    .toSorted((a, b) => productionFirst(a, b) || Number(exitOf(a[0]) === undefined) - Number(exitOf(b[0]) === undefined) || b[1] - a[1])
-    .map(([namespace, count]) => failureRow(namespace, count, exitOf(namespace)));
-  return stuck.length === 0 ? rows : [...rows, stuckRow(stuck)];
-}
-
-function stopRow([namespace, groups]: readonly [string, readonly StopGroup[]]): ReactElement {
+function StopsRow({ namespace, groups }: Readonly<{ namespace: string; groups: readonly StopGroup[] }>): ReactElement {
   const [latest] = groups;
   return (
-    <li key={`stops ${namespace}`}>
+    <li>
       <Link href={paths.namespace(namespace)} className={ROW}>
         <span className="min-w-0 font-medium break-words">{namespace}</span>
         <Badge tone="warn">{pluralize(groups.length, 'stop', 'stops')}</Badge>
@@ -136,29 +99,31 @@ function stopRow([namespace, groups]: readonly [string, readonly StopGroup[]]): 
   );
 }
 
-/** Returns the rows that call for action, the worst first, and those that only inform. */
-function useRows(): Readonly<Record<'urgent' | 'others', readonly ReactElement[]>> {
-  const [instances, requests, stops] = [useInstanceRows(), useRequests(), useRecentStops()];
-  const isOf = ([stop]: StopGroup, { namespace, number }: RequestSummary): boolean =>
-    stop.namespace === namespace && stop.request === number;
-  const isUrgent = (request: RequestSummary): boolean => {
-    if (phaseOf(request) === 'rolled-back' && stops.state === 'read')
-      return stops.byNamespace.get(request.namespace)?.some((group) => isOf(group, request)) === true;
-    return request.state === 'open' ? rankOf(request) <= 0 : isProduction(request.namespace);
-  };
-  const urgent = requests.filter(isUrgent);
-  // The row of a request stands for its stop.
-  const stopRows = [...stops.byNamespace]
-    .filter(([, groups]) => !groups.every((group) => urgent.some((request) => isOf(group, request))))
-    .toSorted(productionFirst)
-    .map(stopRow);
-  const rowsOf = (some: readonly RequestSummary[]): readonly ReactElement[] =>
-    some.map((request) => <RequestRow key={paths.request(request)} request={request} />);
-  return {
-    // A stop may stay for its whole day, so it must not displace reviews.
-    urgent: [...instances, ...rowsOf(urgent), ...stopRows],
-    others: rowsOf(requests.filter((request) => !isUrgent(request))),
-  };
+function rowOf(problem: Problem): ReactElement {
+  if (problem.kind === 'request') return <RequestRow key={paths.request(problem.request)} request={problem.request} />;
+  if (problem.kind === 'failures') return <FailuresRow key={`failures ${problem.namespace}`} {...problem} />;
+  if (problem.kind === 'stops') return <StopsRow key={`stops ${problem.namespace}`} {...problem} />;
+  return (
+    <ListedRow
+      key={problem.kind}
+      label={problem.kind === 'stuck' ? 'Stuck instances' : 'Failing instances'}
+      namespaces={problem.namespaces}
+    />
+  );
+}
+
+function useProblems(): RankedProblems {
+  const { api, session } = useConsole();
+  const stops = useRecentStops();
+  return rankProblems({
+    userId: session.actor.id,
+    reviews: useInfiniteQuery(requestsQuery(api, 'waiting')).data?.pages[0]?.data.items ?? [],
+    open: useOpenRequests(),
+    failures: useTroubles().failures,
+    listed: { failing: useListed('failing'), stuck: useListed('stuck') },
+    stops: stops.byNamespace,
+    areStopsRead: stops.state === 'read',
+  });
 }
 
 /** Names the listed environments whose health is unknown; null if there are none. */
@@ -169,7 +134,7 @@ function useDoubt(): string | null {
 
 /** The problems of all services that the user may read, and the requests that wait for them. All but the first few are folded. */
 export function Attention(): ReactElement {
-  const { urgent, others } = useRows();
+  const { urgent, others } = useProblems();
   const hasMoreRequests = useHasMoreOpenRequests();
   const gaps = useGaps();
   const isCurrent = useStaleness() === null;
@@ -194,13 +159,13 @@ export function Attention(): ReactElement {
       {isCalm && (!showsAll || foldedCount === 0) ? null : (
         <Panel title="Needs attention" flush className="mb-4" actions={isCalm ? undefined : toggle}>
           <ul aria-label="Needs attention" className="divide-y">
-            {urgent.slice(0, SHOWN_MAX)}
+            {urgent.slice(0, SHOWN_MAX).map(rowOf)}
             {[...(gaps ?? []), ...(doubt === null || isCalm ? [] : [doubt])].map((gap) => (
               <li key={gap} className="bg-warn-wash px-4 py-2.5 text-sm">
                 {gap}
               </li>
             ))}
-            {showsAll ? [...urgent.slice(SHOWN_MAX), ...others] : null}
+            {showsAll ? [...urgent.slice(SHOWN_MAX), ...others].map(rowOf) : null}
             {hasMoreRequests ? (
               <li>
                 <Link href={`${paths.requests}?show=open`} className={ROW}>

@@ -2,6 +2,7 @@
 
 import { type ReactElement, useState } from 'react';
 import { ReadersCount } from '../watch/readers-count.tsx';
+import { STATUS_TONES } from '../watch/status-tones.ts';
 import { paths } from '../shell/paths.ts';
 import { Badge } from '../ui/badge.tsx';
 import { Button } from '../ui/button.tsx';
@@ -15,7 +16,7 @@ import type { RequestProps } from './use-request-step.ts';
 import { STEP_LABELS } from './request-badge.tsx';
 import { fieldText, TextField } from '../ui/form-fields.tsx';
 
-/** The reviews of a change request, and its clients once it is published or if some are behind. */
+/** The reviews of a change request, and its clients once it is published or if some need attention. */
 export function RequestDetails(props: RequestProps): ReactElement {
   const { request, iteration } = props;
   const { namespace, reviews, requirements, state, reverted } = request;
@@ -54,8 +55,9 @@ export function RequestDetails(props: RequestProps): ReactElement {
           </ul>
         </Panel>
       )}
-      {clients?.readers.some((one) => (state === 'published' && reverted === undefined) || one.state === 'behind' || one.stalled) !==
-      true ? null : (
+      {clients?.readers.some(
+        (one) => (state === 'published' && reverted === undefined) || ['warn', 'bad'].includes(STATUS_TONES[one.status]),
+      ) !== true ? null : (
         <Panel title="Clients">
           <Link href={paths.clients(namespace)} className="text-ink-soft hover:underline">
             <ReadersCount list={clients} />

@@ -218,6 +218,6 @@ test('an author edits a value and plans its rollout, which starts with the appro
   await tab.visit(paths.service(namespace));
   await find(the('link', /→ 10 #1, 1 of 2 instances/, the('table')));
   await tab.visit(paths.clients(prod));
-  await expect.poll(() => main().textContent.match(/Running the candidate of #1/g)).toHaveLength(1);
+  await expect.poll(() => main().textContent.match(/running the candidate of #1/g)).toHaveLength(1);
   await api.client.changeRequests.close(data, {});
 });

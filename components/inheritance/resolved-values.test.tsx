@@ -145,7 +145,7 @@ test('marks the cell and the instance that a rollout of a source reaches', async
     await expectText(the('navigation', 'Open change requests'), `${source} #1 Quieter`);
   }
   await tab.visit(paths.clients(prod));
-  await expectText(row('shop-1'), `Running the candidate of ${source} #1`);
+  await expectText(row('shop-1'), `running the candidate of ${source} #1`);
   await as('viewer', paths.namespace(prod));
   await expectText(main, `${source} #1 is being rolled out`);
   await changeRequests.close(data, {});

@@ -11,7 +11,7 @@ import { useConsole } from '../shell/console-provider.tsx';
 import type { ConsoleApi } from '../shell/queries/console-api.ts';
 import { changesEntries, changesPolicy, changesRequests, dependsOn } from '../shell/queries/depends-on.ts';
 import { keys } from '../shell/queries/keys.ts';
-import { type Troubles, troublesOf } from './instance-troubles.ts';
+import { type Troubles, summarizeTroubles } from './instance-troubles.ts';
 import { restartsQuery } from './restarts-query.ts';
 
 /** An undo records its stop without an event of its own, so the list is also polled. */
@@ -53,9 +53,9 @@ export function useRecentStops(): { readonly state: ListState; readonly byNamesp
   return { state: stateOf(query), byNamespace };
 }
 
-/** Returns the instances that fail or do not run the current values. */
+/** Returns the instances that fail. */
 export function useTroubles(): Troubles & { readonly state: ListState } {
   const query = useQuery(restartsQuery(useConsole().api, undefined));
   const restarts = query.data?.data;
-  return { ...useMemo(() => troublesOf(restarts), [restarts]), state: stateOf(query) };
+  return { ...useMemo(() => summarizeTroubles(restarts), [restarts]), state: stateOf(query) };
 }

@@ -3,7 +3,7 @@
 /** Tells the summary of a page which of the environments below it are not well. It causes no request of its own. */
 import { type ReactElement, type ReactNode, createContext, useCallback, useContext, useId, useLayoutEffect, useState } from 'react';
 
-export type Verdict = 'well' | 'loading' | 'doubtful' | 'bad';
+export type Verdict = 'well' | 'loading' | 'doubtful' | 'stuck' | 'failing';
 
 type Report = readonly [namespace: string, verdict: Verdict];
 

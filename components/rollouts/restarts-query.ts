@@ -24,7 +24,7 @@ export function restartsQuery({ client }: ConsoleApi, namespace: string | undefi
   return {
     queryKey: keys.restarts(namespace),
     staleTime: 0,
-    ...polled<Answer<Restarts>>(({ data }) => (isNotable(data?.data) ? BUSY_POLL_MS : IDLE_POLL_MS)),
+    ...polled<Answer<Restarts>>(({ data }) => (data?.data.exits !== undefined || isNotable(data?.data) ? BUSY_POLL_MS : IDLE_POLL_MS)),
     queryFn: async ({ signal }) => client.restarts.status({ namespace, signal }),
   };
 }

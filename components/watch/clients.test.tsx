@@ -1,4 +1,4 @@
-import { expect } from 'vitest';
+import { expect, onTestFinished } from 'vitest';
 import { formatBareToken, parseToken } from '../../lib/contract/token.ts';
 import { paths } from '../shell/paths.ts';
 import { program } from '../testing/actors.ts';
@@ -8,17 +8,21 @@ import { first } from '../testing/steps.ts';
 
 const test = consoleTest();
 
-test('counts the programs that have what was saved, and names the one that has not', async ({ as, api, namespace }) => {
+test('counts the programs that have what was saved, and none that has disconnected', async ({ as, api, namespace }) => {
   const save = async (value: string): Promise<string> => (await api.client.config.put(namespace, 'shared', { value })).data.version;
-  const { readers } = program('web-1');
   const count = first('[data-testid=readers]');
-  await readers.report(namespace, await save('one'));
+  await save('one');
+  const view = await program('web-1').subscribe(namespace, { autoAccept: false });
+  onTestFinished(() => view.close());
+  view.accept(view.snapshot());
   await as('viewer', paths.entry(namespace, 'shared'));
-  await expectText(count, '1 up to date');
-  const version = await save('two');
-  await expectText(count, '1 behind (web-1');
-  await readers.report(namespace, version);
-  await expectText(count, '1 up to date');
+  await expectText(count, /^1 up to date$/);
+  await view.atLeast(await save('two'));
+  await expectText(count, /^1 unconfirmed$/);
+  view.accept(view.snapshot());
+  await expectText(count, /^1 up to date$/);
+  view.close();
+  await expectText(count, /^1 disconnected$/);
 });
 
 test('names the version that a client has rejected, and the cause', async ({ as, api, namespace }) => {

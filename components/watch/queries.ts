@@ -1,6 +1,7 @@
 import type { UseQueryOptions } from '@tanstack/react-query';
 import type { Answer } from '../../lib/client/types.ts';
-import type { ReaderList, ReaderStates } from '../../lib/contract/schemas/readers.ts';
+import { type StatusCounts, countIn } from '../../lib/contract/client-status.ts';
+import type { ActiveRollout, ReaderList } from '../../lib/contract/schemas/readers.ts';
 import type { ConsoleApi } from '../shell/queries/console-api.ts';
 import { keys } from '../shell/queries/keys.ts';
 import { type LiveChange, changesEntries, dependsOn, isWithin } from '../shell/queries/depends-on.ts';
@@ -17,13 +18,20 @@ function changesReaders({ paths }: LiveChange, namespace: string): boolean {
   return paths?.some((path) => namespace === ROOT_NAMESPACE || isWithin(namespace, path) || isWithin(path, namespace)) ?? true;
 }
 
+function changesRollouts({ action, namespace }: LiveChange, namespaces: readonly string[]): boolean {
+  return action.startsWith('rollout.') && namespaces.includes(namespace);
+}
+
+const areCurrent = (statuses: StatusCounts | undefined): boolean => statuses !== undefined && countIn(statuses) === (statuses.current ?? 0);
+
 export interface ReaderTotal {
   readonly count: number;
   /** Undefined if the nodes cannot tell. */
-  readonly states: ReaderStates | undefined;
+  readonly statuses: StatusCounts | undefined;
+  readonly rollouts?: readonly ActiveRollout[] | undefined;
   /** Whether there may be more, because a node has not responded. */
   readonly isPartial: boolean;
-  /** The sources whose changes the states cover too. */
+  /** The sources whose changes the statuses cover too. */
   readonly sources?: readonly string[] | undefined;
 }
 
@@ -40,29 +48,38 @@ export function inFilterBatches(namespaces: readonly string[]): readonly (readon
 
 /** No event announces that a client has stalled, or that a node is no longer slow. */
 function pollMsOf(totals: readonly ReaderTotal[] | undefined): number | false {
-  if (totals === undefined || totals.some(({ isPartial, states }) => isPartial || states === undefined)) return ROLLOUT_MS;
-  if (totals.some(({ count, states }) => states?.has !== count)) return ROLLOUT_MS;
+  if (
+    totals === undefined ||
+    totals.some(({ isPartial, statuses, rollouts }) => isPartial || !areCurrent(statuses) || rollouts !== undefined)
+  )
+    return ROLLOUT_MS;
   // A source that the user may not read causes no events.
   return totals.some(({ count, sources }) => count > 0 && sources !== undefined) ? IDLE_MS : false;
 }
 
-/** Query for the number and the states of the clients of each namespace of a batch, in their order. */
+/** Query for the number and the statuses of the clients of each namespace of a batch, in their order. */
 export function readerTotalsQuery(api: ConsoleApi, namespaces: readonly string[]): UseQueryOptions<readonly ReaderTotal[]> {
   const sets = namespaces.map((namespace) => [namespace]);
   return {
     queryKey: keys.readerTotals(sets),
     meta: dependsOn<readonly ReaderTotal[]>((change, totals) =>
       namespaces.some((namespace, at) => {
-        const { count, states, sources = [] } = totals?.[at] ?? {};
+        const { count, statuses, sources = [] } = totals?.[at] ?? {};
         // The clients of other consumers follow the sources too, so those matter only while a confirmation is missing.
         if (change.action === 'readers')
-          return [namespace, ...(states?.has === count ? [] : sources)].some((one) => changesReaders(change, one));
-        return count !== 0 && changesEntries(change, [namespace, ...sources]);
+          return [namespace, ...(areCurrent(statuses) ? [] : sources)].some((one) => changesReaders(change, one));
+        return count !== 0 && (changesEntries(change, [namespace, ...sources]) || changesRollouts(change, [namespace, ...sources]));
       }),
     ),
     queryFn: async ({ signal }) => {
       const { totals = [], missing } = (await api.client.readers.totals(sets, { ...api.options(), signal })).data;
-      return totals.map(({ count, states, sources }) => ({ count, states, sources, isPartial: missing.length > 0 }));
+      return totals.map(({ count, statuses, rollouts, sources }) => ({
+        count,
+        statuses,
+        rollouts,
+        sources,
+        isPartial: missing.length > 0,
+      }));
     },
     refetchInterval: ({ state }) => pollMsOf(state.error === null ? state.data : undefined),
   };
@@ -82,10 +99,14 @@ export function readersQuery(
   return {
     queryKey: keys.readersOf(namespace, key, minVersion),
     meta: dependsOn<Answer<ReaderList>>((change, list) => {
-      if (change.action !== 'readers') return changesEntries(change, [namespace]);
+      const layers = [namespace, ...(list?.data.readers.length === 0 ? [] : (list?.data.sources ?? []))];
+      if (change.action !== 'readers') return changesEntries(change, layers) || changesRollouts(change, layers);
       // Events do not name a client that has only been sent a version.
-      if (list?.data.readers.some(({ state, connected }) => state === 'behind' && connected) === true) return true;
-      return namespace === ROOT_NAMESPACE || changesReaders(change, namespace);
+      if (list?.data.readers.some(({ state, status, connected }) => (state === 'behind' || status === 'behind') && connected) === true)
+        return true;
+      return (
+        namespace === ROOT_NAMESPACE || (areCurrent(list?.data.statuses) ? [namespace] : layers).some((one) => changesReaders(change, one))
+      );
     }),
     queryFn: ({ signal }) =>
       api.client.readers.list(namespace, {
@@ -95,6 +116,6 @@ export function readersQuery(
         minVersion,
         signal,
       }),
-    refetchInterval: ({ state }) => (state.data?.data.readers.some((row) => row.state !== 'has') === true ? ROLLOUT_MS : IDLE_MS),
+    refetchInterval: ({ state }) => (state.data === undefined || areCurrent(state.data.data.statuses) ? IDLE_MS : ROLLOUT_MS),
   };
 }

@@ -3,10 +3,12 @@ import { expect, test } from 'vitest';
 import type { ReaderRow } from '../../lib/contract/schemas/readers.ts';
 import { ReadersCount } from './readers-count.tsx';
 
-const row = (name: string, state: ReaderRow['state'], stalled = false): ReaderRow => ({
+const row = (name: string, status: ReaderRow['status']): ReaderRow => ({
   name,
-  state,
-  stalled,
+  status,
+  running: null,
+  state: null,
+  stalled: false,
   told: null,
   has: null,
   revision: null,
@@ -16,7 +18,7 @@ const row = (name: string, state: ReaderRow['state'], stalled = false): ReaderRo
 });
 
 test('names a client that has stopped confirming, and counts it once', () => {
-  const readers = [row('frozen', 'told', true), row('restarting', 'told'), row('healthy', 'has')];
+  const readers = [row('frozen', 'stalled'), row('restarting', 'unconfirmed'), row('healthy', 'current')];
   const list = {
     namespace: 'n',
     key: 'k',
@@ -24,6 +26,7 @@ test('names a client that has stopped confirming, and counts it once', () => {
     entryRevision: 2,
     stalled: 1,
     counts: { has: 1, told: 2, behind: 0 },
+    statuses: { stalled: 1, unconfirmed: 1, current: 1 },
     readers,
     missing: [],
     revision: '',

@@ -1,37 +1,35 @@
 import { Fragment, type ReactElement } from 'react';
+import { STATUS_LABELS, rolloutText } from '../../lib/changes/client-text.ts';
+import { CLIENT_STATUSES } from '../../lib/contract/client-status.ts';
 import type { ReaderList } from '../../lib/contract/schemas/readers.ts';
 import { cx } from '../ui/cx.ts';
 import { formatNumber } from '../ui/format.ts';
 import { leafOf } from '../../lib/contract/stages.ts';
 import { paths } from '../shell/paths.ts';
 import { Link } from '../ui/link.tsx';
+import { STATUS_TONES } from './status-tones.ts';
 
-export const CLIENT_STATE_LABELS = { has: 'up to date', told: 'unconfirmed', behind: 'behind', stalled: 'stopped confirming' } as const;
-
-/** Maximum number of clients that are named per state. */
+/** Maximum number of clients that are named per status. */
 const NAMED_MAX = 3;
 
-/** Counts clients by state, and names those that are behind or have stopped confirming. */
-export function ReadersCount({ list: { counts, stalled, readers, missing } }: { readonly list: ReaderList }): ReactElement {
-  const parts = (['has', 'told', 'behind', 'stalled'] as const).flatMap((state) => {
-    // The API also counts stalled clients as told or behind.
-    const total = state === 'stalled' ? stalled : counts[state] - readers.filter((row) => row.stalled && row.state === state).length;
-    const names =
-      state === 'has' || state === 'told'
-        ? []
-        : readers
-            .filter((row) => (row.stalled ? 'stalled' : row.state) === state)
-            .slice(0, NAMED_MAX)
-            .map(({ name }) => name);
-    return total === 0 ? [] : [{ state, total, names }];
+/** Counts clients by status, the best first, and names those that need attention. */
+export function ReadersCount({
+  list: { namespace, statuses, readers, missing, rollouts = [] },
+}: {
+  readonly list: ReaderList;
+}): ReactElement {
+  const parts = CLIENT_STATUSES.toReversed().flatMap((status) => {
+    const [total = 0, tone] = [statuses[status], STATUS_TONES[status]];
+    const named = tone === 'bad' || tone === 'warn' ? readers.filter((row) => row.status === status).slice(0, NAMED_MAX) : [];
+    return total === 0 ? [] : [{ status, tone, total, names: named.map(({ name }) => name) }];
   });
   return (
     <span data-testid="readers" className="tnum break-words text-ink-soft">
-      {parts.map(({ state, total, names }, at) => (
-        <Fragment key={state}>
+      {parts.map(({ status, tone, total, names }, at) => (
+        <Fragment key={status}>
           {at === 0 ? null : ', '}
-          <span className={cx(state === 'behind' && 'font-medium text-warn', state === 'stalled' && 'font-medium text-bad')}>
-            {formatNumber(total)} {CLIENT_STATE_LABELS[state]}
+          <span className={cx(tone === 'warn' && 'font-medium text-warn', tone === 'bad' && 'font-medium text-bad')}>
+            {formatNumber(total)} {STATUS_LABELS[status]}
             {names.length === 0
               ? null
               : ` (${names.join(', ')}${total > names.length ? ` and ${formatNumber(total - names.length)} more` : ''})`}
@@ -39,6 +37,7 @@ export function ReadersCount({ list: { counts, stalled, readers, missing } }: { 
         </Fragment>
       ))}
       {missing.length === 0 ? null : ` (clients of ${missing.join(', ')} not counted)`}
+      {rollouts.map((one) => `; ${rolloutText(one, namespace ?? '')}`).join('')}
     </span>
   );
 }

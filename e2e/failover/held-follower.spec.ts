@@ -53,8 +53,9 @@ test('shows what was saved, never the old value, on a node that is behind', { ta
 
 test('after a save on a lagging node, shows neither old client counts nor an old service page', async ({ as, api, namespace }) => {
   const prod = `${namespace}/prod`;
-  const { data } = await api.client.config.put(prod, 'limit', { value: 'old' });
-  await api.client.readers.report(prod, data.version);
+  await api.client.config.put(prod, 'limit', { value: 'old' });
+  const view = await api.client.subscribe(prod, { autoAccept: false });
+  view.accept(view.snapshot());
   const { follower } = await api.roles();
   const page = await as('editor', { node: follower, at: paths.entry(prod, 'limit') });
   const [entry, service] = [new EntryPage(page), new ServicePage(page)];
@@ -64,10 +65,10 @@ test('after a save on a lagging node, shows neither old client counts nor an old
     await entry.replaceValue('new');
     await entry.reviewAndSave();
     await expect(page.getByText('revision 2')).toBeVisible();
-    await expect(page.getByTestId('readers')).toContainText('1 behind');
+    await expect(page.getByTestId('readers')).toContainText(/1 (?:behind|unconfirmed)/);
     await api.pauseApply(follower, false);
     await page.getByRole('link', { name: 'View all: Clients' }).click();
-    await expect(page.getByRole('table', { name: 'Clients' })).toContainText(/Revision 1/);
+    await expect(page.getByRole('table', { name: 'Clients' })).toContainText(/revision 1/);
     await expectAccessible(page);
 
     await page.getByRole('heading', { level: 1 }).getByRole('link').click();
@@ -79,6 +80,7 @@ test('after a save on a lagging node, shows neither old client counts nor an old
     await page.reload();
     await expect(service.cell('limit in prod')).toHaveText('newer');
   } finally {
+    view.close();
     await api.pauseApply(follower, false);
   }
   await expect(new Shell(page).strip).toContainText('Healthy');

@@ -3,8 +3,6 @@ import { failureText } from '../contract/instances.ts';
 import { type Condition, type UnavailableState } from '../contract/restarts.ts';
 import type { InstanceCondition, RestartHold, Restarts } from '../contract/schemas/restarts.ts';
 import type { UnavailableInstance } from '../contract/schemas/rollouts.ts';
-import type { Rejection } from '../contract/schemas/readers.ts';
-import { formatBareToken, parseToken } from '../contract/token.ts';
 import { durationText } from '../kernel/duration-text.ts';
 import { joinTruncated } from '../kernel/truncate.ts';
 import { countOf } from '../kernel/count-of.ts';
@@ -15,9 +13,7 @@ export const CONDITION_LABELS: Readonly<Record<Condition, string>> = {
   waiting: 'waiting to restart',
 };
 
-export const LOCKED_OUT_LABEL = 'locked out: lacks the reveal permission';
-
-const UNAVAILABLE_LABELS: Readonly<Record<UnavailableState, string>> = {
+export const UNAVAILABLE_LABELS: Readonly<Record<UnavailableState, string>> = {
   failing: 'failing',
   unready: 'not ready',
   switching: 'holding a restart permit',
@@ -26,14 +22,8 @@ const UNAVAILABLE_LABELS: Readonly<Record<UnavailableState, string>> = {
 const NAMED_MAX = 3;
 
 /** Such as "failing for 15 s: the HTTP probe returned status 500". */
-export function unavailableText({ state, forMs, failure }: UnavailableInstance): string {
+function unavailableText({ state, forMs, failure }: UnavailableInstance): string {
   return `${UNAVAILABLE_LABELS[state]} for ${durationText(forMs)}${failure === undefined ? '' : `: ${failureText(failure)}`}`;
-}
-
-/** Such as "rejected 2:100 to 2:104: the validation exited with code 1". */
-export function rejectionText({ first, last, failure }: Rejection): string {
-  const versions = new Set([first, last].map((version) => formatBareToken(parseToken(version))));
-  return `rejected ${[...versions].join(' to ')}: ${failureText(failure)}`;
 }
 
 /** Names the instances that count against `maxUnavailable`; null if there are none. @param qualified as for `conditionLine` */

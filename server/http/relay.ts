@@ -38,6 +38,7 @@ const FORWARDED_HEADERS = [
   'x-confman-client',
   'x-confman-instance',
   'x-confman-accepted',
+  'x-confman-running',
   'x-confman-first-key',
   'x-confman-service',
 ];

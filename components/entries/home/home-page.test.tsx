@@ -122,17 +122,18 @@ test('writes in a service that is not listed cause no read of the stops', async 
   expect(tab.sent(/\/stops/)).toHaveLength(before);
 });
 
-for (const [what, pattern, notice] of [
-  ['clients', /readers\?totalsOf/, null],
-  ['failures', /GET .*\/restarts/, 'The failures of instances could not be read'],
+for (const [what, pattern, health, notice] of [
+  ['clients', /readers\?totalsOf/, /^prodHealth unknown$/, null],
+  ['failures', /GET .*\/restarts/, /^prod3 healthy$/, 'The failures of instances could not be read'],
 ] as const)
-  test(`nothing is healthy if the ${what} cannot be read`, async ({ as, api, namespace }) => {
+  test(`the page gives no all-clear if the ${what} cannot be read`, async ({ as, api, namespace }) => {
     const prod = await serve(api, namespace);
     const tab = await as(await keyFor(api, 'viewer', namespace));
     respond(pattern, () => refusal('forbidden'));
     await tab.visit(paths.home);
-    await expectText(tile(prod), /^prodHealth unknown$/);
+    await expectText(tile(prod), health);
     await expectText(main, notice ?? `Not known to be healthy: ${prod}`);
+    expect(main()).not.toHaveTextContent(ALL_CLEAR);
   });
 
 /** Reports the availability of a process, as `confman run` does. */
@@ -165,7 +166,7 @@ test('an exit is a failure of its own environment, until the next process has la
   await announce(prod, 'web-3', 'b', { sequence: 1, status: 'unready' });
   await as(await keyFor(api, 'viewer', namespace), paths.home);
   await expectText(attention, new RegExp(`^${prod}1 failing instanceweb-3: the program exited with code 3$`));
-  await expectText(tile(prod), /^prod1 failing$/);
+  await expectText(tile(prod), /^prod1 of 3 failing$/);
   await announce(prod, 'web-3', 'b', { sequence: 2, status: 'proven' });
   await expectText(tile(prod), /^prod2 healthy$/);
   await expectText(main, ALL_CLEAR);

@@ -1,5 +1,5 @@
 /** Sums up the instances of an environment in a few words. */
-import type { NamespaceTroubles } from '../../rollouts/instance-troubles.ts';
+import { type ClientStatus, FAILING_STATUSES, countIn } from '../../../lib/contract/client-status.ts';
 import type { Verdict } from '../../rollouts/listed-health.tsx';
 import type { Tone } from '../../ui/badge.tsx';
 import { formatNumber, pluralize } from '../../ui/format.ts';
@@ -8,7 +8,6 @@ import type { ReaderTotal } from '../../watch/queries.ts';
 export interface HealthFacts {
   /** Undefined if it has not been read. */
   readonly total: ReaderTotal | undefined;
-  readonly troubles: NamespaceTroubles | undefined;
   /** Whether it should have instances. */
   readonly isProduction: boolean;
   /** Whether every read has succeeded, is complete, and comes from a node that is current. */
@@ -18,45 +17,39 @@ export interface HealthFacts {
 export interface Health {
   readonly text: string;
   readonly tone: Tone;
+  /** What it means for the summary of a page. */
+  readonly verdict: Verdict;
 }
 
-const UNUSED: Health = { text: 'No instances', tone: 'neutral' };
-const CHECKING: Health = { text: 'Checking', tone: 'neutral' };
-const UNKNOWN: Health = { text: 'Health unknown', tone: 'neutral' };
+/** The statuses that a tile sums up in one word, the worst first. */
+const UNWELL: readonly (readonly [word: string, tone: Tone, verdict: Verdict, statuses: readonly ClientStatus[]])[] = [
+  ['failing', 'bad', 'failing', FAILING_STATUSES],
+  ['stuck', 'bad', 'stuck', ['locked-out', 'failed-in-source', 'rejected', 'stalled']],
+  ['held back', 'warn', 'doubtful', ['held']],
+  ['restarting', 'accent', 'doubtful', ['waiting', 'unready', 'switching']],
+  ['behind', 'warn', 'doubtful', ['behind']],
+  ['disconnected', 'neutral', 'doubtful', ['disconnected']],
+  ['unconfirmed', 'neutral', 'doubtful', ['unconfirmed']],
+];
 
-/** The states other than healthy, the worst first. */
-function unwellStates({ total, troubles }: HealthFacts): readonly (readonly [count: number | undefined, word: string, tone: Tone])[] {
-  const { stuck, behind, disconnected, told } = total?.states ?? {};
-  return [
-    [troubles?.failing.size, 'failing', 'bad'],
-    [stuck, 'stuck', 'bad'],
-    [troubles?.held.size, 'held back', 'warn'],
-    [troubles?.restarting.size, 'restarting', 'accent'],
-    [behind, 'behind', 'warn'],
-    [disconnected, 'disconnected', 'neutral'],
-    [told, 'unconfirmed', 'neutral'],
-  ];
-}
+const UNKNOWN: Health = { text: 'Health unknown', tone: 'neutral', verdict: 'doubtful' };
 
-/** Names the worst state. An instance is healthy if it is connected, has confirmed the latest change, and reports no failure. */
-export function healthOf(facts: HealthFacts): Health {
-  const { total, reads } = facts;
+/** Names the worst status. An instance is healthy if it is up to date, or runs a candidate without a failure. */
+export function healthOf({ total, reads, isProduction }: HealthFacts): Health {
+  const statuses = total?.statuses ?? {};
+  const all = countIn(statuses);
   const isKnown = reads === 'complete' && total?.isPartial === false;
-  const [count = 0, word, tone] = unwellStates(facts).find(([found = 0]) => found > 0) ?? [];
-  // Only the worst states need no complete picture: in any other, the instances that were missed might be worse off.
-  if (tone === 'bad' || (tone !== undefined && isKnown)) {
-    // The total loses an instance that has exited.
-    const share = isKnown && facts.troubles?.exit === undefined && total.count > count ? ` of ${formatNumber(total.count)}` : '';
-    return { text: `${formatNumber(count)}${share} ${word}`, tone };
+  const worst = UNWELL.find((one) => countIn(statuses, one[3]) > 0);
+  // Only the worst statuses need no complete picture: with any other, the instances that were missed might be worse off.
+  if (worst !== undefined && (worst[1] === 'bad' || isKnown)) {
+    const [word, tone, verdict, members] = worst;
+    const count = countIn(statuses, members);
+    return { text: `${formatNumber(count)}${isKnown && all > count ? ` of ${formatNumber(all)}` : ''} ${word}`, tone, verdict };
   }
-  if (!isKnown) return reads === 'loading' ? CHECKING : UNKNOWN;
-  if (total.count === 0) return facts.isProduction ? { ...UNUSED, tone: 'warn' } : UNUSED;
-  if (total.states === undefined) return { text: pluralize(total.count, 'instance', 'instances'), tone: 'neutral' };
-  return { text: `${formatNumber(total.count)} healthy`, tone: 'ok' };
-}
-
-/** What a result of `healthOf` means for the summary of a page. */
-export function verdictOf(health: Health): Verdict {
-  if (health === CHECKING) return 'loading';
-  return health.tone === 'ok' || health === UNUSED ? 'well' : health.tone === 'bad' ? 'bad' : 'doubtful';
+  if (!isKnown) return reads === 'loading' ? { text: 'Checking', tone: 'neutral', verdict: 'loading' } : UNKNOWN;
+  if (total.count === 0)
+    return { text: 'No instances', ...(isProduction ? { tone: 'warn', verdict: 'doubtful' } : { tone: 'neutral', verdict: 'well' }) };
+  if (countIn(statuses, ['current', 'candidate']) < total.count)
+    return { ...UNKNOWN, text: pluralize(total.count, 'instance', 'instances') };
+  return { text: `${formatNumber(all)} healthy`, tone: 'ok', verdict: 'well' };
 }

@@ -5,13 +5,14 @@ import type { ReactElement } from 'react';
 import { phaseOf } from '../../../lib/contract/life-cycle.ts';
 import { isActive } from '../../../lib/contract/rollouts.ts';
 import type { RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
+import type { ActiveRollout } from '../../../lib/contract/schemas/readers.ts';
 import { isProduction, leafOf } from '../../../lib/contract/stages.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
-import { useRecentStops, useTroubles } from '../../rollouts/cluster-lists.ts';
+import { useRecentStops } from '../../rollouts/cluster-lists.ts';
 import { useReportHealth } from '../../rollouts/listed-health.tsx';
 import { rolloutQuery } from '../../rollouts/queries.ts';
 import { BUSY_POLL_MS } from '../../rollouts/restarts-query.ts';
-import { STATE_LOOKS, TONE_FILLS, stateOf } from '../../rollouts/state-tone.ts';
+import { STATE_LOOKS, type StateLook, TONE_FILLS, stateOf } from '../../rollouts/state-tone.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { useStaleness } from '../../shell/live/live-provider.tsx';
 import { paths } from '../../shell/paths.ts';
@@ -21,10 +22,12 @@ import { cx } from '../../ui/cx.ts';
 import { formatNumber, pluralize } from '../../ui/format.ts';
 import { Link } from '../../ui/link.tsx';
 import { inFilterBatches, readerTotalsQuery } from '../../watch/queries.ts';
-import { type Health, healthOf, verdictOf } from './environment-health.ts';
+import { type Health, healthOf } from './environment-health.ts';
 
 interface EnvironmentStatus {
   readonly health: Health;
+  /** One that reaches its instances. It is known also to users who may not see its request. */
+  readonly rollout: ActiveRollout | undefined;
   /** Its open requests that the user may see. */
   readonly requests: readonly RequestSummary[];
   readonly stopCount: number;
@@ -47,7 +50,7 @@ const DOTS: Readonly<Record<Tone, string>> = {
 };
 
 /**
- * Returns the status of each of the listed namespaces. Only their clients are counted; the rest comes from the lists of the cluster.
+ * Returns the status of each of the listed namespaces. Only their clients are counted; requests and stops come from the lists of the cluster.
  *
  * @param isFinal false while namespaces are still being added
  */
@@ -56,21 +59,17 @@ export function useEnvironmentStatus(namespaces: readonly string[], isFinal: boo
   const batches = inFilterBatches(namespaces);
   const results = useQueries({ queries: batches.map((batch) => ({ ...readerTotalsQuery(api, batch), enabled: isFinal })) });
   const places = new Map(batches.flatMap((batch, at) => batch.map((namespace, index) => [namespace, { result: results[at], index }])));
-  const troubles = useTroubles();
   const stops = useRecentStops();
   const requests = groupBy(useOpenRequests(), ({ namespace }) => namespace);
-  const isInDoubt = useStaleness() !== null || troubles.state === 'failed' || troubles.isTruncated || troubles.missing.length > 0;
+  const isStale = useStaleness() !== null;
   return (namespace) => {
     const { result, index = 0 } = places.get(namespace) ?? {};
-    const hasFailed = isInDoubt || result === undefined || result.isError || result.failureCount > 0;
-    const reads = hasFailed ? 'incomplete' : result.isPending || troubles.state === 'loading' ? 'loading' : 'complete';
+    const hasFailed = isStale || result === undefined || result.isError || result.failureCount > 0;
+    const reads = hasFailed ? 'incomplete' : result.isPending ? 'loading' : 'complete';
+    const total = result?.data?.[index];
     return {
-      health: healthOf({
-        total: result?.data?.[index],
-        troubles: troubles.byNamespace.get(namespace),
-        reads,
-        isProduction: isProduction(namespace),
-      }),
+      health: healthOf({ total, reads, isProduction: isProduction(namespace) }),
+      rollout: total?.rollouts?.[0],
       requests: requests.get(namespace) ?? [],
       stopCount: stops.byNamespace.get(namespace)?.length ?? 0,
     };
@@ -79,9 +78,9 @@ export function useEnvironmentStatus(namespaces: readonly string[], isFinal: boo
 
 /** An environment with the health of its instances, its rollout and its stops. */
 export function EnvironmentTile({ namespace, status }: Readonly<{ namespace: string; status: EnvironmentStatus }>): ReactElement {
-  const { health, requests, stopCount } = status;
-  useReportHealth(namespace, verdictOf(health));
-  const active = requests.find(({ rollout }) => isActive(rollout?.state));
+  const { health, rollout, requests, stopCount } = status;
+  useReportHealth(namespace, health.verdict);
+  const active = requests.find((request) => isActive(request.rollout?.state));
   const waitingCount = requests.filter((request) => phaseOf(request) === 'waiting').length;
   return (
     <Link
@@ -95,11 +94,15 @@ export function EnvironmentTile({ namespace, status }: Readonly<{ namespace: str
     >
       {leafOf(namespace)}
       <span className={cx('block text-2xs font-normal', INKS[health.tone])}>{health.text}</span>
-      {active === undefined ? null : <Progress request={active} />}
+      {active === undefined ? rollout && <RolloutLabel {...STATE_LOOKS[rollout.state]} /> : <Progress request={active} />}
       {waitingCount === 0 ? null : <span className="block text-2xs font-normal text-ink-soft">{formatNumber(waitingCount)} waiting</span>}
       {stopCount === 0 ? null : <span className="block text-2xs text-warn">{pluralize(stopCount, 'stop', 'stops')}</span>}
     </Link>
   );
+}
+
+function RolloutLabel({ label, tone }: StateLook): ReactElement {
+  return <span className={cx('block text-2xs', INKS[tone])}>{label}</span>;
 }
 
 /** The state of a rollout, and how many instances have accepted its values. */

@@ -22,7 +22,7 @@ const NOTICEABLE_WAIT_MS = 100;
 const load = () => import('./freshness-popup.tsx');
 
 /** The first groups of a version, without the registry's part, which says how the request was routed, and not how new the data is. */
-export function bareVersion(version: string, groupsMax = 2): string {
+function bareVersion(version: string, groupsMax = 2): string {
   const groups = version.split(',').filter((element) => !element.startsWith(`${REGISTRY_GROUP}=`));
   return groups.slice(0, groupsMax).join(', ') + (groups.length > groupsMax ? ', …' : '');
 }

@@ -1,10 +1,13 @@
 import { query } from '../transport/request.ts';
-import type { ReaderList, ReportReaderAnswer, ReportReaderRequest } from '../../contract/schemas/readers.ts';
+import { RUNNING_HEADER } from '../../contract/client-status.ts';
+import type { ReaderList, ReportReaderAnswer, ReportReaderRequest, ReportedRunning } from '../../contract/schemas/readers.ts';
 import type { Answer, CallOptions, ReadOptions } from '../types.ts';
 import { Resource } from './resource.ts';
 
 /** The keys for which a report counts. */
 export type ReaderUsage = Pick<ReportReaderRequest, 'keys' | 'pinned' | 'fallback'>;
+
+type ReportOptions = CallOptions & ReaderUsage & Pick<ReportReaderRequest, 'rejected'> & { readonly running?: ReportedRunning | undefined };
 
 /** Methods of `/readers`: the programs that follow a namespace, and the version that each has reached. */
 export class Readers extends Resource {
@@ -26,9 +29,10 @@ export class Readers extends Resource {
   async report(
     namespace: string,
     version: string,
-    { keys, pinned, fallback, rejected, ...options }: CallOptions & ReaderUsage & Pick<ReportReaderRequest, 'rejected'> = {},
+    { keys, pinned, fallback, rejected, running, ...options }: ReportOptions = {},
   ): Promise<Answer<ReportReaderAnswer>> {
     const body = { namespace, version, keys, pinned, fallback, rejected };
-    return this.write('POST', '/api/v1/readers', { body, options, expects: 'name', repeatable: 'always' });
+    const headers = running === undefined ? {} : { [RUNNING_HEADER]: JSON.stringify(running) };
+    return this.write('POST', '/api/v1/readers', { body, headers, options, expects: 'name', repeatable: 'always' });
   }
 }

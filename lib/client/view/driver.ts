@@ -138,6 +138,7 @@ export class ViewDriver {
     if (healthy === undefined && (isCurrent || fallback === undefined))
       this.#runner.dispatch({ type: 'worked', values: this.#dependencies.shown.valuesOf(snapshot), isCurrent });
     if (healthy === undefined && fallback === undefined) this.#setRejection(afterAcceptance(this.#rejection, usage.version ?? token));
+    this.#dependencies.layers.reportRunning(snapshot, usage);
     this.#dependencies.layers.report({ version: token ?? '0:0', ...(fallback && { fallback: fallback.failure }), ...usage }, snapshot);
   }
 

@@ -204,6 +204,20 @@ export class Layers {
       this.#allLayers.find((layer) => layer.namespace === namespace)?.reporter.report({ ...usage, version: token ?? '0:0' });
   }
 
+  /** Tells each layer which of its versions the program has now, and which candidates. */
+  reportRunning(snapshot: Snapshot, { version, pinned }: Partial<UsageReport>): void {
+    const { layers = [snapshot] } = snapshot;
+    const candidates = layers.flatMap(({ namespace, rollout }) => (rollout === undefined ? [] : { namespace, id: rollout.id }));
+    for (const { namespace, reporter } of this.#allLayers) {
+      const token = snapshot.layers?.find((layer) => layer.namespace === namespace)?.token ?? version ?? completeUpTo(snapshot);
+      reporter.setRunning({
+        version: token ?? '0:0',
+        pinned: pinned?.version,
+        candidates: candidates.length === 0 ? undefined : candidates,
+      });
+    }
+  }
+
   /** A program takes all layers or none, so each of them gets the rejection. */
   setRejection(rejected: Rejection | undefined): void {
     for (const { reporter } of this.#allLayers) reporter.setRejection(rejected);

@@ -252,6 +252,11 @@ export class View {
     this.#layers.report(usage);
   }
 
+  /** Reports that the program has got a snapshot, before it is known to work. For views with `autoAccept: false`. */
+  reportRunning(snapshot: Snapshot, usage: Partial<UsageReport> = {}): void {
+    this.#layers.reportRunning(snapshot, usage);
+  }
+
   /** Reports that the program cannot use a published snapshot, until it accepts that or a later one. For views with `autoAccept: false`. */
   reportRejection(snapshot: Snapshot, failure: Failure): void {
     this.#driver.reportRejection(snapshot, failure);

@@ -2,6 +2,8 @@
 import * as z from 'zod';
 import { KeyName, NamespaceName, Version } from './common.ts';
 import { InstanceFailure, RolloutId } from './rollouts.ts';
+import { CLIENT_STATUSES } from '../client-status.ts';
+import { SOURCES_MAX } from '../inheritance.ts';
 import { FILTER_PATHS_MAX } from '../policy-selection.ts';
 import { CONDITIONS } from '../restarts.ts';
 import { FINAL_STATUSES, LIVE_STATUSES, REJECTION_REASONS } from '../rollouts.ts';
@@ -20,16 +22,56 @@ export const Rejection = z.object({ first: Version, last: Version, failure: Inst
 });
 export type Rejection = z.infer<typeof Rejection>;
 
+export const ReportedRunning = z
+  .object({
+    version: Version,
+    pinned: Version.optional().meta({ description: 'An older version, at which it still has some keys' }),
+    candidates: z
+      .array(z.object({ namespace: NamespaceName, id: RolloutId }))
+      .max(SOURCES_MAX + 1)
+      .optional(),
+  })
+  .meta({ id: 'ReportedRunning', description: 'What a program has now, whether or not that works' });
+export type ReportedRunning = z.infer<typeof ReportedRunning>;
+
+const RolloutName = z.object({ namespace: NamespaceName, number: z.int().meta({ description: 'Of its change request' }) });
+
+const ActiveRollout = RolloutName.extend({ state: z.enum(['running', 'paused']) });
+export type ActiveRollout = z.infer<typeof ActiveRollout>;
+
+const ActiveRollouts = z
+  .array(ActiveRollout)
+  .optional()
+  .meta({ description: 'The rollouts of the namespace and its sources that are under way, if it has readers' });
+
+const ClientStatus = z.enum(CLIENT_STATUSES).meta({ id: 'ClientStatus', description: 'The first of these that applies to a reader' });
+
+const StatusCounts = z.partialRecord(z.enum(CLIENT_STATUSES), z.int()).meta({ description: 'Number of readers with each status' });
+
 export const ReaderRow = z
   .object({
     name: z.string().meta({ description: 'As the reader calls itself, or else the name of its API key' }),
+    status: ClientStatus,
+    source: NamespaceName.optional().meta({ description: 'Set if the status concerns the values of a source' }),
+    forMs: z.int().optional().meta({ description: 'For how long it has been `failing`, `unready` or `switching`' }),
+    running: z
+      .object({
+        version: z.string(),
+        revision: z.int().nullable().meta({ description: 'Of the entry; null if unknown or not among the last 20' }),
+        candidates: z.array(RolloutName).meta({ description: 'The rollouts whose changes it has too' }),
+      })
+      .nullable()
+      .meta({ description: 'What it ran at its last report, confirmed or not; null if that is unknown, or it has exited' }),
     state: z.enum(READER_STATES).nullable().meta({
       description:
         '`has`: it has said that it uses the value; `told`: the change went into its stream; `behind`: neither. Without a key, this refers to the latest change in the namespace',
     }),
     told: z.string().nullable().meta({ description: 'Version up to which changes went into its stream' }),
     has: z.string().nullable().meta({ description: 'Version that it has said it uses' }),
-    revision: z.int().nullable().meta({ description: 'Revision of the entry that it runs; null if unknown or not among the last 20' }),
+    revision: z
+      .int()
+      .nullable()
+      .meta({ description: 'Revision of the entry that it has confirmed; null if unknown or not among the last 20' }),
     since: z.string().nullable().meta({ description: 'When it first confirmed that revision or, without a key, its version' }),
     reportedAt: z.string().nullable().meta({ description: 'Time of its last report; null for a watcher that never confirms' }),
     connected: z.boolean().meta({ description: 'Whether it has an open stream or blocking query. It stays listed for 30 s without' }),
@@ -39,8 +81,9 @@ export const ReaderRow = z
       .enum(CONDITIONS)
       .optional()
       .meta({ description: 'It runs on last known good values, is held back, or waits for a permit' }),
-    failure: InstanceFailure.optional().meta({ description: 'Why it runs on last known good values' }),
+    failure: InstanceFailure.optional().meta({ description: 'What has failed' }),
     rejected: Rejection.optional(),
+    reported: ReportedRunning.optional().meta({ description: 'Only between nodes' }),
     unaffected: z.boolean().optional().meta({ description: 'Only between nodes' }),
     reports: z
       .array(z.object({ version: z.string(), at: z.string() }))
@@ -65,16 +108,20 @@ const ReaderStates = z
   .meta({ id: 'ReaderStates', description: 'Each reader counts in the first of these fields that applies to it' });
 export type ReaderStates = z.infer<typeof ReaderStates>;
 
+const InheritedReaders = z
+  .array(z.object({ source: NamespaceName, readers: z.array(ReaderRow) }))
+  .optional()
+  .meta({ description: 'Only between nodes' });
+
 const ReaderTotal = z.object({
   count: z.int(),
+  statuses: StatusCounts.optional().meta({ description: 'With `states`. It also counts failed instances that are gone' }),
+  rollouts: ActiveRollouts,
   states: ReaderStates.optional().meta({
     description: 'For a set of one namespace, with its sources. Absent if its latest change cannot be read',
   }),
   sources: z.array(NamespaceName).optional().meta({ description: 'With `states`: the sources whose changes count too' }),
-  inherited: z
-    .array(z.object({ source: NamespaceName, readers: z.array(ReaderRow) }))
-    .optional()
-    .meta({ description: 'Only between nodes' }),
+  inherited: InheritedReaders,
   names: z.array(z.string()).optional().meta({ description: 'Only between nodes' }),
   readers: z.array(ReaderRow).optional().meta({ description: 'Only between nodes' }),
 });
@@ -87,7 +134,11 @@ export const ReaderList = z
     entryRevision: z.int().nullable().meta({ description: 'Revision of the entry to which the counts refer' }),
     stalled: z.int().meta({ description: 'Number of stalled readers; they are also counted as told or behind' }),
     counts: z.object({ has: z.int(), told: z.int(), behind: z.int() }),
-    readers: z.array(ReaderRow).meta({ description: 'Stalled ones first, then those that are behind, at most 1000' }),
+    statuses: StatusCounts,
+    sources: z.array(NamespaceName).optional().meta({ description: 'Without a key: the sources whose changes count for `status` too' }),
+    rollouts: ActiveRollouts,
+    readers: z.array(ReaderRow).meta({ description: 'In the order of their statuses, at most 1000. With failed instances that are gone' }),
+    inherited: InheritedReaders,
     missing: z.array(z.string()).meta({ description: 'Nodes that did not answer: their readers are not counted' }),
     revision: z.string().meta({ description: 'Differs whenever anything here may have changed' }),
     changed: ChangedPaths,

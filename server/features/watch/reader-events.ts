@@ -2,7 +2,7 @@
 import type { ReadersEvent } from '../../../lib/contract/schemas/readers.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
-import { listReaders } from './list-readers.ts';
+import { readersRevision } from './list-readers.ts';
 import type { Subscribers } from '../../services/streams/subscribers.ts';
 import type { Alarm, StreamEvent } from '../../services/streams/stream-event.ts';
 
@@ -37,11 +37,7 @@ export class ReadersFollower {
 
   async #poll(): Promise<void> {
     try {
-      const { revision, changed } = await listReaders(this.#services, this.#readers, this.#call, {
-        namespace: null,
-        key: null,
-        since: this.#revision,
-      });
+      const { revision, changed } = await readersRevision(this.#services, this.#readers, this.#call, this.#revision);
       if (revision === this.#revision) return;
       this.#revision = revision;
       this.#unsent.push({ revision, changed });

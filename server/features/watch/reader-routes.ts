@@ -10,10 +10,12 @@ import { header } from '../../http/request-context.ts';
 import type { ApiRuntime } from '../../http/runtime.ts';
 import type { Call } from '../../services/call.ts';
 import type { ApiRequest } from '../../http/exchange.ts';
+import { RUNNING_HEADER } from '../../../lib/contract/client-status.ts';
 import { ACCEPTED_HEADER, INSTANCE_HEADER } from '../../../lib/contract/rollouts.ts';
 import { FIRST_KEY_HEADER, SERVICE_HEADER } from '../../../lib/contract/instances.ts';
 import { REVISIONS_MAX, WAS_HELD_HEADER } from '../../../lib/contract/restarts.ts';
 import { Permit, PermitRequest } from '../../../lib/contract/schemas/restarts.ts';
+import { isRequesting } from '../rollouts/permits/messages.ts';
 import { requestPermit } from '../rollouts/permits/service.ts';
 import { type InstanceCaller, instanceOf } from '../rollouts/instances.ts';
 import { reportRollout } from '../rollouts/control.ts';
@@ -44,6 +46,15 @@ export function readerName(request: ApiRequest, call: Call): string {
   return clientName !== undefined && schemas.READER_NAME.test(clientName) ? clientName : call.principal.name;
 }
 
+function runningOf(request: ApiRequest): schemas.ReportedRunning | undefined {
+  const text = header(request.raw, RUNNING_HEADER);
+  try {
+    return text === undefined ? undefined : schemas.ReportedRunning.parse(JSON.parse(text));
+  } catch (cause) {
+    throw new ServiceError('invalid-parameter', 'X-Confman-Running must be JSON such as {"version":"4:465"}', {}, { cause });
+  }
+}
+
 export const readerRoutes = [
   rolloutRoute<schemas.ReadersQuery>({
     id: 'listReaders',
@@ -67,7 +78,6 @@ export const readerRoutes = [
           key: query.key ?? null,
           since: query.since,
           totalsOf: query.totalsOf,
-          restarts: async (namespace) => api.services.restarts.gather({ namespace, scope: null }),
         }),
       );
     },
@@ -85,6 +95,7 @@ export const readerRoutes = [
     body: schemas.ReportReaderRequest,
     headers: {
       'X-Confman-Client': 'Name of the reader; by default that of its API key',
+      'X-Confman-Running': 'What the program has now, whether or not that works, as JSON such as `{"version":"4:465"}`',
       'X-Confman-Instance': 'With `rollout`: the id that the watch has sent',
       'X-Confman-Accepted': 'With the status `left`: `true` if the instance has accepted the candidate, and works with it',
       ...FIRST_KEY_DOC,
@@ -101,7 +112,7 @@ export const readerRoutes = [
         return plainResponse({ name });
       }
       try {
-        api.readers.report(name, body.namespace, body.version, body);
+        api.readers.report(name, body.namespace, body.version, { ...body, running: runningOf(request) });
       } catch (error) {
         if (!(error instanceof TokenError)) throw error;
         throw new ServiceError('invalid-version-token', `version: ${error.message}`, {}, { cause: error });
@@ -133,7 +144,11 @@ export const readerRoutes = [
       const declared = { service: header(request.raw, SERVICE_HEADER) };
       const instance = instanceOf(ownerOf(api, request, call), header(request.raw, INSTANCE_HEADER), readerName(request, call), declared);
       const wasHeld = header(request.raw, WAS_HELD_HEADER) === 'true';
-      return plainResponse(await requestPermit(api.services, call, instance, body, wasHeld));
+      const permit = await requestPermit(api.services, call, instance, body, wasHeld);
+      // The report may have changed the instance's status. A wait announces itself.
+      if (!isRequesting(body.status))
+        api.readers.touch(body.namespaces.flatMap(({ namespace }) => [namespace, ...api.services.rules.sources(namespace)]));
+      return plainResponse(permit);
     },
   }),
 ];

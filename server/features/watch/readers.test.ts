@@ -109,15 +109,15 @@ test('lists who runs which revision since when, flags who stopped confirming, an
   await client(0, 'prefixed').subscribe('shop', { signal: ending.signal, prefix: 'w' });
   const before = await list();
   expect(before).toMatchObject({ entryRevision: 2, stalled: 0 });
-  expect(before.readers[2]?.since).toMatch(/^\d{4}-/);
+  expect(before.readers[0]?.since).toMatch(/^\d{4}-/);
   aheadMs = 31_000;
   await client(1, 'current').readers.report('shop', await put('w'));
   await client(1, 'starting').readers.report('shop', '0:0');
   expect((await list()).readers).toMatchObject([
     { name: 'frozen', revision: 1, stalled: true },
     { name: 'signalled', revision: 1, stalled: true },
+    { name: 'current', revision: 2, stalled: false, since: before.readers[0]?.since },
     { name: 'starting', revision: null, stalled: false },
-    { name: 'current', revision: 2, stalled: false, since: before.readers[2]?.since },
   ]);
   const { readers } = (await client(2).readers.list('shop')).data;
   expect(Object.fromEntries(readers.map(({ name, state }) => [name, state]))).toMatchObject({ current: 'has', frozen: 'behind' });
@@ -219,7 +219,11 @@ test('one request counts the readers of sets of namespaces on all nodes, each on
   // A node that needs more than a second is left out.
   await expect
     .poll(async () => (await client(2).readers.totals(sets)).data.totals, PATIENCE)
-    .toEqual([{ count: 2 }, { count: 0, states: NO_STATES }, { count: 1, states: { ...NO_STATES, disconnected: 1 } }]);
+    .toEqual([
+      { count: 2 },
+      { count: 0, states: NO_STATES, statuses: {} },
+      { count: 1, states: { ...NO_STATES, disconnected: 1 }, statuses: { disconnected: 1 } },
+    ]);
   await expect(client(0).readers.totals([['shop/prod'], []])).rejects.toThrow('commas between sets');
   const { secret } = (await client(0).keys.create({ name: 'shop', role: 'viewer', scope: ['shop'] })).data;
   const scoped = createClient({ endpoints: urls.slice(0, 1), key: secret ?? '' });
@@ -241,7 +245,8 @@ test('a reader that stalls on an inherited change is stuck in the total of its o
   const scoped = createClient({ endpoints: urls.slice(0, 1), key: secret ?? '' });
   await expect
     .poll(async () => (await scoped.readers.totals([['shop']], { minVersion: latest })).data.totals, PATIENCE)
-    .toEqual([{ count: 1, states: { ...NO_STATES, stuck: 1 }, sources: ['base'] }]);
+    .toEqual([{ count: 1, states: { ...NO_STATES, stuck: 1 }, statuses: { stalled: 1 }, sources: ['base'] }]);
+  expect((await scoped.readers.list('shop')).data.readers).toMatchObject([{ name: 'slow', status: 'stalled', state: 'has' }]);
 });
 
 test('the total of one namespace has the state of each reader, also if its stream and its reports reach different nodes', async () => {
@@ -260,4 +265,26 @@ test('the total of one namespace has the state of each reader, also if its strea
   await expect.poll(states, PATIENCE).toEqual({ stuck: 1, disconnected: 1, behind: 0, told: 2, has: 1 });
   aheadMs = 31_000;
   await expect.poll(states, PATIENCE).toEqual({ stuck: 2, disconnected: 1, behind: 0, told: 1, has: 1 });
+});
+
+test('the latest report says what runs, even if another node knows of a newer version', async () => {
+  const put = async (key: string): Promise<string> => (await client(0).config.put('shop', key, { value: 'x' })).data.version;
+  const [first, second] = [await put('k'), await put('k')];
+  const listed = async (): Promise<unknown> => (await client(2).readers.list('shop', { key: 'k' })).data.readers[0];
+  const report = async (node: number, ...rest: [version: string, options?: object]): Promise<void> => {
+    aheadMs += 1000;
+    await client(node, 'web').readers.report('shop', ...rest);
+  };
+  await report(0, first, { running: { version: second } });
+  await expect.poll(listed, PATIENCE).toMatchObject({ revision: 1, running: { version: second, revision: 2 } });
+  await report(0, second, { pinned: { version: first, keys: ['k'] }, running: { version: second, pinned: first } });
+  await expect.poll(listed, PATIENCE).toMatchObject({ running: { revision: 1 } });
+  await report(0, second, { pinned: { version: first, keys: ['w'] }, running: { version: second, pinned: first } });
+  await expect.poll(listed, PATIENCE).toMatchObject({ running: { revision: 2 } });
+  await report(0, second, { running: { version: await put('w'), pinned: first } });
+  await expect.poll(listed, PATIENCE).toMatchObject({ running: { revision: null } });
+  await report(1, first, { fallback: { source: 'program', exitCode: 1 } });
+  await expect.poll(listed, PATIENCE).toMatchObject({ status: 'fallback', has: first, revision: 1, running: { revision: 1 } });
+  await expect(report(1, first, { running: { version: 1 } })).rejects.toMatchObject({ code: 'invalid-parameter' });
+  await expect(report(1, first, { running: { version: 'x' } })).rejects.toMatchObject({ code: 'invalid-version-token' });
 });

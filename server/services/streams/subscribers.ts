@@ -1,7 +1,7 @@
 /** Subscribers that follow namespaces on this node: by their open streams and their own reports. Kept in memory, never in the log. */
 import { matchesPattern } from '../../../lib/contract/patterns.ts';
 import { type Token, TokenError, formatToken, mergeTokens, parseToken } from '../../../lib/contract/token.ts';
-import type { Rejection, ReportReaderRequest } from '../../../lib/contract/schemas/readers.ts';
+import type { Rejection, ReportReaderRequest, ReportedRunning } from '../../../lib/contract/schemas/readers.ts';
 import type { MonotonicMs, WallMs } from '../../clock/clock.ts';
 import type { Sources } from '../settings.ts';
 import { type PathSubject, type Scope, type Subject, concerns, folderOf, topicsConcerning, topicsOf } from './subjects.ts';
@@ -40,6 +40,8 @@ interface Row {
   pinned: { readonly state: Token; readonly keys: readonly string[] | null } | null;
   /** Published versions that the subscriber cannot use, according to its latest report. */
   rejected: Rejection | undefined;
+  /** What the program has, if its latest report says so. Unlike `has`, it can go back. */
+  running: ReportedRunning | undefined;
   /** Last response to a blocking query: its index, and the state that it was read from; null if there was none. */
   lastResponse: { readonly index: number; readonly state: Token } | null;
   /** Whether a read was refused for lack of the reveal permission since the last stream began. */
@@ -79,9 +81,12 @@ export interface KnownSubscriber {
   /** Whether it is disconnected because it may not read a restricted key. */
   readonly lockedOut?: boolean | undefined;
   readonly rejected?: Rejection | undefined;
+  readonly running?: ReportedRunning | undefined;
   /** Whether it has reported that it does not use the key. */
   readonly unaffected: boolean;
 }
+
+type Usage = Pick<ReportReaderRequest, 'keys' | 'pinned' | 'rejected' | 'fallback'> & Pick<KnownSubscriber, 'running'>;
 
 export class Subscribers {
   static readonly #Stream = class implements StreamTracker {
@@ -163,14 +168,14 @@ export class Subscribers {
     name: string,
     namespace: string,
     version: string,
-    { keys, pinned, rejected }: Pick<ReportReaderRequest, 'keys' | 'pinned' | 'rejected'> = {},
+    { keys, pinned, rejected, fallback, running = fallback && { version, pinned: pinned?.version } }: Usage = {},
   ): void {
     const state = parseToken(version).filter(({ index }) => index > 0n);
     const older = pinned === undefined ? null : { state: parseToken(pinned.version), keys: normalizePatterns(pinned.keys) };
-    for (const text of rejected === undefined ? [] : [rejected.first, rejected.last]) parseToken(text);
+    for (const text of [rejected?.first, rejected?.last, running?.version, running?.pinned]) if (text !== undefined) parseToken(text);
     const row = this.#ensureRow(name, { namespace, subtree: false, prefix: '' });
-    if (JSON.stringify(rejected) !== JSON.stringify(row.rejected)) this.#recordChange(row);
-    [row.keys, row.pinned, row.rejected] = [normalizePatterns(keys), older, rejected];
+    if (JSON.stringify([rejected, running]) !== JSON.stringify([row.rejected, row.running])) this.#recordChange(row);
+    [row.keys, row.pinned, row.rejected, row.running] = [normalizePatterns(keys), older, rejected, running];
     if (state.length === 0 && (row.has.length > 0 || row.reports.length === 0)) {
       [row.has, row.reports] = [[], [{ state, atMs: this.#wallMs() }]];
       this.#recordChange(row);
@@ -262,6 +267,7 @@ export class Subscribers {
         keys: null,
         pinned: null,
         rejected: undefined,
+        running: undefined,
         lastResponse: null,
         isRefused: false,
         seenAtMs: 0,
@@ -327,6 +333,7 @@ function subscriberOf(row: Row, key: string | null): KnownSubscriber {
     connected: open > 0,
     pollers,
     rejected: row.rejected,
+    running: row.running,
     unaffected: !matches(keys),
     lockedOut: row.isRefused && open === 0,
   };
@@ -343,7 +350,7 @@ function merge(before: Token, after: Token): Token {
 }
 
 function mergeSubscriber(a: KnownSubscriber, b: KnownSubscriber): KnownSubscriber {
-  const { name, reportedAtMs, unaffected, rejected } = (a.reportedAtMs ?? -1) >= (b.reportedAtMs ?? -1) ? a : b;
+  const { name, reportedAtMs, unaffected, rejected, running } = (a.reportedAtMs ?? -1) >= (b.reportedAtMs ?? -1) ? a : b;
   const reports = [...a.reports, ...b.reports].toSorted((x, y) => x.atMs - y.atMs);
   reports.splice(2, reports.length - REPORTS_MAX);
   const connected = a.connected || b.connected;
@@ -360,6 +367,7 @@ function mergeSubscriber(a: KnownSubscriber, b: KnownSubscriber): KnownSubscribe
     unaffected,
     lockedOut,
     rejected,
+    running,
   };
 }
 

@@ -1,23 +1,11 @@
 /** Shows instances that do not run the current values, and releases those that are held back. */
-import {
-  CONDITION_LABELS,
-  IDLE_TEXT,
-  LOCKED_OUT_LABEL,
-  conditionLine,
-  downOnHold,
-  fixText,
-  rejectionText,
-  unavailableLine,
-  unavailableText,
-} from '../../../../lib/changes/restart-text.ts';
+import { CONDITION_LABELS, IDLE_TEXT, conditionLine, downOnHold, fixText, unavailableLine } from '../../../../lib/changes/restart-text.ts';
 import { countOf } from '../../../../lib/kernel/count-of.ts';
 import { isConfmanError, isNotFound } from '../../../../lib/client/errors.ts';
-import { failureText } from '../../../../lib/contract/instances.ts';
+import { detailsText, rolloutText, runningText, statusText } from '../../../../lib/changes/client-text.ts';
+import { countIn } from '../../../../lib/contract/client-status.ts';
 import { CONDITIONS } from '../../../../lib/contract/restarts.ts';
-import type { ReaderRow } from '../../../../lib/contract/schemas/readers.ts';
-import type { RestartHold, Restarts, SourceRestarts } from '../../../../lib/contract/schemas/restarts.ts';
-import type { UnavailableInstance } from '../../../../lib/contract/schemas/rollouts.ts';
-import { formatBareToken, parseToken } from '../../../../lib/contract/token.ts';
+import type { RestartHold, Restarts } from '../../../../lib/contract/schemas/restarts.ts';
 import { joinTruncated, truncateList } from '../../../../lib/kernel/truncate.ts';
 import { keyArgument, namespaceArgument, textOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
@@ -29,7 +17,6 @@ const HOLDS_SHOWN_MAX = 10;
 const NAMES_SHOWN_MAX = 3;
 /** A short timeout, because the status of a cluster is needed most when it responds slowly. */
 const STATUS_TIMEOUT_MS = 3000;
-const STATE_LABELS = { has: 'up to date', told: 'unconfirmed', behind: 'behind' } as const;
 
 /** Undefined if the nodes are of a release without pacing, and null if they do not respond. */
 export async function restartsOf({ client, read }: Connection, namespace?: string): Promise<Restarts | null | undefined> {
@@ -124,48 +111,24 @@ export async function release(run: Run, [namespaceText]: readonly string[]): Pro
   await printNotes(run, sourceLines(before && { ...before, sources: before.sources?.map((source) => ({ ...source, instances: [] })) }));
 }
 
-function statusOf(
-  { state, stalled, connected, condition, failure, lockedOut, rejected }: ReaderRow,
-  sourceStatus?: string,
-  unavailable?: UnavailableInstance,
-): string {
-  if (lockedOut === true) return LOCKED_OUT_LABEL;
-  const cause = failure === undefined || rejected !== undefined ? '' : `: ${failureText(failure)}`;
-  const obstacle =
-    condition === undefined ? ((unavailable && unavailableText(unavailable)) ?? sourceStatus) : CONDITION_LABELS[condition] + cause;
-  const findings = [obstacle ?? [], rejected === undefined ? [] : rejectionText(rejected)].flat().join(', ');
-  return `${findings || (stalled ? 'stopped confirming' : STATE_LABELS[state ?? 'told'])}${connected ? '' : ', disconnected'}`;
-}
-
-/** By name, the instances that do not run the current values of a source. */
-function statusesIn(sources: readonly SourceRestarts[]): ReadonlyMap<string, string> {
-  return new Map(
-    sources.flatMap(({ namespace, failed, instances }) => [
-      ...failed.map((name) => [name, `failed with the values of ${namespace}`] as const),
-      ...instances.map(({ name, condition }) => [name, `${CONDITION_LABELS[condition]} in ${namespace}`] as const),
-    ]),
-  );
-}
-
 export async function clients(run: Run, [namespaceText, keyText]: readonly string[]): Promise<undefined> {
   const [namespace, key] = [namespaceArgument(namespaceText), keyText === undefined ? undefined : keyArgument(keyText)];
   const connection = await run.connect();
   const { client, read, print } = connection;
   const [{ data }, restarts] = await Promise.all([client.readers.list(namespace, { ...read, key }), restartsOf(connection, namespace)]);
-  const { readers, counts, missing } = data;
-  const sourceStatuses = statusesIn(restarts?.sources ?? []);
-  const unavailable = new Map(restarts?.unavailable?.map((one) => [one.name, one]));
+  const { readers, statuses, missing, rollouts = [] } = data;
   await print({ ...data, sources: restarts?.sources, unavailable: restarts?.unavailable }, () => ({
-    header: ['CLIENT', 'STATUS', key === undefined ? 'VERSION' : 'REVISION', 'LAST REPORT'],
+    header: ['CLIENT', 'STATUS', 'IN USE', 'LAST REPORT'],
     rows: readers.map((row) => [
       row.name,
-      statusOf(row, sourceStatuses.get(row.name), unavailable.get(row.name)),
-      key === undefined ? (row.has === null ? '-' : formatBareToken(parseToken(row.has))) : String(row.revision ?? '-'),
+      statusText(row, namespace) + detailsText(row),
+      runningText(row, namespace),
       row.reportedAt === null ? '-' : ago(row.reportedAt, Date.now()),
     ]),
   }));
-  const unlistedCount = counts.has + counts.told + counts.behind - readers.length;
+  const unlistedCount = countIn({ ...statuses }) - readers.length;
   if (unlistedCount > 0) await run.io.stderr.write(`confman: ${unlistedCount} more are not listed\n`);
   if (missing.length > 0) await run.io.stderr.write(`confman: clients of ${missing.join(', ')} are not listed: no response\n`);
-  await printNotes(run, sourceLines(restarts));
+  const own = rollouts.filter((one) => one.namespace === namespace);
+  await printNotes(run, [...own.map((one) => rolloutText(one, namespace)), ...sourceLines(restarts)]);
 }

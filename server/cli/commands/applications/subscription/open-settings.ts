@@ -52,6 +52,8 @@ export interface OpenSettings {
   readonly follow: (keys: readonly string[], onSettings: OnSettings) => void;
   /** Saves a state that has worked as last known good, and reports it to the cluster. */
   readonly accept: (usage: Usage) => void;
+  /** Reports the state that the program has got, whether or not it works. */
+  readonly reportRunning: (usage: Usage) => void;
   /** Reports a state that stands in for published values which have failed. */
   readonly reportFallback: (usage: Usage, failure: Failure) => void;
   /** Reports that the program cannot use published `settings`, until it accepts these or later ones. */
@@ -143,6 +145,17 @@ function lastKnownGoodOf(namespaces: readonly string[], views: OpenSettings['vie
     : null;
 }
 
+function usageReports(views: OpenSettings['views']): Pick<OpenSettings, 'reportRunning' | 'reportFallback'> {
+  return {
+    reportRunning: (usage) => {
+      for (const snapshot of usage.settings) views.get(snapshot.namespace)?.reportRunning(snapshot, usedStateAndReport(snapshot, usage)[1]);
+    },
+    reportFallback: (usage, fallback) => {
+      for (const snapshot of usage.settings) views.get(snapshot.namespace)?.report({ ...usedStateAndReport(snapshot, usage)[1], fallback });
+    },
+  };
+}
+
 /** Opens the settings. @throws the error with which the cluster has refused them; nothing has been started then */
 export async function openSettings(run: Run, options: OpenOptions, connectTo = connect): Promise<OpenSettings> {
   const { once, checked, onNotice } = options;
@@ -229,9 +242,7 @@ export async function openSettings(run: Run, options: OpenOptions, connectTo = c
       for (const snapshot of usage.settings) views.get(snapshot.namespace)?.accept(...usedStateAndReport(snapshot, usage));
       saved.flush();
     },
-    reportFallback: (usage, fallback) => {
-      for (const snapshot of usage.settings) views.get(snapshot.namespace)?.report({ ...usedStateAndReport(snapshot, usage)[1], fallback });
-    },
+    ...usageReports(views),
     reportRejection: (settings, failure) => {
       const changed = settings.filter(({ token }, at) => token !== accepted[at]?.token);
       for (const snapshot of changed.length > 0 ? changed : settings) views.get(snapshot.namespace)?.reportRejection(snapshot, failure);

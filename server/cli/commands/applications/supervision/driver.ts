@@ -7,10 +7,10 @@ import { type Failure, failureText } from '../../../../../lib/contract/instances
 import { InvariantError } from '../../../../../lib/kernel/assert.ts';
 import { backoffMs } from '../../../../../lib/kernel/backoff.ts';
 import { Checks, monotonic } from './checks.ts';
-import { isLive, verdictOf } from '../../../../../lib/client/instance/program.ts';
+import { isLive, isLoaded, verdictOf } from '../../../../../lib/client/instance/program.ts';
 import { begin } from '../../../../../lib/client/instance/machine.ts';
 import { Runner } from '../../../../../lib/client/instance/runner.ts';
-import { areSame, targetOf } from '../../../../../lib/client/instance/values.ts';
+import { areSame, isPlaceholder, targetOf } from '../../../../../lib/client/instance/values.ts';
 import type { RejectionReason } from '../../../../../lib/contract/rollouts.ts';
 import type { ActionFailure, Variables } from '../probes/network.ts';
 import type { OpenSettings } from '../subscription/open-settings.ts';
@@ -112,6 +112,11 @@ function deferred<T>(): { readonly promise: Promise<T>; readonly resolve: (value
   return { promise, resolve };
 }
 
+/** The values that the program has got; null while it is getting others, or does not run. */
+function loadedValues({ program, current }: Instance<DesiredState>): DesiredState | null {
+  return program.phase === 'running' && isLoaded(program) && !isPlaceholder(current) ? current : null;
+}
+
 export class Driver {
   readonly #options: DriverOptions;
   readonly #checks: Checks;
@@ -165,8 +170,10 @@ export class Driver {
       snapshots: ({ settings }) => settings,
       uses: (desired, key) => workload.uses(desired, key),
       lacks: (desired) => workload.usage(desired).pinned?.keys ?? [],
-      onStep: ({ current }) => {
-        if (this.current !== current) workload.show?.(this.current);
+      onStep: (before) => {
+        if (this.current !== before.current) workload.show?.(this.current);
+        const loaded = loadedValues(this.#state);
+        if (loaded !== null && loaded !== loadedValues(before)) source.reportRunning(workload.usage(loaded));
       },
       perform: (effect) => this.#perform(effect),
     });

@@ -1,0 +1,24 @@
+import type { ClientStatus } from '../../lib/contract/client-status.ts';
+import type { Tone } from '../ui/badge.tsx';
+
+export const STATUS_TONES: Readonly<Record<ClientStatus, Tone>> = {
+  exited: 'bad',
+  fallback: 'bad',
+  failing: 'bad',
+  recovering: 'bad',
+  blamed: 'bad',
+  'locked-out': 'bad',
+  'failed-in-source': 'bad',
+  rejected: 'bad',
+  held: 'warn',
+  waiting: 'accent',
+  unready: 'accent',
+  switching: 'accent',
+  stalled: 'bad',
+  disconnected: 'neutral',
+  behind: 'warn',
+  unconfirmed: 'neutral',
+  candidate: 'accent',
+  unknown: 'neutral',
+  current: 'ok',
+};
