@@ -40,7 +40,8 @@ async function linked(api: Backend, namespace: string, policy: Policy = {}): Pro
   for (const stage of ['staging', 'prod']) {
     const [source, consumer] = [`${namespace}/shared/${stage}`, `${namespace}/shop/${stage}`];
     await api.fill(source, { broker: `amqp://${stage}`, level: 'error', pool: 3 });
-    await api.fill(consumer, { port: stage === 'prod' ? 80 : 81 });
+    await api.fill(consumer, { port: 80 });
+    if (stage === 'staging') await api.fill(consumer, { port: 81 });
     await api.client.policies.put(source, { sharedWith: [consumer] });
     await api.client.policies.put(consumer, { ...policy, inherits: [source] });
   }
