@@ -41,7 +41,7 @@ test('the description of a key outlasts a change of tab, and does not overwrite 
 });
 
 test('a description is not proposed over one that its author has not seen', async ({ as, api, namespace }) => {
-  const { config, policies } = api.client;
+  const { config, policies, changeRequests } = api.client;
   await api.fill(namespace, { pool: 5 });
   await as('editor', paths.entry(namespace, 'pool'));
   await press('Edit description');
@@ -49,6 +49,7 @@ test('a description is not proposed over one that its author has not seen', asyn
   await config.batch(namespace, describing('Theirs'));
   const conflict = { code: 'version-conflict' };
   await expect(config.dryRunBatch(namespace, describing('Late', ''))).rejects.toMatchObject(conflict);
+  await expect(changeRequests.create(namespace, { title: 'Late', ...describing('Late', '') })).rejects.toMatchObject(conflict);
   await policies.put(namespace, { review: { approvals: 1 } }, { confirm: true });
   await press('Propose');
   await press('Keep mine: Description');

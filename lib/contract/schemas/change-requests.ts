@@ -22,7 +22,7 @@ import { ProblemDetailError } from './problem.ts';
 import { RolloutGaps, RolloutId, RolloutPlan } from './rollouts.ts';
 import { ROLLOUT_CAUSES, ROLLOUT_STATES, WAIT_CAUSES } from '../rollouts.ts';
 import { CONSUMERS_MAX } from '../inheritance.ts';
-import { FileTypeOrigin, putConditions } from './entries.ts';
+import { FileTypeOrigin, IfDescription, putConditions } from './entries.ts';
 import { BATCH_OPERATIONS_MAX } from '../batch-limits.ts';
 
 function filledText(maxLength: number, description: string): z.ZodString {
@@ -63,7 +63,7 @@ const changes = [
     revertsTo: RevertsTo,
   }),
   z.strictObject({ op: z.literal('delete'), ...base, keepResolvedAt: KeepResolvedAt, revertsTo: RevertsTo }),
-  z.strictObject({ op: z.literal('describe'), ...base, description: EntryDescription }),
+  z.strictObject({ op: z.literal('describe'), ...base, description: EntryDescription, ifDescription: IfDescription }),
 ] as const;
 
 /** Every operation of a batch is also a valid operation of a change request. */
