@@ -53,3 +53,15 @@ test('other consumers without instances are named as untested, to those who may 
   const { json } = await api.get(`/api/v1/audit?namespace=${source.ns.name}&action=rollout.published`);
   expect(json['items']).toMatchObject([{ message: '#1: consumers without instances: 1' }]);
 });
+
+test('an instance whose key names the source gets a restricted candidate', async () => {
+  const source = await make({ sharedWith: ['shop'], restricted: ['a'] });
+  const consumer = await make({ inherits: [source.ns.name] });
+  const { api } = consumer.ns.fixture;
+  await api.delete(`${consumer.ns.path}/config/a`);
+  const key = { name: 'app', role: 'viewer', scope: [consumer.ns.name], reveal: true, revealSources: [source.ns.name] };
+  const id = await source.connectThrough(consumer, String((await api.post('/api/v1/keys', key)).json['secret']));
+  expect(await source.start()).toBe('open');
+  await source.until({ counts: { selected: 1 } });
+  expect(await source.next(id)).toMatchObject({ changes: [{ key: 'a', value: '1' }] });
+});

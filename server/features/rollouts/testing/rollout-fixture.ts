@@ -34,10 +34,10 @@ export class RolloutFixture {
   }
 
   /** Connects an instance of a consumer, which resolves inherited values. */
-  async connectThrough(consumer: RolloutFixture): Promise<string> {
+  async connectThrough(consumer: RolloutFixture, who?: string): Promise<string> {
     const id = uniqueName('instance');
     const url = `${this.ns.fixture.urls[1]}/api/v1/watch?namespace=${this.ns.name}&via=${consumer.ns.name}&subtree=false&values=true`;
-    this.streams.set(id, await EventReader.open(url, this.headers(id)));
+    this.streams.set(id, await EventReader.open(url, this.headers(id, who)));
     await this.next(id);
     return id;
   }
