@@ -3,7 +3,8 @@ import type { LocalUser } from '../../lib/contract/schemas/users.ts';
 import { paths } from '../shell/paths.ts';
 import type { Backend } from '../testing/backend.ts';
 import { consoleTest } from '../testing/console-test.ts';
-import { body, choose, click, dialog, expectNo, expectNoDialog, expectText, field, fill, find, press, row, the } from '../testing/page.ts';
+import { respond } from '../testing/faults.ts';
+import { choose, click, dialog, expectNo, expectNoDialog, expectText, field, fill, find, press, row, the } from '../testing/page.ts';
 
 const test = consoleTest();
 
@@ -74,8 +75,13 @@ test('a change of your own role that locks you out needs a second save', async (
 test('a reset of your own password shows the link before it asks you to sign in', async ({ as }) => {
   await as({ username: 'di', role: 'admin' }, paths.people);
   await choose('Actions for di', /^Reset password/);
+  // The event stream ends before the response arrives.
+  respond(/^POST .*\/reset/, async (send) => {
+    const response = await send();
+    await find(the('dialog', 'Signed out'));
+    return response;
+  });
   await press('Reset password', dialog);
-  await expectText(body, 'Signed out');
   await find(the('textbox', 'Invitation link'));
   await expectNo('dialog', 'Signed out');
   await press('Copy link and close');
