@@ -32,6 +32,25 @@ process.execArgv.push(...V8_FLAGS.filter((flag) => !process.execArgv.includes(fl
 const QUICK = /@quick/;
 const { include, exclude } = filesOf({ name: 'browser', include: ['**/*.spec.ts'], exclude: [] }, chosenSuite());
 
+/** The release check `firefox` names the program, and runs only this project. */
+const firefox = process.env['CONFMAN_FIREFOX'];
+const FIREFOX_PROJECTS =
+  firefox === undefined
+    ? undefined
+    : [
+        {
+          name: 'firefox',
+          testDir: 'e2e/firefox',
+          workers: 1,
+          use: {
+            ...devices['Desktop Firefox'],
+            channel: 'moz-firefox',
+            launchOptions: { executablePath: 'e2e/firefox/launch.mjs' },
+            setup: { nodes: 2 },
+          },
+        },
+      ];
+
 export default defineConfig<object, { readonly setup: object }>({
   testDir: 'e2e',
   testMatch: include,
@@ -54,12 +73,14 @@ export default defineConfig<object, { readonly setup: object }>({
     trace: process.env['CONFMAN_TRACE'] === '1' ? 'retain-on-failure' : 'off',
     screenshot: 'only-on-failure',
   },
-  projects: [
-    // A save on a lagging node, which needs a leader and one follower.
-    { name: 'quick', grep: QUICK, workers: 1, use: { setup: { nodes: 2 } } },
-    // Holds, cuts and kills. A second worker would start a second cluster.
-    { name: 'failover', testDir: 'e2e/failover', grepInvert: QUICK, workers: 1, use: { setup: { nodes: 5, joining: 2, sso: true } } },
-    // The pages, on one node per worker. It comes last, so that both workers share what is left of it.
-    { name: 'console', testDir: 'e2e/console', grepInvert: QUICK },
-  ].filter(({ name }) => chosenSuite() === 'all' || (name === 'quick') === (chosenSuite() === 'quick')),
+  projects:
+    FIREFOX_PROJECTS ??
+    [
+      // A save on a lagging node, which needs a leader and one follower.
+      { name: 'quick', grep: QUICK, workers: 1, use: { setup: { nodes: 2 } } },
+      // Holds, cuts and kills. A second worker would start a second cluster.
+      { name: 'failover', testDir: 'e2e/failover', grepInvert: QUICK, workers: 1, use: { setup: { nodes: 5, joining: 2, sso: true } } },
+      // The pages, on one node per worker. It comes last, so that both workers share what is left of it.
+      { name: 'console', testDir: 'e2e/console', grepInvert: QUICK },
+    ].filter(({ name }) => chosenSuite() === 'all' || (name === 'quick') === (chosenSuite() === 'quick')),
 });

@@ -58,6 +58,7 @@ const CHECKS = [
   { name: 'all-sim', command: 'CONFMAN_SEED_DATE=2027-01-01 npm test -- --suite all --only sim' },
   { name: 'all-packages', command: 'npm test -- --suite all --only packages' },
   { name: 'all-browser', command: 'npm test -- --suite all --only browser' },
+  { name: 'firefox', command: 'CONFMAN_FIREFOX=firefox-esr npx playwright test', needs: commands('firefox-esr') },
   { name: 'encryption', command: 'npx vitest run --project encryption --project simulated encryption', needs: [postgres, etcd] },
   {
     name: 'nodes',
