@@ -81,6 +81,29 @@ test('render --check masks the lines that depend on a secret, and those that the
   expect((await confman('render -n shop/prod a.liquid:a.conf --check --reveal')).stdout).toContain('-login Hunter-1\n+login Hunter-2');
 });
 
+test('render --check masks what a source restricts, also for a caller who cannot read its policy', async () => {
+  const lines = [
+    'put shop/prod license Hunter-7',
+    'put app port 80',
+    'policy set shop/prod sharedWith=app restricted=license --yes',
+    'policy set app inherits=shop/prod --yes',
+  ];
+  for (const line of lines) expect(await confman(line), line).toMatchObject({ code: 0 });
+  const created = await confman('keys create app --role viewer --scope app --reveal --reveal-sources shop/prod -o json');
+  const { secret } = JSON.parse(created.stdout) as { secret: string };
+  cli.write({ 'a.liquid': 'pool {{ config.pool }}\nlicense {{ config.license }}\n' });
+  for (const process of [{}, { env: { CONFMAN_KEY: secret } }])
+    expect((await confman('render -n app a.liquid:a.conf --check', process)).stdout).toContain('+pool size-2\n+********\n');
+});
+
+test.each([
+  ['whose key was deleted', 'pool size-2\nlicense Hunter-7\n', '-********\n'],
+  ['that the template no longer has', 'login Hunter-2\n', '-********\n+pool size-2\n'],
+])('render --check masks a removed secret %s', async (_, old, expected) => {
+  cli.write({ 'a.liquid': 'pool {{ config.pool }}\n{% if config.license %}license {{ config.license }}\n{% endif %}', 'a.conf': old });
+  expect((await confman('render -n shop/prod a.liquid:a.conf --check')).stdout).toContain(expected);
+});
+
 test('other values are neither masked nor warned of', async () => {
   for (const line of ['search pool', 'history shop/prod pool', 'diff shop/prod pool'])
     for (const process of [terminal, {}])
