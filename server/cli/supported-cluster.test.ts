@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { versioned } from '../../lib/client/testing/scripted-server.ts';
+import { problem, versioned } from '../../lib/client/testing/scripted-server.ts';
 import type { Session } from '../../lib/contract/schemas/access.ts';
 import { CliFixture } from './testing/cli-fixture.ts';
 import { apiKey } from './testing/test-node.ts';
@@ -45,6 +45,16 @@ test.each([
   const { code, stderr } = await cli.confman(line);
   expect([code, stderr]).toEqual([4, expect.stringMatching(REFUSAL)]);
   expect(requests().filter((request) => !request.startsWith('GET '))).toEqual([]);
+});
+
+test('with nodes of 0.9.0, promote says that it needs keys, and works with them', async () => {
+  for (const namespace of ['shop/prod', 'shop/dev']) cli.api.put(namespace, 'a', namespace);
+  const refusal = problem('invalid-parameter', { errors: [{ parameter: 'history', detail: 'this query parameter is not known here' }] });
+  cli.api.intercept = ({ path }) => (path.includes('history=') ? refusal : null);
+  const { code, stderr } = await cli.confman('promote shop/dev shop/prod --yes');
+  expect([code, stderr]).toEqual([4, expect.stringMatching(/newer than 0\.9\.0.*name the keys.*diff-env shop\/dev shop\/prod/)]);
+  expect(cli.api.entry('shop/prod', 'a')?.value).toBe('shop/prod');
+  expect((await cli.confman('promote shop/dev shop/prod a --yes')).code).toBe(0);
 });
 
 test('a session without capabilities is refused too', async () => {

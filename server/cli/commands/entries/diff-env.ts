@@ -157,12 +157,25 @@ async function compare(
     }),
   ]);
   const keys = compareEntries(left, right);
-  const verdicts = absence === null ? await readVerdicts(client, [from, to], keys, { ...read, ...options }) : null;
+  const fail = (error: unknown): never => {
+    throw lacksHistory(error) ? oldNodesError(from, to, error) : error;
+  };
+  const verdicts = absence === null ? await readVerdicts(client, [from, to], keys, { ...read, ...options }).catch(fail) : null;
   return {
     rows: comparedRows(withVerdicts(keys, verdicts), policyInForce(from, policyOf), policyInForce(to, policyOf)),
     absence,
     policyOf,
   };
+}
+
+function lacksHistory(error: unknown): boolean {
+  return isConfmanError(error, 'invalid-parameter') && error.problem?.errors?.some(({ parameter }) => parameter === 'history') === true;
+}
+
+function oldNodesError(from: string, to: string, cause: unknown): CommandError {
+  const reason = 'only nodes newer than 0.9.0 can tell which keys a promotion would move forward';
+  const advice = `upgrade them, or name the keys; to see those that differ: ${hint('diff-env', from, to)}`;
+  return new CommandError(`nothing was changed: ${reason}, so ${advice}`, EXIT.conflict, { cause });
 }
 
 /** Reads the value that a row promotes, if it is restricted. A link grants no history, so an inherited one has to be unchanged. */
