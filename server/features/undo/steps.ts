@@ -1,7 +1,7 @@
 /** Decides for each entry, regardless of links, whether it is undone already, can be undone, or stays. */
 import { liftedReason } from '../../../lib/contract/restricted.ts';
 import type { KeptEntry } from '../../../lib/contract/schemas/undo.ts';
-import { isSecretKey, masksAmong, secrecyOf } from '../../../lib/contract/secrets.ts';
+import { isSecretKey, masksAmong, type Secrecy, secrecyOf } from '../../../lib/contract/secrets.ts';
 import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { ServiceError } from '../../services/errors.ts';
@@ -96,7 +96,12 @@ function reasonToKeep(planner: Planner, { goal, step, obstacle }: Outcome): Reas
   return { reason: 'restricted', detail: `the earlier value of ${name} is restricted: restoring it needs the reveal permission` };
 }
 
-/** The steps that would bring back a secret, or a text that contains one. A document with a secret field is none. */
+/** A document with a secret field is no secret. */
+function isSecretValue(secrecy: Secrecy, value: Value | null): boolean {
+  return secrecy === 'whole' || (secrecy === 'fields' && value?.type !== 'json' && value?.type !== 'yaml');
+}
+
+/** The steps that would bring back a secret, or a text that contains one. */
 function secretSteps({ services }: Planner, steps: readonly Step[]): ReadonlySet<Step> {
   const returning = steps.filter(({ revision, before, after }) => revision !== undefined && !isSame(before, after));
   const found = new Set<Step>();
@@ -109,13 +114,28 @@ function secretSteps({ services }: Planner, steps: readonly Step[]): ReadonlySet
       const { key, after, wasRestricted } = step;
       if (after === null) continue;
       const secrecy = wasRestricted === true || after.restricted === true ? 'whole' : secrecyOf(masks, key, after.value);
-      if (secrecy === 'whole' || (secrecy === 'fields' && after.type !== 'json' && after.type !== 'yaml')) found.add(step);
+      if (isSecretValue(secrecy, after)) found.add(step);
     }
   }
   return found;
 }
 
-function secretReason({ namespace, key, revertsTo, wasRestricted }: Step): Reason {
+/** The steps that would delete a secret, so that the one of a source applies in its place. */
+async function uncoveringSteps({ services: { rules }, past }: Planner, steps: readonly Step[]): Promise<readonly Step[]> {
+  const deletions = steps.filter(({ before, after }) => before !== null && after === null);
+  const deleted = new Set(deletions.map(entryId));
+  const found = await mapConcurrently(deletions, CONCURRENT_READS, async (step) => {
+    const { namespace, key, before } = step;
+    const sources = rules.sources(namespace).filter((source) => !deleted.has(entryId({ namespace: source, key })));
+    const isSecretIn = (layer: string): boolean => isSecretValue(secrecyOf(rules.inForce(layer), key, before?.value), before);
+    return [namespace, ...sources].some(isSecretIn) && (await past.holders(sources, key, NOW)).length > 0 ? [step] : [];
+  });
+  return found.flat();
+}
+
+function secretReason({ namespace, key, after, revertsTo, wasRestricted }: Step): Reason {
+  if (after === null)
+    return { reason: 'secret', detail: `${key} in ${namespace} is a secret: the inherited one comes back only if you delete it by name` };
   if (wasRestricted === true) return { reason: 'secret', detail: liftedReason({ namespace, key }) };
   const detail = `${key} in ${namespace} is a secret: its revision ${revertsTo} comes back only if you restore it by name`;
   return { reason: 'secret', detail, revision: revertsTo };
@@ -125,7 +145,8 @@ function secretReason({ namespace, key, revertsTo, wasRestricted }: Step): Reaso
 export async function planSteps(planner: Planner, goals: readonly Goal[]): Promise<readonly Step[]> {
   const outcomes = await mapConcurrently(goals, CONCURRENT_READS, async (goal) => readOutcome(planner, goal));
   const steps = outcomes.flatMap(({ step }) => step ?? []);
-  const secrets = secretSteps(planner, planner.returnsSecrets ? [] : steps);
+  const unnamed = planner.returnsSecrets ? [] : steps;
+  const secrets = new Set([...secretSteps(planner, unnamed), ...(await uncoveringSteps(planner, unnamed))]);
   for (const outcome of outcomes) {
     const { goal, step } = outcome;
     const found = reasonToKeep(planner, outcome) ?? (step !== null && secrets.has(step) ? secretReason(step) : null);

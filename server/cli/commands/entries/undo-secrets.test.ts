@@ -116,3 +116,17 @@ test('restore --to returns no secret, and prints the commands that keep and retu
     'pool=1@3',
   ]);
 });
+
+test('restore --to uncovers no inherited secret that an own one has replaced', async () => {
+  const [source, n] = [await make({}), await make({})];
+  await cli(source, 'set NS DB_PASSWORD=leaked-Pw1 pin=leaked region=eu');
+  await source.setPolicy({ sharedWith: [n.name], restricted: ['pin'] });
+  const version = /\d+:\d+/.exec((await cli(n, 'put NS pool 1')).stdout)?.[0];
+  await n.setPolicy({ inherits: [source.name] });
+  await cli(n, 'set NS pool=0 DB_PASSWORD=rotated-Pw1 pin=rotated region=us NEW_TOKEN=abc');
+  const { code, stderr } = await cli(n, `restore NS --to ${version} --yes`);
+  expect([code, stderr]).toEqual([4, expect.stringContaining('the inherited one comes back only')]);
+  const rest = /to undo the rest: \S+ (.*)/.exec(stderr)?.[1] ?? '';
+  expect(await cli(n, rest)).toMatchObject({ code: 0 });
+  expect(await n.entries()).toEqual(['DB_PASSWORD=rotated-Pw1@1', 'pin=rotated@1', 'pool=1@3']);
+});
