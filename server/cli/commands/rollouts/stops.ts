@@ -48,8 +48,8 @@ async function stopsOfChange(
   const withId = (id: string | undefined): readonly Stop[] => stops.filter(({ change }) => change !== undefined && change === id);
   if (withId(wanted).length > 0) return withId(wanted);
   if (stops.some(({ key }) => key === wanted) || !VERSION.test(wanted)) return null;
-  const found = (await changeOfVersion(connection, path, wanted))?.change;
-  if (found !== undefined && found.id === undefined) return stopsOfWrite(found, stops);
+  const found = await changeOfVersion(connection, path, wanted);
+  if (found !== null && found.id === undefined) return stopsOfWrite(found, stops);
   return withId(found?.id ?? (await idOfFormerVersion(connection, path, wanted)));
 }
 
