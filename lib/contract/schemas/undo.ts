@@ -41,7 +41,7 @@ export const UndoTarget = z
         keys: z
           .array(KeyName)
           .optional()
-          .meta({ description: 'Restores only these keys. Without it, no secret gets an earlier value back' }),
+          .meta({ description: 'Restores only these keys. Without it, restricted and wholly masked values are not restored' }),
         keep,
       }),
       z.strictObject({
