@@ -5,9 +5,12 @@ import type { ShownEdit } from '../inheritance/resolve-edits.ts';
 
 export type Change = ChangeRequest['changes'][number];
 
+const laterDescriptionText = (text: string): string =>
+  text === '' ? 'Somebody has removed its description.' : `Somebody has changed its description to: ${text}`;
+
 export function editOf(
   { namespace, outOfDate, allowed }: ChangeRequest,
-  { op, key, base, value, type, description, revision, restricted, purged, basePurged }: Change,
+  { op, key, base, value, type, description, revision, restricted, purged, basePurged, laterDescription }: Change,
 ): Edit {
   // A base that is no longer available must not look like a new key.
   const before = revision === 0 ? null : { version: '', ...(base ?? { restricted, purged: basePurged, value: '…', type: type ?? 'text' }) };
@@ -23,7 +26,7 @@ export function editOf(
     before,
     after: op === 'delete' ? null : op === 'describe' ? before : { restricted, purged, value: value ?? '', type: type ?? 'text' },
     description: description ?? undefined,
-    warning,
+    warning: laterDescription === undefined ? warning : `${warning ?? ''} ${laterDescriptionText(laterDescription)}`.trimStart(),
   };
 }
 

@@ -217,7 +217,8 @@ function ResolveChange({ change, onDrop, ...props }: ChangeProps & { readonly on
   if (merged !== null && !pending) return <EditChange {...props} change={merged} error={error} />;
   const rebased: Change = { ...change, revision: theirs?.revision ?? 0, base: theirs && storedContentOf(theirs) };
   const { before, after } = editOf(request, change);
-  if (change.op !== 'put' || after === null) {
+  const isOnlyRedescribed = theirs?.revision === change.revision && change.value !== null;
+  if (change.op !== 'put' || after === null || isOnlyRedescribed) {
     const resolved = async (): Promise<Operation> =>
       theirs === null ? { op: 'drop', key } : keepUndo(client, request, operationFor(rebased));
     return (

@@ -337,6 +337,7 @@ const RequestChange = z
     description: z.string().nullable().meta({ description: 'null leaves the description as it is' }),
     revision: z.int().meta({ description: 'Base revision; 0 for no entry' }),
     currentRevision: z.int(),
+    laterDescription: z.string().optional().meta({ description: 'Another description that the key has got since the proposal' }),
     typeOrigin: FileTypeOrigin,
     ...putConditions,
     keepResolvedAt: KeepResolvedAt,

@@ -7,7 +7,17 @@ import type { ApplyContext } from '../apply/context.ts';
 import { liveRevision } from '../entries/apply/entries.ts';
 import { writeEntries } from '../entries/apply/write.ts';
 import type { Change, CommandResult, Operation, Settled } from '../types.ts';
-import { actorOf, awaitedPart, findRequest, recordStep, refuse, refusePurged, resultOf, refuseWrongState } from './record.ts';
+import {
+  actorOf,
+  awaitedPart,
+  findRequest,
+  recordStep,
+  redescribedKeys,
+  refuse,
+  refusePurged,
+  resultOf,
+  refuseWrongState,
+} from './record.ts';
 import { endOverruled, withEnded } from './rivals.ts';
 import type { StoredChange } from './store.ts';
 import type { PublishBody, RequestHead, RequestRefusal } from './types.ts';
@@ -42,10 +52,14 @@ function operationOf({ statements, progress }: ApplyContext, head: RequestHead, 
   };
 }
 
-/** Keys of a request whose entries are not at their base revision, or at the one that has settled them. */
+/** Keys of a request whose entries are not at their base revision or at the one that has settled them, or have a later description. */
 export function outdatedKeys(context: ApplyContext, head: RequestHead, settled: Settled = []): readonly string[] {
-  const bases = new Map([...context.statements.requests.changes(head), ...settled].map(({ key, revision }) => [key, revision]));
-  return [...bases].flatMap(([key, revision]) => (liveRevision(context, head.namespace, key) === revision ? [] : key));
+  const changes = context.statements.requests.changes(head);
+  const bases = new Map([...changes, ...settled].map(({ key, revision }) => [key, revision]));
+  const redescribed = redescribedKeys(head, changes, context.statements.requests);
+  return [...bases].flatMap(([key, revision]) =>
+    liveRevision(context, head.namespace, key) === revision && !redescribed.has(key) ? [] : key,
+  );
 }
 
 /** @param approvals the approvals that the node has counted; null in an emergency */
@@ -65,11 +79,12 @@ export function checkPublishable(
   return keys.length === 0 ? refusePurged(context, head) : { ...refuse('out-of-date', 'entries have changed'), keys };
 }
 
-/** Of an entry that is as proposed already, only the description is written. */
+/** Of an entry that is as proposed already, only the description is written. A description from the time of the rollout stays. */
 function operationsOf(context: ApplyContext, head: RequestHead, changes: readonly StoredChange[], settled: Settled = []): Operation[] {
   const settledKeys = new Set(settled.map(({ key }) => key));
-  return changes.flatMap((change) => {
-    if (!settledKeys.has(change.key)) return operationOf(context, head, change);
+  return changes.flatMap((stored) => {
+    const change = context.statements.requests.laterDescription(head, stored) === undefined ? stored : { ...stored, description: null };
+    if (change.op !== 'describe' && !settledKeys.has(change.key)) return operationOf(context, head, change);
     return change.description === null ? [] : operationOf(context, head, { ...change, op: 'describe' });
   });
 }

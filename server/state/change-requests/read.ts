@@ -9,7 +9,7 @@ import type { ReadPoint } from '../read/read-point.ts';
 import type { ValueReader } from '../entries/read/revision-rows.ts';
 import { entries } from '../entries/schema.ts';
 import type { QueryResult, Query } from '../types.ts';
-import { awaitedPart } from './record.ts';
+import { awaitedPart, redescribedKeys } from './record.ts';
 import { changeRequests } from './schema.ts';
 import type { Proposals } from './proposals.ts';
 import { type StoredChange, prepareRequestStore } from './store.ts';
@@ -83,6 +83,29 @@ function isStoppedByUser(stops: ReturnType<typeof prepareStopStore>, { namespace
   return stops.ofRequest.all({ namespace, number }).some(({ isEnded, cause }) => isEnded === 0 && !isFailure(cause));
 }
 
+function listRequests(
+  pages: ReturnType<typeof preparePages>,
+  store: ReturnType<typeof prepareRequestStore>,
+  { namespace, scope, among, before, rowsMax }: Query<'changeRequests'>,
+  point: ReadPoint,
+  rowOf: (head: RequestHead) => RequestRow,
+): QueryResult<'changeRequests'> {
+  const rows: RequestRow[] = [];
+  const [createdMs, name, number] = before ?? [Number.MAX_SAFE_INTEGER, '', Number.MAX_SAFE_INTEGER];
+  for (let from = { createdMs, namespace: namespace ?? name, number }; ;) {
+    const page = pages[namespace === null ? among : 'ofNamespace'].all(from);
+    for (const row of page) {
+      from = row;
+      const isAmong = among === 'all' || (among === 'active' ? row.endedMs === null : row.automatic === 1);
+      const head = isAmong && inScope(scope, row.namespace) && point.ownership.owns(row.namespace) ? store.head(row) : null;
+      if (head === null) continue;
+      if (rows.length === rowsMax) return { rows, more: true };
+      rows.push(rowOf(head));
+    }
+    if (page.length < PAGE_ROWS) return { rows, more: false };
+  }
+}
+
 export function prepareRequestReads(
   db: BetterSQLite3Database,
   group: string,
@@ -112,7 +135,11 @@ export function prepareRequestReads(
 
   function rowOf(head: RequestHead, point: ReadPoint): RequestRow {
     const changes = head.state === 'draft' || head.state === 'open' ? store.changes(head) : [];
-    const changed = changes.filter(({ key, revision }) => (liveEntry(head.namespace, key, point)?.revision ?? 0) !== revision);
+    const redescribed = redescribedKeys(head, changes, store);
+    const changed = changes.filter(
+      ({ key, revision }) => redescribed.has(key) || (liveEntry(head.namespace, key, point)?.revision ?? 0) !== revision,
+    );
+    const comparable = changed.filter(({ key }) => !redescribed.has(key));
     const waitsFor = changes.length === 0 ? undefined : awaitedPart(head, store);
     const isEmergency = head.published !== null && head.published.emergency !== null;
     const keys = (isEmergency ? store.changes(head) : changes).map(({ key }) => key);
@@ -122,7 +149,7 @@ export function prepareRequestReads(
       ...head,
       keys,
       outOfDate,
-      ...equalOf(head, changed, point),
+      ...equalOf(head, comparable, point),
       ...(waitsFor === undefined ? {} : { waitsFor }),
       ...lastAttempt,
       ...(lastAttempt.stop !== undefined && isStoppedByUser(stops, head) && { isStoppedByUser: true }),
@@ -142,7 +169,15 @@ export function prepareRequestReads(
       const currentRevision = liveEntry(head.namespace, key, point)?.revision ?? 0;
       const value = op === 'put' && !change.isPurged ? proposals.value(head, change) : null;
       const basePurged = header !== null && isPurged(header) ? { basePurged: true } : {};
-      return { ...fieldsOf(change), value, currentRevision, base, ...basePurged };
+      const laterDescription = head.state === 'draft' || head.state === 'open' ? store.laterDescription(head, change) : undefined;
+      return {
+        ...fieldsOf(change),
+        value,
+        currentRevision,
+        base,
+        ...basePurged,
+        ...(laterDescription !== undefined && { laterDescription }),
+      };
     });
   }
 
@@ -161,22 +196,7 @@ export function prepareRequestReads(
       };
     },
 
-    changeRequests({ namespace, scope, among, before, rowsMax }, point) {
-      const rows: RequestRow[] = [];
-      const [createdMs, name, number] = before ?? [Number.MAX_SAFE_INTEGER, '', Number.MAX_SAFE_INTEGER];
-      for (let from = { createdMs, namespace: namespace ?? name, number }; ;) {
-        const page = pages[namespace === null ? among : 'ofNamespace'].all(from);
-        for (const row of page) {
-          from = row;
-          const isAmong = among === 'all' || (among === 'active' ? row.endedMs === null : row.automatic === 1);
-          const head = isAmong && inScope(scope, row.namespace) && point.ownership.owns(row.namespace) ? store.head(row) : null;
-          if (head === null) continue;
-          if (rows.length === rowsMax) return { rows, more: true };
-          rows.push(rowOf(head, point));
-        }
-        if (page.length < PAGE_ROWS) return { rows, more: false };
-      }
-    },
+    changeRequests: (query, point) => listRequests(pages, store, query, point, (head) => rowOf(head, point)),
 
     entryHeads: ({ namespace, keys }, point) =>
       keys.flatMap((key) => {

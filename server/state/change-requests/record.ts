@@ -4,10 +4,10 @@ import type { AuditAction } from '../../../lib/contract/model.ts';
 import type { ApplyContext } from '../apply/context.ts';
 import { CHANGES_LEVEL, IDENTITY_LEVEL } from '../levels.ts';
 import { changeRequests, requestSteps } from './schema.ts';
-import type { prepareRequestStore } from './store.ts';
+import type { StoredChange, prepareRequestStore } from './store.ts';
 import type { Participant } from './authorship.ts';
 import type { RequestHead, RequestRefusal, RequestResult, Target } from './types.ts';
-import type { RolloutCause } from '../../../lib/contract/rollouts.ts';
+import { type RolloutCause, isActive } from '../../../lib/contract/rollouts.ts';
 
 type RequestStore = ReturnType<typeof prepareRequestStore>;
 
@@ -23,6 +23,16 @@ export function refuseWrongState({ number, state }: RequestHead): RequestRefusal
 export function awaitedPart({ namespace, part }: RequestHead, requests: Pick<RequestStore, 'head'>): number | undefined {
   const number = part?.follows ?? undefined;
   return number === undefined || requests.head({ namespace, number })?.state === 'published' ? undefined : number;
+}
+
+/** The keys whose later description makes a request out of date. A description is no reason to end a rollout. */
+export function redescribedKeys(
+  head: RequestHead,
+  changes: readonly StoredChange[],
+  requests: Pick<RequestStore, 'laterDescription'>,
+): ReadonlySet<string> {
+  if (isActive(head.rollout?.state)) return new Set();
+  return new Set(changes.flatMap((change) => (requests.laterDescription(head, change) === undefined ? [] : change.key)));
 }
 
 export function actorOf({ actor, epoch, progress }: ApplyContext): Participant {

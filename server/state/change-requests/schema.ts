@@ -51,6 +51,8 @@ export const requestChanges = sqliteTable(
     ifChanged: integer('if_changed').$type<1>(),
     /** Of an undo: the revisions that it stops, as JSON. */
     undoes: text('undoes'),
+    /** CRC32C of the description that this one replaces. A copy of its text would outlast a redaction. */
+    baseDescription: integer('base_description'),
   },
   (t) => [uniqueIndex('request_changes_by_key').on(t.namespace, t.number, t.key, t.iteration)],
 );

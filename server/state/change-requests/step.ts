@@ -87,6 +87,7 @@ function storeChanges(context: ApplyContext, head: RequestHead, iteration: numbe
       ifRestricted: change.ifRestricted === true ? 1 : null,
       ifChanged: change.ifChanged === true ? 1 : null,
       undoes: change.undoes === undefined ? null : JSON.stringify(change.undoes),
+      baseDescription: isAtKeyStopsLevel(context) ? context.statements.requests.baseDescription(head, change) : null,
       ...valueCells(stored),
       hash,
     });

@@ -2,9 +2,10 @@
 import { crc32c } from '@node-rs/crc32';
 import { type Column, type SQL, and, count, desc, eq, inArray, isNull, lt, max, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
+import { descriptions } from '../descriptions/schema.ts';
 import { StateCorruptionError } from '../errors.ts';
 import { changeRequests, passingBlocks, requestChanges, requestSteps } from './schema.ts';
-import type { RequestChangeRow, RequestHead } from './types.ts';
+import type { ProposedChange, RequestChangeRow, RequestHead } from './types.ts';
 import { rolloutInstances, rollouts } from '../rollouts/schema.ts';
 import type { Stored } from '../../libraries/encryption/envelope.ts';
 import { isPurged, plaintextBytesIn, storedIn } from '../stored-value.ts';
@@ -26,6 +27,7 @@ export interface StoredChange extends Pick<RequestChangeRow, 'op' | 'key' | 'rev
   readonly ifRestricted: 1 | null;
   readonly ifChanged: 1 | null;
   readonly undoes: string | null;
+  readonly baseDescription: number | null;
 }
 
 export function changeHash({ namespace, number }: RequestName, key: string, value: Stored): number {
@@ -62,6 +64,26 @@ function prepareSearches(db: BetterSQLite3Database) {
   };
 }
 
+/** A description has no revision, so a change remembers which one it replaces. */
+function prepareDescriptions(db: BetterSQLite3Database) {
+  const stored = db
+    .select({ description: descriptions.description })
+    .from(descriptions)
+    .where(and(eq(descriptions.namespace, p('namespace')), eq(descriptions.key, p('key'))))
+    .prepare();
+  const currentOf = (namespace: string, key: string): string => stored.get({ namespace, key })?.description ?? '';
+  return {
+    baseDescription: ({ namespace }: RequestName, { key, revision, description }: ProposedChange): number | null =>
+      description === null || revision === 0 ? null : crc32c(currentOf(namespace, key)),
+    /** The description that the key has got since the change was proposed, if the change would replace it. */
+    laterDescription({ namespace }: RequestName, { key, description, baseDescription }: StoredChange): string | undefined {
+      if (baseDescription === null) return undefined;
+      const current = currentOf(namespace, key);
+      return current === description || crc32c(current) === baseDescription ? undefined : current;
+    },
+  };
+}
+
 export function prepareRequestStore(db: BetterSQLite3Database) {
   const inNamespace = eq(changeRequests.namespace, p('namespace'));
   const { id, op, key, revision, type, description, hash } = requestChanges;
@@ -85,6 +107,7 @@ export function prepareRequestStore(db: BetterSQLite3Database) {
       ifRestricted: requestChanges.ifRestricted,
       ifChanged: requestChanges.ifChanged,
       undoes: requestChanges.undoes,
+      baseDescription: requestChanges.baseDescription,
       iteration: requestChanges.iteration,
       bytes: plaintextBytesIn(requestChanges),
     })
@@ -157,6 +180,7 @@ export function prepareRequestStore(db: BetterSQLite3Database) {
       .orderBy(passingBlocks.number, passingBlocks.key)
       .prepare(),
     ...prepareSearches(db),
+    ...prepareDescriptions(db),
     /** Statements that remove a request from each table but that of stops. */
     removals: [changeRequests, requestChanges, requestSteps, rollouts, rolloutInstances, passingBlocks].map((table) =>
       db.delete(table).where(matchesRequest(table)).prepare(),

@@ -17,6 +17,7 @@ export const REQUEST_TABLES: readonly TableDeclaration[] = [
       { since: 10, column: requestChanges.ifRestricted },
       { since: 10, column: requestChanges.ifChanged },
       { since: 12, column: requestChanges.undoes },
+      { since: KEY_STOPS_LEVEL, column: requestChanges.baseDescription },
     ],
     key: [requestChanges.namespace, requestChanges.number, requestChanges.key, requestChanges.iteration],
     retention: 'with their request',

@@ -268,7 +268,7 @@ export interface RequestHead extends Authorship {
 }
 
 export interface RequestRow extends RequestHead {
-  /** Keys whose entries are no longer at their base revision. Empty for a finished request. */
+  /** Keys whose entries are no longer at their base revision, or have a later description. Empty for a finished request. */
   readonly outOfDate: readonly string[];
   /** Those of `outOfDate` whose entries are as proposed already, at their current revisions. This includes restricted keys. */
   readonly equal?: readonly { readonly key: string; readonly revision: number }[] | undefined;
@@ -287,6 +287,8 @@ export interface RequestRow extends RequestHead {
 export interface RequestChangeRow extends ProposedChange {
   readonly op: Exclude<ProposedChange['op'], 'drop'>;
   readonly currentRevision: number;
+  /** Of an unfinished request: the description that the key has got since, if the change has another. */
+  readonly laterDescription?: string | undefined;
   readonly purged?: boolean | undefined;
   readonly basePurged?: boolean | undefined;
   /** Whether the value is left out because it is restricted. */

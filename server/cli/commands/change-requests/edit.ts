@@ -131,7 +131,10 @@ export async function update(run: Run, args: readonly string[]): Promise<void> {
   const droppedKeys = outOfDate.filter((key) => !changes.some(({ operation }) => operation.key === key));
   if (droppedKeys.length === request.changes.length)
     throw new CommandError(`all its changes are in effect already: ${hint('requests close', namespace, number)}`, EXIT.conflict);
-  const notes = droppedKeys.map((path) => ({ path, text: 'nothing is left to change, so it is dropped from the request' }));
+  const notes = outdated.flatMap(({ key: path, laterDescription }) => {
+    if (droppedKeys.includes(path)) return { path, text: 'nothing is left to change, so it is dropped from the request' };
+    return laterDescription === undefined ? [] : { path, text: `this replaces the later description ${JSON.stringify(laterDescription)}` };
+  });
   const desired = new Map([...request.changes, ...outdated].map(({ key, value }) => [key, { key, value: value ?? undefined }]));
   const namespaces = new Map([[namespace, { current, desired, hasSource: true, demands: () => false }]]);
   const plan = { namespaces, changes, equal: request.changes.length - outdated.length, refused: [], notes };

@@ -46,10 +46,15 @@ function diffOf({ op, value, revision, base, masked, maskedFields, restricted, p
 }
 
 function changeLines(change: Change): readonly string[] {
-  const { op, key, type, revision, base, description } = change;
+  const { op, key, type, revision, base, description, laterDescription } = change;
   const types = type === null ? '' : ` (${base === null || base.type === type ? '' : `${base.type} -> `}${type})`;
   const sign = op === 'delete' ? '-' : revision === 0 ? '+' : '~';
-  return [`${sign} ${key}${types}`, ...indented(description === null ? '' : `description: ${description}`), ...indented(diffOf(change))];
+  return [
+    `${sign} ${key}${types}`,
+    ...indented(description === null ? '' : `description: ${description}`),
+    ...indented(laterDescription === undefined ? '' : `description saved since: ${JSON.stringify(laterDescription)}`),
+    ...indented(diffOf(change)),
+  ];
 }
 
 function scheduleLines(request: ChangeRequest): readonly string[] {
