@@ -59,6 +59,46 @@ test('a description is not proposed over one that its author has not seen', asyn
   await expectNo('button', /unsaved/);
 });
 
+test.for([{ op: 'describe' }, { op: 'put', value: '5' }] as const)(
+  'a request to $op shows a description that was saved after its proposal, before it can replace it',
+  async (operation, { as, api, namespace }) => {
+    const { config, changeRequests } = api.client;
+    await api.fill(namespace, { pool: 5 });
+    const { data } = await changeRequests.create(namespace, {
+      title: 'Describe',
+      operations: [{ ...operation, key: 'pool', description: 'Mine' }],
+    });
+    await as('admin', paths.request(data));
+    await expectText(main, 'Description: Mine');
+    await config.batch(namespace, describing('Theirs'));
+    await expect(changeRequests.publish(data, { iteration: 1 })).rejects.toMatchObject({ code: 'out-of-date' });
+    await press('Resolve pool');
+    await expectText(dialog, 'Somebody has changed its description to: Theirs');
+    await submitDialog();
+    await changeRequests.publish(data, { iteration: 2 });
+    expect(await api.entry(namespace, 'pool')).toMatchObject({ description: 'Mine', revision: 1 });
+  },
+);
+
+test.for(['Duplicate', 'Rename'])(
+  '%s does not change a namespace that is created during the save',
+  async (action, { as, api, namespace }) => {
+    const target = `${namespace}-copy`;
+    await api.fill(namespace, { pool: 5 });
+    const tab = await as('admin', paths.namespace(namespace));
+    await choose('More actions', new RegExp(`^${action} namespace`));
+    await fill('New path', target);
+    const release = tab.hold(/^PUT \S*-copy(?!\/)/);
+    await press(action, dialog);
+    await expect.poll(() => tab.sent(/^PUT \S*-copy(?!\/)/)).toHaveLength(1);
+    await api.client.namespaces.put(target, { owner: 'ops' });
+    release();
+    await expectText(dialog, /Not saved.*already exists/);
+    expect((await api.client.namespaces.get(target)).data).toMatchObject({ owner: 'ops', entries: 0 });
+    expect(await api.values(namespace)).toEqual({ pool: '5' });
+  },
+);
+
 test('an edit of a namespace keeps the owner that somebody else has set', async ({ as, api, namespace }) => {
   await api.fill(namespace, { pool: 5 });
   const tab = await as('admin', paths.namespace(namespace));

@@ -2,7 +2,7 @@
 
 import { useQueryClient } from '@tanstack/react-query';
 import { useRouter } from 'next/navigation';
-import { type ReactElement, useMemo, useState } from 'react';
+import { type ReactElement, useMemo, useRef, useState } from 'react';
 import { Review } from '../review/review.tsx';
 import type { ListedNamespace } from '../../shell/queries/namespace-lists.ts';
 import { useExisting } from './use-existing.tsx';
@@ -37,9 +37,11 @@ import { NAMESPACE_EXISTS } from './action-messages.ts';
 import { reachText } from '../../../lib/contract/reach-text.ts';
 import { LATEST, type ConsoleApi } from '../../shell/queries/console-api.ts';
 import { showAcknowledged } from '../../shell/writes/show-acknowledged.ts';
-import type { AnswerMeta } from '../../../lib/client/types.ts';
+import type { Answer, AnswerMeta } from '../../../lib/client/types.ts';
 import { isConfmanError } from '../../../lib/client/errors.ts';
 import type { Policy } from '../../../lib/contract/schemas/policies.ts';
+import { useCapabilities } from '../review/use-capabilities.ts';
+import { conditionOf } from '../../shell/writes/form-draft.ts';
 import { useOwnWrite } from '../review/use-own-write.ts';
 import { refusalText } from '../../policies/refusal-text.ts';
 
@@ -57,6 +59,9 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
   const router = useRouter();
   const queries = useQueryClient();
   const recordWrite = useOwnWrite();
+  const { hasKeyStops } = useCapabilities();
+  // A retry may find keys of its own first attempt in the target.
+  const created = useRef<string | null>(null);
   const prefix = namespace.slice(0, namespace.lastIndexOf('/') + 1);
   const [target, setTarget] = useState(prefix);
   const [withSecrets, setWithSecrets] = useState(false);
@@ -109,11 +114,11 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
   const prepare = async (report: (done: string) => void, api: ConsoleApi): Promise<void> => {
     if (!isAdmin || data === undefined) return;
     if (mergePolicy !== null && sourcePolicy?.inherits !== undefined) await validateLinks(api, target, mergePolicy);
-    const { data: record, meta } = await api.client.namespaces.put(target, {
-      description: data.about.description,
-      owner: data.about.owner,
-    });
-    recordWrite(meta, { namespace: target, revisions: [], record });
+    if (created.current !== target) {
+      const { data: record, meta } = await createCopy(api, target, data.about, hasKeyStops === true);
+      created.current = target;
+      recordWrite(meta, { namespace: target, revisions: [], record });
+    }
     report(`Created ${target}.`);
     if (mergePolicy === null) return;
     await updatePolicy(api, target, mergePolicy);
@@ -247,6 +252,21 @@ async function validateLinks(api: ConsoleApi, target: string, update: (policy: P
 }
 
 /** An attempt that has stopped before the first entry leaves an empty copy, with which the next one continues. */
+function isEmptyCopy(found: ListedNamespace, source: Namespace): boolean {
+  const isCopy = found.namespace !== source.namespace && found.description === source.description && found.owner === source.owner;
+  return isCopy && found.entries === 0;
+}
+
+/** @param isConditional false if the cluster's level has no conditions for namespaces, so that only the read protects the target */
+async function createCopy({ client }: ConsoleApi, target: string, source: Namespace, isConditional: boolean): Promise<Answer<Namespace>> {
+  const found = await unlessMissing(client.namespaces.get(target, LATEST));
+  if (found !== null && !isEmptyCopy(found, source)) throw new Error(NAMESPACE_EXISTS);
+  const condition = isConditional ? conditionOf(found?.version ?? null) : {};
+  return client.namespaces.put(target, { description: source.description, owner: source.owner }, condition).catch((error: unknown) => {
+    throw isConfmanError(error, 'version-conflict') ? new Error(NAMESPACE_EXISTS, { cause: error }) : error;
+  });
+}
+
 function isTargetFree(
   target: string,
   source: Namespace,
@@ -254,9 +274,7 @@ function isTargetFree(
   policy: PolicyContent | undefined,
 ): boolean {
   const found = existing?.find(({ namespace }) => namespace === target);
-  if (found === undefined) return true;
-  const isCopy = target !== source.namespace && found.description === source.description && found.owner === source.owner;
-  return isCopy && found.entries === 0 && policy?.inherits === undefined;
+  return found === undefined || (isEmptyCopy(found, source) && policy?.inherits === undefined);
 }
 
 function distinct<T>(items: readonly T[]): T[] {
