@@ -20,12 +20,13 @@ export function planText(plan: Plan): string {
 }
 
 /** A plan without its stages. */
-export function planRulesText({ bake, maxUnavailable, minInstances, requireHealthCheck, metrics = [] }: Plan): string {
+export function planRulesText({ bake, maxUnavailable, minInstances, requireHealthCheck, healthUrl, metrics = [] }: Plan): string {
   return [
     `Bake time per stage: ${effectiveBake({ bake, metrics })}.`,
     maxUnavailable === undefined ? [] : `Maximum unavailable per service: ${maxUnavailable}.`,
     minInstances === undefined ? [] : `Minimum instances: ${minInstances}.`,
     requireHealthCheck === true ? 'Every instance needs a health check.' : [],
+    healthUrl === undefined ? [] : `Health URL: ${healthUrl}.`,
     metrics.length === 0 ? [] : `Metrics: ${metricsText(metrics)}.`,
   ]
     .flat()

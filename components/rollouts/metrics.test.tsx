@@ -24,6 +24,15 @@ const test = consoleTest({
 });
 test.afterAll(() => void prometheus.close());
 
+test('a review names the health URL of a required plan', async ({ as, api, namespace }) => {
+  await api.fill(namespace, { region: 'eu' });
+  await api.client.policies.put(namespace, { rollout: { required: true, healthUrl: `${url}/ok` } });
+  await as('admin', paths.entry(namespace, 'region'));
+  await replaceCode('us');
+  await press(/^Review/);
+  await expectText(dialog, `Health URL: ${url}/ok`);
+});
+
 test('draws the metrics of a rollout, and needs a reason to advance without data', async ({ as, api, namespace }) => {
   await api.fill(namespace, { region: 'eu' });
   const metrics = ['errors', 'latency'].map((name) => ({ name, query: name, max: 0.01 }));
