@@ -11,6 +11,7 @@ import { lazyPart } from '../ui/lazy-part.ts';
 import { toast } from '../ui/toast.ts';
 import { revokeLeftover } from '../../lib/client/revoke-leftover.ts';
 import type { Invitation, Leftover, Leftovers, LocalUser } from '../../lib/contract/schemas/users.ts';
+import { errorText } from '../shell/field-errors.ts';
 import { keys } from '../shell/queries/keys.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
@@ -71,7 +72,7 @@ function useUserChanges() {
   const end = useMutation({
     mutationFn: async ({ id }: UserRow) => client.people.endSessions(id),
     onSuccess: (_, { name }) => toast({ title: `All sessions of ${name} have ended` }),
-    onError: (error) => toast({ title: error.message, variant: 'bad' }),
+    onError: (error) => toast({ title: errorText(error), variant: 'bad' }),
   });
   const change = useMutation({
     mutationFn: async (run: () => Promise<void>) => run(),

@@ -7,6 +7,7 @@ import type { RestartHold, Restarts, SourceRestarts } from '../../lib/contract/s
 import { joinTruncated } from '../../lib/kernel/truncate.ts';
 import { useOpenRequests } from '../shell/queries/use-open-requests.ts';
 import { useConsole } from '../shell/console-provider.tsx';
+import { errorText } from '../shell/field-errors.ts';
 import { paths } from '../shell/paths.ts';
 import { useHasRole } from '../shell/permissions.ts';
 import { showAcknowledged } from '../shell/writes/show-acknowledged.ts';
@@ -104,7 +105,7 @@ function HoldNotice({
       {isBlocked ? ' None does while too many instances are down (Maximum unavailable).' : null}
       <UndoCommand command={idle === true ? undefined : undo} />
       <p role="alert" className="font-medium text-bad empty:hidden">
-        {error?.message}
+        {error && errorText(error)}
       </p>
     </Notice>
   );

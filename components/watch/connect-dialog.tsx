@@ -8,6 +8,7 @@ import { useIdempotent } from '../shell/writes/use-idempotent.ts';
 import { keys } from '../shell/queries/keys.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { usePolicies } from '../policies/environment.tsx';
+import { errorText } from '../shell/field-errors.ts';
 import { paths } from '../shell/paths.ts';
 import { agentExamplesOf } from './agent-examples.ts';
 import { MissingSecrets } from './missing-secrets.tsx';
@@ -142,7 +143,7 @@ export function ConnectDialog({ environments, onClose }: ConnectDialogProps): Re
           ) : null}
         </div>
         <MissingSecrets namespace={namespace} />
-        {create.error === null ? null : <Notice variant="bad" live="assertive" title={create.error.message} />}
+        {create.error === null ? null : <Notice variant="bad" live="assertive" title={errorText(create.error)} />}
         {create.data === key ? <Notice variant="info" live="polite" title={newKeyHint(reveals)} /> : null}
         <CodeBlock name="credentials" code={snippets.credentials} onCopied={() => setUncopied(uncopied.filter((one) => one !== key))} />
         <h3 className="mt-2 -mb-2 font-semibold">2. Read the configuration</h3>

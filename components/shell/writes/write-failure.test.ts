@@ -4,9 +4,9 @@ import { problem } from '../../../lib/client/testing/scripted-server.ts';
 import { withoutRefusal } from '../../../lib/client/transport/write-outcome.ts';
 import { writeFailure } from './write-failure.ts';
 
-test('a field of the request is named in words', () => {
+test('a field of the request is named in words, however the server words its problem', () => {
   const errors = [{ pointer: '/rollout/maxSilent/0', detail: 'too large' }];
-  const { body } = problem('invalid-body', { detail: '/rollout/maxSilent/0: too large', errors });
+  const { body } = problem('invalid-body', { detail: 'too large (at /rollout/maxSilent/0)', errors });
   expect(writeFailure(errorOfResponse(400, JSON.stringify(body), {}))?.body).toBe('Max silent: too large');
 });
 
