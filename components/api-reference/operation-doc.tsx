@@ -3,6 +3,7 @@ import { PROBLEMS } from '../../lib/contract/problems.ts';
 import { Badge } from '../ui/badge.tsx';
 import { Panel } from '../ui/page.tsx';
 import { Table, Td, Th, TableHead } from '../ui/table.tsx';
+import { DocText } from './doc-text.tsx';
 import { type Operation, type Parameter, type Schema, refName } from './openapi.ts';
 import { schemaRows, typeText } from './schema-rows.ts';
 
@@ -42,7 +43,9 @@ export function OperationDoc({ operation, schemas }: OperationDocProps): ReactEl
           title={
             <span className="flex flex-wrap items-center gap-2">
               <Badge tone="ok">{status}</Badge>
-              {description}
+              <span>
+                <DocText text={description} />
+              </span>
               {schema === null ? null : <span className="font-mono text-xs font-normal text-ink-soft">{refName(schema)}</span>}
               {media.length < 2 ? null : <span className="text-xs font-normal text-ink-soft">or {media.slice(1).join(', ')}</span>}
             </span>
@@ -84,7 +87,9 @@ function ParameterTable({ label, parameters, schemas }: ParameterTableProps): Re
           <tr key={`${parameter.in}:${parameter.name}`}>
             <Name name={parameter.name} depth={0} required={parameter.required} />
             <Type type={parameter.in === 'header' ? '' : typeText(parameter.schema, schemas)} />
-            <Td className="text-ink-soft max-sm:hidden">{parameter.description}</Td>
+            <Td className="text-ink-soft max-sm:hidden">
+              <DocText text={parameter.description} />
+            </Td>
           </tr>
         ))}
       </tbody>
@@ -107,7 +112,9 @@ function SchemaTable({ label, schema, schemas }: SchemaTableProps): ReactElement
           <tr key={row.path}>
             <Name name={row.name} depth={row.depth} required={row.required} />
             <Type type={row.type} />
-            <Td className="text-ink-soft max-sm:hidden">{row.meaning}</Td>
+            <Td className="text-ink-soft max-sm:hidden">
+              <DocText text={row.meaning} />
+            </Td>
           </tr>
         ))}
       </tbody>

@@ -43,6 +43,12 @@ test('asks before it changes something, and sends no invalid body', async ({ as,
   expect(tab.sent(/^PUT/)).toHaveLength(1);
 });
 
+test('shows code in descriptions without its backticks', async ({ as }) => {
+  await as('viewer', `${paths.reference}?op=putNamespace`);
+  await expectText(main, '*: only if there is no such namespace');
+  expect(main()).not.toHaveTextContent('`');
+});
+
 test('shows a stream as it comes, and stops it', async ({ as }) => {
   await as('viewer', `${paths.reference}?op=events`);
   await fill(the('textbox', /^topics/), 'cluster');

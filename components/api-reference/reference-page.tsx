@@ -7,6 +7,7 @@ import { useAddress } from '../shell/navigation/use-address.ts';
 import { paths } from '../shell/paths.ts';
 import { ResponsePanel } from './response-panel.tsx';
 import { type ApiDocument, GROUPS, type Operation, findOperations, readDocument } from './openapi.ts';
+import { DocText, plainText } from './doc-text.tsx';
 import { OperationDoc } from './operation-doc.tsx';
 import { TryPanel } from './try-panel.tsx';
 import { Badge } from '../ui/badge.tsx';
@@ -100,7 +101,9 @@ function OperationView({ operation, document }: { readonly operation: Operation;
             <Badge>{REQUIRED_ROLES[operation.right] ?? operation.right}</Badge>
           </span>
         </div>
-        <p className="text-ink-soft">{operation.summary}</p>
+        <p className="text-ink-soft">
+          <DocText text={operation.summary} />
+        </p>
       </header>
       <TryPanel operation={operation} schemas={document.schemas} origin={origin} running={running} onSend={send} onStop={stop} />
       <ResponsePanel attempt={attempt} />
@@ -171,7 +174,7 @@ function OperationList({ operations, current, onChoose }: OperationListProps): R
                         href={hrefOf(id)}
                         onClick={(event) => choose(event, id)}
                         aria-current={id === current ? 'page' : undefined}
-                        title={summary}
+                        title={plainText(summary)}
                         className={cx(
                           'flex items-center gap-2 rounded-md px-2 py-1.5',
                           id === current ? 'bg-accent-wash text-accent' : 'text-ink hover:bg-ink/5',

@@ -9,6 +9,7 @@ import { Panel } from '../ui/page.tsx';
 import { writeClipboard } from '../ui/copy-text.ts';
 import { toast } from '../ui/toast.ts';
 import { useHydrated } from '../ui/use-hydrated.ts';
+import { plainText } from './doc-text.tsx';
 import type { Operation, Parameter, Schema } from './openapi.ts';
 import { type RequestDraft, type TriedRequest, curlOf, draftKey, prepareRequest, requestOf } from './request.ts';
 import { exampleOf } from './schema-rows.ts';
@@ -181,7 +182,7 @@ function ParameterInput({ parameter, value, onChange }: ParameterInputProps): Re
   const { name, required, description, schema } = parameter;
   const choices = schema.enum?.map(String);
   return (
-    <Field label={required ? name : `${name} (optional)`} hint={description === '' ? undefined : description}>
+    <Field label={required ? name : `${name} (optional)`} hint={description === '' ? undefined : plainText(description)}>
       {(control) =>
         choices === undefined ? (
           <TextInput {...control} value={value} onChange={(event) => onChange(event.target.value)} {...IDENTIFIER_INPUT} />
