@@ -157,6 +157,11 @@ describe('the status of a cluster', () => {
     expect(assembleStatus(input({ n1: { leads: true }, n2: {}, n3: { refused } })).cluster.reasons).toEqual([]);
   });
 
+  test.each([0, 300])('has one leader after a failover, if the report of the old one is %i ms old', (ageMs) => {
+    const { groups } = assembleStatus(input({ n1: { leads: true, term: 3, ageMs }, n2: { leads: true, term: 4 }, n3: { term: 4 } }));
+    expect(groups[0]?.members.map(({ role }) => role)).toEqual(['follower', 'leader', 'follower']);
+  });
+
   test('does not believe a leader of an older term, nor one that was last seen long ago', () => {
     const deposed = assembleStatus(input({ n1: { leads: true, term: 3 }, n2: { term: 4 }, n3: { term: 4 } }));
     expect(deposed.groups[0]?.leader).toBeNull();

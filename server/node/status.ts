@@ -251,7 +251,16 @@ function groupStatus(input: StatusInput, group: string): GroupStatus {
     .toSorted((a, b) => (a.node < b.node ? -1 : 1))
     .map(({ node, ageMs, replica }): ReplicaRow => {
       const lagEntries = leader === null ? null : Math.max(0, commitIndex - replica.row.appliedIndex);
-      return { ...replica.row, node, voter: voters.includes(node) || outgoing.includes(node), lagEntries, ageMs };
+      // A leader that was replaced may be dead, or may not know it yet.
+      const isReplaced = replica.row.role === 'leader' && leader !== null && replica.row.term < term;
+      return {
+        ...replica.row,
+        role: isReplaced ? 'follower' : replica.row.role,
+        node,
+        voter: voters.includes(node) || outgoing.includes(node),
+        lagEntries,
+        ageMs,
+      };
     });
   const change = outgoing.length === 0 ? {} : { change: { from: outgoing, to: voters } };
   return { id: group, leader, term, commitIndex, members, ...change };
