@@ -50,11 +50,11 @@ async function badSave() {
 test('a conflict in one environment keeps only that entry', async () => {
   const { shop, dev, prod, bad } = await badSave();
   await save([dev], { old: 'y', pool: '7' });
-  const refused = await cli(shop, `revert NS ${bad} --yes`);
+  const refused = await cli(shop, `revert NS ${bad} --yes`, 'bob');
   const flags = /--keep-in=.*/.exec(refused.stderr)?.[0].replaceAll("'", '');
   expect([refused.code, flags]).toEqual([4, `--keep-in=${dev.name}:old --keep-in=${dev.name}:pool`]);
-  expect(await ok(shop, `revert NS ${bad} --dry-run ${flags}`)).toContain('1 to add, 1 to change, 2 to delete');
-  expect(await ok(shop, `revert NS ${bad}`)).toContain(`not undone: pool in ${dev.name} has been changed by bob`);
+  expect(await ok(shop, `revert NS ${bad} --dry-run ${flags}`, 'bob')).toContain('1 to add, 1 to change, 2 to delete');
+  expect(await ok(shop, `revert NS ${bad}`, 'bob')).toContain(`not undone: pool in ${dev.name} has been changed by bob`);
   expect(await valuesOf(dev, prod)).toEqual(['old=y,pool=7', 'old=x,pool=40']);
   expect((await clientOf(shop).config.getRevision(prod.name, 'pool', 3)).data.message).toBe('Revert new, old, pool of "Tune"');
 });
@@ -67,7 +67,7 @@ test('a commit is reverted in all environments, although it changed a type in on
     return /token: (.*)/.exec(await ok(shop, 'apply config --documents --prefix NS --retype --yes -m Deploy', 'bob'))?.[1];
   };
   await commit({ prod: 'pool: 40', staging: 'pool: 40\ncache: "off"' });
-  await ok(shop, `revert NS ${await commit({ prod: 'pool: 0', staging: 'pool: 0\ncache: false' })} --yes`);
+  await ok(shop, `revert NS ${await commit({ prod: 'pool: 0', staging: 'pool: 0\ncache: false' })} --yes`, 'bob');
   expect(await valuesOf(shop.below('prod'), shop.below('staging'))).toEqual(['pool=40', 'cache=off,pool=40']);
 });
 
@@ -140,7 +140,7 @@ test.each([
   await ok(source, 'put NS pool 0 --rollout --bake 10m --detach');
   await expect.poll(() => pool, PATIENT).toBe('0');
   const firstLine = new RegExp(`^.*rollout rollback ${source.name} 1\n`);
-  expect(await ok(n, `revert NS ${good} --dry-run`)).toMatch(firstLine);
+  expect(await ok(n, `revert NS ${good} --dry-run`, 'bob')).toMatch(firstLine);
   expect(await ok(n, `restore NS --to ${good} --dry-run`)).toMatch(firstLine);
   if (kind === 'inherited')
     expect(await cli(n, 'revert NS', await keyFor(n))).toMatchObject({ code: 6, stderr: expect.stringMatching(firstLine) as string });
