@@ -26,7 +26,7 @@ test('the wiped first node forms no cluster, and rejoins with its unchanged sett
   await cluster.leader([n2, n3]);
   // The context names only n1.
   const connection = ['--endpoint', n2.url, '--ca', join(folder, 'ca.pem'), '--key-file', join(folder, 'admin-key')];
-  expect(await run(['members', 'replace', n1.id, ...connection])).toContain(`--join ${n2.url},${n3.url}\n`);
+  expect(await run(['members', 'replace', n1.id, '--yes', ...connection])).toContain(`--join ${n2.url},${n3.url}\n`);
   await cluster.ready([n1]);
   expect((await cluster.getAt(token, n1, 'shop', 'k')).json['value']).toBe('v');
   await until('it is healthy', async () => (await cluster.status(n1)).cluster.canLose === 1);

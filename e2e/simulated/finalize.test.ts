@@ -102,7 +102,7 @@ test('old data waits for a lost member, and is raised and served once that is re
   for (const node of running) node.start();
   await expectHeld(cluster);
   expect((await cli(cluster, 'finalize-upgrade', '--yes')).err).toMatch(/n3 does not respond.*upgrade-incomplete/s);
-  expect(await cli(cluster, 'members', 'rm', 'n3')).toMatchObject({ code: 0 });
+  expect(await cli(cluster, 'members', 'rm', 'n3', '--yes')).toMatchObject({ code: 0 });
   await cluster.ready(running);
   for (const node of running) expect((await cluster.get(node, 'shop', 'a')).json['value']).toBe('1');
   expect(await finalizations(cluster)).toEqual(['default by system', 'second by system']);

@@ -171,7 +171,7 @@ test('is promoted and demoted on request, and keeps its role with a new disk and
 
   await replica.kill();
   await replica.wipe();
-  await until('it is replaced', async () => (await cli('members', 'replace', replica.id)).out.includes('a read replica'));
+  await until('it is replaced', async () => (await cli('members', 'replace', replica.id, '--yes')).out.includes('a read replica'));
   replica.start();
   await cluster.ready([replica]);
   await hasRole(replica.id, 'read-replica');

@@ -38,7 +38,7 @@ test('the node that began the cluster alone forms no second one, and rejoins', a
   n1.start();
   await expectWiped(cluster, n1);
   await reports(n2, 'wiped-node');
-  expect(await run(n2, 'members', 'replace', n1.id)).toContain(`--join ${n2.url},${n3.url}\n`);
+  expect(await run(n2, 'members', 'replace', n1.id, '--yes')).toContain(`--join ${n2.url},${n3.url}\n`);
   await cleared();
   expect((await cluster.getAt(token, n1, 'shop', 'k')).json['value']).toBe('v');
 });
@@ -52,7 +52,7 @@ test('a wiped node stays one after a restart during which no member runs', async
   n1.start();
   await expectWiped(cluster, n1);
   for (const node of [n2, n3]) node.start();
-  await run(n2, 'members', 'replace', n1.id);
+  await run(n2, 'members', 'replace', n1.id, '--yes');
   await cleared();
   expect((await cluster.getAt(token, n1, 'shop', 'k')).json['value']).toBe('v');
 });
@@ -72,7 +72,7 @@ test('a node that hears from the members too late keeps running, and reports dup
   await n1.kill();
   await n1.wipe();
   for (const node of [n2, n3]) node.start();
-  await run(n2, 'members', 'replace', n1.id);
+  await run(n2, 'members', 'replace', n1.id, '--yes');
   n1.start();
   await cleared();
   expect((await cluster.getAt(token, n1, 'shop', 'k')).json['value']).toBe('v');
@@ -102,7 +102,7 @@ test('a node whose list names only removed nodes rejoins through the present mem
   );
   for (const node of [n3, n4]) node.start();
   await expectWiped(cluster, n1);
-  await run(n3, 'members', 'replace', n1.id);
+  await run(n3, 'members', 'replace', n1.id, '--yes');
   await cleared();
   expect((await cluster.getAt(token, n1, 'shop', 'k')).json['value']).toBe('v');
 });

@@ -5,7 +5,7 @@ import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { nodeIdError } from '../../../../lib/contract/names.ts';
 import { flagOption, textOption } from '../../arguments.ts';
 import { CommandError, UsageError } from '../../exit.ts';
-import { confirm } from '../../confirm.ts';
+import { requireConsent } from '../../confirm.ts';
 import { type Table } from '../../print.ts';
 import { ageText, readStatusWithOptions, readStatus } from './status.ts';
 import type { ClusterStatus, NodeRow } from '../../../../lib/contract/cluster.ts';
@@ -78,7 +78,7 @@ export async function replaceMember(run: Run, [id = '']: readonly string[]): Pro
     replacement === name
       ? `Replace ${name}? The disk it had must never be started again.`
       : `Let ${replacement} take the place of ${name}, which is removed once ${replacement} has caught up?`;
-  if (!flagOption(run, 'yes') && run.io.stdin.isTerminal && !(await confirm(run, prompt))) throw new CommandError('nothing was replaced');
+  await requireConsent(run, prompt, 'nothing was replaced', 'giving up a node');
   await add(connection, { id: nodeArgument(replacement), peer, url: plainUrl(url), replaces: name });
 }
 
@@ -108,8 +108,7 @@ async function add(connection: Connection, body: AddMemberRequest): Promise<void
 
 export async function removeMember(run: Run, [id = '']: readonly string[]): Promise<undefined> {
   const name = nodeArgument(id);
-  if (!flagOption(run, 'yes') && run.io.stdin.isTerminal && !(await confirm(run, `Remove ${name} permanently?`)))
-    throw new CommandError('nothing was removed');
+  await requireConsent(run, `Remove ${name} permanently?`, 'nothing was removed', 'giving up a node');
   const { client, write, print } = await run.connect();
   const { data } = await client.cluster.removeMember(name, write);
   await print(data, () => `${data.id}: removed, version ${data.version}; its process stops by itself\n`);

@@ -16,7 +16,8 @@ function profileOf(run: Run): ResetUserRequest {
   return { name: textOption(run, 'name'), groups: listOption(run, 'group') };
 }
 
-async function requireConsent(run: Run, prompt: string): Promise<void> {
+/** A script is not refused: if it failed to take access away, somebody would stay in. */
+async function askOnTerminal(run: Run, prompt: string): Promise<void> {
   if (!flagOption(run, 'yes') && run.io.stdin.isTerminal && !(await confirm(run, prompt))) throw new CommandError('nothing was changed');
 }
 
@@ -47,7 +48,7 @@ async function remove(
   send: (connection: Connection) => Promise<{ readonly data: RemovedUser }>,
 ): Promise<void> {
   const kinds = revokeOption(run);
-  await requireConsent(run, prompt);
+  await askOnTerminal(run, prompt);
   const connection = await run.connect();
   const { data } = await send(connection);
   const warning = pendingNodesText(data);
@@ -84,7 +85,7 @@ export async function addUser(run: Run, [username = '']: readonly string[]): Pro
 }
 
 export async function resetUser(run: Run, [username = '']: readonly string[]): Promise<undefined> {
-  await requireConsent(run, `Reset the password of ${username}, and revoke their sessions and tokens?`);
+  await askOnTerminal(run, `Reset the password of ${username}, and revoke their sessions and tokens?`);
   const connection = await run.connect();
   await printInvitation(run, connection, (await connection.client.users.reset(username, profileOf(run), connection.write)).data);
 }
