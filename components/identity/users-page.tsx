@@ -71,7 +71,7 @@ function useUserChanges() {
   const [removed, setRemoved] = useState<{ readonly name: string; readonly leftovers: Leftovers } | null>(null);
   const end = useMutation({
     mutationFn: async ({ id }: UserRow) => client.people.endSessions(id),
-    onSuccess: (_, { name }) => toast({ title: `All sessions of ${name} have ended` }),
+    onSuccess: (_, user) => toast({ title: `All sessions of ${userLabel(user)} have ended` }),
     onError: (error) => toast({ title: errorText(error), variant: 'bad' }),
   });
   const change = useMutation({
@@ -90,7 +90,9 @@ function useUserChanges() {
     toast({ title: `${name}: ${grantLines(grants).join('; ')}` });
     refetch();
   };
-  const remove = async ({ id, name }: UserRow): Promise<void> => {
+  const remove = async (user: UserRow): Promise<void> => {
+    const { id } = user;
+    const name = userLabel(user);
     const { data } = await idempotent(['remove', id], async (options) => client.people.remove(id, options));
     const { leftovers = { items: [], complete: false } } = data;
     warnOfPendingNodes(data);
@@ -184,7 +186,7 @@ export function UsersPage(): ReactElement {
           <UserDialog user={open.user} onSaved={updated} onClose={() => setOpen(null)} />
         ) : (
           <ConfirmDialog
-            title={`${USER_ACTION_LABELS[open.action]} of ${open.user.name}?`}
+            title={`${USER_ACTION_LABELS[open.action]} of ${userLabel(open.user)}?`}
             submit={USER_ACTION_LABELS[open.action]}
             submitting="Saving"
             danger
@@ -223,6 +225,12 @@ function userRows(people: readonly Person[], local: readonly LocalUser[]): reado
     ...people.filter(({ issuer }) => issuer !== LOCAL_ISSUER),
     ...local.map((user) => ({ ...user, signedInAt: signIns.get(user.id) ?? null })),
   ].toSorted((a, b) => bySegment(a.name, b.name));
+}
+
+/** Names a user with their account, because display names need not be unique. */
+function userLabel(user: UserRow): string {
+  const account = 'username' in user ? user.username : (user.email ?? user.name);
+  return account === user.name ? account : `${user.name} (${account})`;
 }
 
 function textsOf(user: UserRow): readonly string[] {
@@ -265,12 +273,12 @@ function UsersTable({ users, onAction }: UsersTableProps): ReactElement {
             <Td>
               <div className="flex flex-wrap gap-1.5 md:justify-end">
                 {'username' in user ? (
-                  <Button size="sm" onClick={() => onAction('role', user)} aria-label={`Change role of ${user.name}`}>
+                  <Button size="sm" onClick={() => onAction('role', user)} aria-label={`Change role of ${userLabel(user)}`}>
                     {USER_ACTION_LABELS.role}
                   </Button>
                 ) : null}
                 <ActionsMenu
-                  name={user.name}
+                  name={userLabel(user)}
                   actions={[
                     'username' in user && item('edit', user, Pencil),
                     'username' in user && item('reset', user, KeyRound),

@@ -72,6 +72,17 @@ test('a change of your own role that locks you out needs a second save', async (
   await expect.poll(async () => (await userOf(api, 'cy'))?.grants).toEqual([{ role: 'viewer', scope: null }]);
 });
 
+test('a removal names the account of a user who shares a display name', async ({ as, api }) => {
+  for (const username of ['sam1', 'sam2']) await api.client.users.invite({ username, name: 'Sam' });
+  await as('admin', paths.people);
+  await choose('Actions for Sam (sam2)', /^Remove access/);
+  await expectText(dialog, 'Remove access of Sam (sam2)?');
+  await press('Remove access', dialog);
+  await expectNoDialog();
+  expect(await userOf(api, 'sam2')).toBeUndefined();
+  expect(await userOf(api, 'sam1')).toBeDefined();
+});
+
 test('a reset of your own password shows the link before it asks you to sign in', async ({ as }) => {
   await as({ username: 'di', role: 'admin' }, paths.people);
   await choose('Actions for di', /^Reset password/);
