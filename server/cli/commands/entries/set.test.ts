@@ -70,7 +70,7 @@ test.each([
 });
 
 test('overrides an inherited value with its type, and writes a restricted one that the caller cannot read', async () => {
-  for (const line of ['put app pin 1', 'policy set shop sharedWith=app', 'policy set app inherits=shop restricted=pin --yes'])
+  for (const line of ['put app pin 1', 'policy set shop sharedWith=app --yes', 'policy set app inherits=shop restricted=pin --yes'])
     expect((await confman(line)).code, line).toBe(0);
   const { secret } = JSON.parse((await confman('keys create ci --role editor --scope app -o json')).stdout) as { secret: string };
   const { stdout } = await confman('set app pool=5 pin=2', { env: { CONFMAN_KEY: secret } });

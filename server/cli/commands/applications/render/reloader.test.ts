@@ -49,7 +49,14 @@ test('commands run one by one, equal ones once, and a failed one again with grow
   const accept = vi.fn<() => number>(() => Date.now());
   const options = {
     minUptimeMs: 0,
-    source: { accept, reportRejection: () => undefined, views: new Map(), permits: null, saved: { trial: { end: () => undefined } } },
+    source: {
+      accept,
+      reportRejection: () => undefined,
+      reportRunning: () => undefined,
+      views: new Map(),
+      permits: null,
+      saved: { trial: { end: () => undefined } },
+    },
     workload: { reload: async (desired: DesiredState) => reloader.attempt(desired), usage: () => EMPTY_STATE },
     onNotice: () => undefined,
   };

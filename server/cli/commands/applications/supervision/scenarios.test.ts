@@ -167,7 +167,12 @@ const SCENARIOS: readonly (readonly [string, string, string, string?])[] = [
     'offer new, 10, ill, 20, well, 10',
     'good new good | good | rejected | healthy | ready',
   ],
-  ['a candidate has the time of its rollout for a first pass', 'offer sick, 120', 'good sick | good | applying | switching | unready'],
+  [
+    'only a view gives a candidate the time of its rollout for a first pass',
+    'offer sick, 120',
+    'good sick | good | applying | switching | unready',
+    'good sick good | good | rejected | healthy | ready',
+  ],
   ['a rollback waits for its permit', 'offer new, 10, permit waiting, withdraw, 10', 'good new | good | accepted | waiting | proven'],
   [
     'a rollback of a failing candidate does not',
