@@ -2,6 +2,7 @@
  * The TypeScript client. It covers the whole REST API with types, and sends the version token of earlier responses with every call. It runs
  * in browsers and in Node.js.
  */
+import { cachedRead } from './cached-read.ts';
 import type { UndoPlan, UndoTarget } from '../contract/schemas/undo.ts';
 import { CoreClient, exchangeOf } from './core-client.ts';
 import { Exchange } from './transport/exchange.ts';
@@ -199,7 +200,7 @@ export class ConfmanClient extends CoreClient {
 
 /** @throws ConfmanError `invalid-options` without an endpoint */
 export function createClient(options: ClientOptions): ConfmanClient {
-  return new ConfmanClient(new Exchange(options));
+  return new ConfmanClient(new Exchange({ ...options, cachedRead }));
 }
 
 /** Returns a client for the whole API that shares the session and the endpoints of `core`. */

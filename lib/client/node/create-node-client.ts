@@ -1,6 +1,7 @@
 /** The client for Node.js. It reuses connections, and can cache the last responses in a file for times when the cluster is down. */
 import { hostname } from 'node:os';
 import { ConfmanClient } from '../create-client.ts';
+import { cachedRead } from '../cached-read.ts';
 import { Exchange } from '../transport/exchange.ts';
 import { LastKnownGood } from './last-known-good.ts';
 import { tokenReader } from './token-file.ts';
@@ -42,7 +43,7 @@ export function createNodeClient(options: NodeClientOptions): NodeClient {
   const cache = file === undefined ? undefined : new LastKnownGood({ file, scope, bytesMax: options.lastKnownGoodBytesMax, onError });
   const name = options.name ?? `${hostname()}/${process.pid}`;
   const headers = { 'x-confman-client': name, ...options.headers };
-  const exchange = new Exchange({ ...options, key, headers, fetch, cache, onNotice: options.onNotice ?? processWarnings() });
+  const exchange = new Exchange({ ...options, key, headers, fetch, cache, cachedRead, onNotice: options.onNotice ?? processWarnings() });
   return {
     client: new ConfmanClient(exchange),
     close: async (closeOptions) => {

@@ -2,7 +2,7 @@
 import { withNamesInQuery } from '../../contract/api-paths.ts';
 import { onAbort } from '../../kernel/on-abort.ts';
 import { type ResponseCache, dropWritten } from '../cache.ts';
-import { cachedRead } from '../cached-read.ts';
+import type { cachedRead } from '../cached-read.ts';
 import type { Environment } from '../environment.ts';
 import { ConfmanError } from '../errors.ts';
 import { Session } from '../session.ts';
@@ -61,6 +61,11 @@ export interface Subscription {
   readonly close: (options?: CloseOptions) => void;
 }
 
+interface ExchangeOptions extends ClientOptions {
+  /** Reads through `cache`. It is passed in, so that the console, which has no cache, does not load it. */
+  readonly cachedRead?: typeof cachedRead;
+}
+
 export class Exchange {
   readonly subscriptions: Set<Subscription>;
   readonly openStates: Set<OpenState>;
@@ -70,14 +75,14 @@ export class Exchange {
   readonly timeouts: Timeouts;
   readonly retry: Backoff;
   readonly channel: Channel;
-  readonly #options: ClientOptions;
+  readonly #options: ExchangeOptions;
   /** Key of the change that all writes belong to. Without one, each is a change of its own. */
   #changeKey: string | undefined;
   readonly #dependencies: HttpDependencies;
   /** Sum of the writes that have begun and those that have ended. It changes whenever a write begins or ends. */
   readonly #writes: { events: number };
 
-  constructor(options: ClientOptions, parent?: Exchange) {
+  constructor(options: ExchangeOptions, parent?: Exchange) {
     this.subscriptions = parent?.subscriptions ?? new Set();
     this.openStates = parent?.openStates ?? new Set();
     this.#writes = parent === undefined ? { events: 0 } : parent.#writes;
@@ -227,10 +232,11 @@ export class Exchange {
   }
 
   async #read(request: ReadRequest & Expecting, deadline: Deadline): Promise<Answer<unknown>> {
-    if (request.cacheable !== true || this.cache === null) return this.#readFromCluster(request, deadline);
+    const { cachedRead: readCached } = this.#options;
+    if (request.cacheable !== true || this.cache === null || readCached === undefined) return this.#readFromCluster(request, deadline);
     const read = async (limit: Deadline, savedAfterMs?: number): Promise<RawResponse> =>
       this.#readFromCluster({ ...request, options: { ...request.options, savedAfterMs } }, limit);
-    return cachedRead({ exchange: this, cache: this.cache, request, read, writes: () => this.#writes.events }, deadline);
+    return readCached({ exchange: this, cache: this.cache, request, read, writes: () => this.#writes.events }, deadline);
   }
 
   /** The response of a stale node, be it a refusal, stands only if no current node is found soon. */
