@@ -3,9 +3,10 @@
 import { type UseQueryResult, useQueries } from '@tanstack/react-query';
 import { Eye, EyeOff } from 'lucide-react';
 import { usePathname } from 'next/navigation';
-import { type ReactElement, type ReactNode, createContext, useCallback, useContext, useMemo, useState } from 'react';
+import { type ReactElement, type ReactNode, createContext, useContext, useMemo, useState } from 'react';
 import type { Answer } from '../../lib/client/types.ts';
 import { isNamespace } from '../../lib/contract/names.ts';
+import { policyInForce } from '../../lib/contract/policy.ts';
 import type { FingerprintList } from '../../lib/contract/schemas/entries.ts';
 import { isSecretKey, type Masks, masksAmong, masksOf, secretsOf } from '../../lib/contract/secrets.ts';
 import { groupBy } from '../../lib/kernel/group-by.ts';
@@ -42,10 +43,40 @@ export interface ListedValue {
   readonly value?: string | undefined;
 }
 
-/** By namespace, the secrets that a node may not have: unsaved, proposed or just saved ones. */
-const ListedSecrets = createContext<ReadonlyMap<string, readonly ListedValue[]>>(new Map());
+export interface LoadedMasks extends Masks {
+  /** Until then, nearly every value is masked. */
+  readonly isLoaded: boolean;
+}
 
-/** Makes its children mask also those values that contain a secret among `entries`. */
+type MasksByNamespace = ReadonlyMap<string, LoadedMasks>;
+
+/** The masks that a table has read for all its cells. */
+const MasksContext = createContext<MasksByNamespace>(new Map());
+const UNKNOWN: LoadedMasks = { ...masksOf({ secret: [] }, undefined), isLoaded: false };
+
+const itemsOf = (results: readonly UseQueryResult<Answer<FingerprintList>>[]) => results.map(({ data }) => data?.data.items);
+
+function useStoredMasks(namespaces: readonly string[]): MasksByNamespace {
+  const { api } = useConsole();
+  const joined = [...new Set(namespaces)].filter(isNamespace).join();
+  const names = useMemo(() => (joined === '' ? [] : joined.split(',')), [joined]);
+  const policies = usePolicies(names);
+  const layers = useMemo(
+    () =>
+      names.map((name) => new Map([name, ...(policies.get(name)?.inherits ?? [])].map((one) => [one, policyInForce(one, policies.get)]))),
+    [names, policies],
+  );
+  const stored = useQueries({ queries: names.map((name, at) => fingerprintsQuery(api, name, layers[at])), combine: itemsOf });
+  return useMemo(() => {
+    const masks = names.map((name, at): [string, LoadedMasks] => {
+      const isLoaded = policies.isLoaded && stored[at] !== undefined;
+      return [name, { ...masksOf(policyInForce(name, policies.get), stored[at]), isLoaded }];
+    });
+    return new Map(masks);
+  }, [names, policies, stored]);
+}
+
+/** Makes its children mask also those values that contain a secret among `entries`, which the node may not have yet. */
 export function SecretsAmong({
   entries,
   children,
@@ -53,57 +84,26 @@ export function SecretsAmong({
   readonly entries: readonly ListedValue[];
   readonly children: ReactNode;
 }): ReactElement {
-  const policyOf = usePolicyOf(useMemo(() => [...new Set(entries.map(({ namespace }) => namespace))], [entries]));
+  const namespaces = useMemo(() => [...new Set(entries.map(({ namespace }) => namespace))], [entries]);
+  const [policyOf, stored] = [usePolicyOf(namespaces), useStoredMasks(namespaces)];
   const scan = useMemo(() => incrementalFilter((one: ListedValue) => secretsOf(policyOf(one.namespace), one).length > 0), [policyOf]);
-  const secrets = useMemo(() => groupBy(scan(entries), ({ namespace }) => namespace), [scan, entries]);
-  return <ListedSecrets value={secrets}>{children}</ListedSecrets>;
-}
-
-type Finder = Masks['containsSecret'];
-
-/** Every cell of a table asks for the masks, so the test for one list of secrets is built once. */
-const finders = new WeakMap<object, Finder>();
-const NOT_LOADED = {};
-
-function finderFor(list: object, create: () => Masks): Finder {
-  const finder = finders.get(list) ?? create().containsSecret;
-  finders.set(list, finder);
-  return finder;
-}
-
-const itemsOf = (results: readonly UseQueryResult<Answer<FingerprintList>>[]) => results.map(({ data }) => data?.data.items);
-
-export interface LoadedMasks extends Masks {
-  /** Until then, nearly every value is masked. */
-  readonly isLoaded: boolean;
+  const secrets = useMemo(() => scan(entries), [scan, entries]);
+  const masks = useMemo(() => {
+    const listed = groupBy(secrets, ({ namespace }) => namespace);
+    return new Map(Array.from(stored, ([name, own]) => [name, { ...own, ...masksAmong(own, listed.get(name) ?? []) }]));
+  }, [stored, secrets]);
+  return <MasksContext value={masks}>{children}</MasksContext>;
 }
 
 /** Returns what decides which values of some namespaces are masked. Every page asks here. */
 export function useMasksOf(namespaces: readonly string[]): (namespace: string) => LoadedMasks {
-  const { api } = useConsole();
-  const names = [...new Set(namespaces)].filter(isNamespace);
-  const policies = usePolicies(names);
-  const policyOf = usePolicyOf(names);
-  const layersOf = (namespace: string): ReadonlyMap<string, Masks> =>
-    new Map([namespace, ...(policies.get(namespace)?.inherits ?? [])].map((layer) => [layer, policyOf(layer)]));
-  const stored = useQueries({ queries: names.map((name) => fingerprintsQuery(api, name, layersOf(name))), combine: itemsOf });
-  const listed = useContext(ListedSecrets);
-  const order = names.join();
-  return useCallback(
-    (namespace) => {
-      const [policy, fingerprints, secrets] = [policyOf(namespace), stored[order.split(',').indexOf(namespace)], listed.get(namespace)];
-      const isStored = finderFor(fingerprints ?? NOT_LOADED, () => masksOf(policy, fingerprints));
-      const isListed = secrets && finderFor(secrets, () => masksAmong(policy, secrets));
-      const containsSecret = (value: string): boolean => isStored?.(value) === true || isListed?.(value) === true;
-      return { ...policy, containsSecret, isLoaded: policies.isLoaded && fingerprints !== undefined };
-    },
-    [policies, policyOf, stored, order, listed],
-  );
+  const provided = useContext(MasksContext);
+  const stored = useStoredMasks(namespaces.filter((namespace) => !provided.has(namespace)));
+  return (namespace) => provided.get(namespace) ?? stored.get(namespace) ?? UNKNOWN;
 }
 
 export function useMasks(namespace: string): LoadedMasks {
-  const masksIn = useMasksOf([namespace]);
-  return useMemo(() => masksIn(namespace), [masksIn, namespace]);
+  return useMasksOf([namespace])(namespace);
 }
 
 export interface Masking {
