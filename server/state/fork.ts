@@ -189,6 +189,8 @@ function repeatRewrite({ db }: Connection, group: string): void {
   else if (db.select().from(registry).get() !== undefined) row.write({ ...state, cursor: REWRITE_START, isScrubDue: true });
 }
 
+const UNSCHEDULED = 'the cluster was restored, recovered or migrated to another log';
+
 /** A request that was to publish or roll out by itself may have been cancelled in the lost history. Its approvals stay. */
 function unschedule({ db }: Connection, timeMs: number): void {
   for (const { id, namespace, number, head } of db.select().from(changeRequests).where(eq(changeRequests.automatic, 1)).all()) {
@@ -199,7 +201,7 @@ function unschedule({ db }: Connection, timeMs: number): void {
       .set({ automatic: 0, head: JSON.stringify(after) })
       .where(eq(changeRequests.id, id))
       .run();
-    const record = { kind: 'cancel-auto-publish', actor: 'system', actorId: '', text: 'the cluster was restored' } as const;
+    const record = { kind: 'cancel-auto-publish', actor: 'system', actorId: '', text: UNSCHEDULED } as const;
     db.insert(requestSteps)
       .values({ ...record, namespace, number, step, iteration: before.iteration, timeMs })
       .run();
