@@ -98,8 +98,8 @@ export async function createLog(run: Run): Promise<undefined> {
 /** Creates the log for a cluster that is started for the first time on this machine, unless there is one with its name already. */
 export async function ensureLog(io: Io, log: readonly string[], logPassword: string | null): Promise<'created' | 'exists'> {
   const { values } = resolveSettings(
-    { 'cluster-name': logTable['cluster-name'] },
+    { 'cluster-name': logTable['cluster-name'], insecure: logTable.insecure },
     { flags: {}, env: io.env, parseYaml: parseSettingsYaml },
   );
-  return createEmptyLog({ log, logPassword, clusterName: values['cluster-name'] });
+  return createEmptyLog({ log, logPassword, clusterName: values['cluster-name'], insecure: values.insecure });
 }
