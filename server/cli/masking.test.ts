@@ -64,6 +64,9 @@ test('watch masks the secrets in its lines, but not in JSON', async () => {
   };
   const masked = await watch('');
   expect([masked.includes('Hunter'), masked.includes('size-2')]).toEqual([false, true]);
+  const stop = new AbortController();
+  const keys = await confman('watch shop/prod --since 1:3 --reveal', { interrupted: stop.signal, onOutput: () => stop.abort() });
+  expect(keys.stderr).toContain('--reveal has no effect without --values');
   for (const options of ['--reveal', '-o json']) expect(await watch(options)).toContain('connect Hunter-2');
 });
 

@@ -2,6 +2,7 @@
 import type { ComparedSide } from '../../../../lib/changes/compare.ts';
 import type { ComparedRow } from '../../../../lib/changes/promotion.ts';
 import type { Table } from '../../print.ts';
+import { MASK } from '../../masking.ts';
 import { RESTRICTED } from '../../restricted.ts';
 import { preview, textTable } from '../../text-table.ts';
 
@@ -35,6 +36,6 @@ function differenceText({ state, own, renamed }: ComparedRow, to: string): strin
 
 function valueCell({ secret }: ComparedRow, side: ComparedSide | null): string {
   if (side === null) return '';
-  const value = side.restricted === true ? RESTRICTED : secret ? '********' : preview(side.value, VALUE_CHARS);
+  const value = side.restricted === true ? RESTRICTED : secret ? MASK : preview(side.value, VALUE_CHARS);
   return side.origin === undefined ? value : `${value} (from ${side.origin})`;
 }

@@ -1,5 +1,5 @@
 import { isConfmanError } from '../../../../lib/client/errors.ts';
-import { flagOption, namespaceArgument, textOption, versionOption } from '../../arguments.ts';
+import { flagOption, namespaceArgument, textOption, versionOption, warnOfOptions } from '../../arguments.ts';
 import { CommandError, EXIT } from '../../exit.ts';
 import { changeMasker } from '../../masking.ts';
 import { streamClient } from '../../named-node.ts';
@@ -11,6 +11,7 @@ import type { Run } from '../../declaration.ts';
 /** Prints one line per change, or one JSON document per line, until interrupted. */
 export async function watch(run: Run, [namespaceText]: readonly string[]): Promise<undefined> {
   const namespace = namespaceText === undefined ? undefined : namespaceArgument(namespaceText);
+  if (!flagOption(run, 'values')) await warnOfOptions(run, ['reveal'], 'without --values');
   const connection = await run.connect();
   const { read, output } = connection;
   const mask = (output ?? 'table') === 'table' && !flagOption(run, 'reveal') ? changeMasker(connection) : undefined;
