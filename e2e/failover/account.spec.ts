@@ -122,7 +122,7 @@ test('people sign in with their account, and stay while their provider is down',
   await ann.getByRole('button', { name: 'Create token' }).click();
   await expect(ann.getByRole('textbox', { name: 'Secret' })).toHaveValue(/^confman_/);
   await ann.goto(`${second}/access/people`);
-  await expect(ann.getByRole('cell', { name: 'ann@example.com' })).toBeVisible();
+  await expect(ann.getByRole('cell', { name: 'Ann ann@example.com', exact: true })).toBeVisible();
 
   // The provider is down: existing sessions continue, and everybody else is directed to sign in with an API key.
   await provider.stop();
