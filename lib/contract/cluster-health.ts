@@ -45,3 +45,8 @@ export function keylessNodes(reasons: readonly Reason[]): ReadonlySet<string> {
 export function belowFloorNodes(reasons: readonly Reason[]): ReadonlySet<string> {
   return nodesWith('level-too-low', reasons);
 }
+
+/** Names of the nodes that have stopped serving for good, because their data is no longer that of their cluster. */
+export function abandonedNodes(reasons: readonly Reason[]): ReadonlySet<string> {
+  return new Set([...nodesWith('accidental-cluster', reasons), ...nodesWith('log-replaced', reasons)]);
+}

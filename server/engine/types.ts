@@ -70,6 +70,9 @@ export type WaitOutcome = { readonly kind: 'applied' | 'timeout' | 'aborted' | '
 /** Reason why a replica does not serve reads; `ok` if it does. */
 export type ReplicaCondition = 'ok' | 'forming' | 'wiped-node' | 'joining' | 'removed' | 'quarantined' | 'stopping';
 
+/** Why the data of this node is no longer that of its cluster. It is also the code of the reason in the status. */
+export type Abandonment = 'accidental-cluster' | 'log-replaced';
+
 /** What this node knows of a group without asking any other thread or node: values from shared memory. */
 export interface GroupView {
   readonly group: string;
@@ -207,6 +210,10 @@ export interface Engine {
   /** Whether the cluster can have only the main group. */
   readonly hasOneGroup: boolean;
   view(group: string): GroupView;
+  /** Why this node has stopped serving for good; null while it serves. Its state stays readable, for the status and for backups. */
+  readonly abandoned: Abandonment | null;
+  /** Calls `listener` once, when `abandoned` is set, or at once if it is. */
+  onAbandoned(listener: () => void): void;
   /** Returns the cluster id and the lineages in this replica's state; null before the cluster is formed or joined. */
   identity(group: string): StateIdentity | null;
 

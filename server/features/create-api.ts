@@ -88,18 +88,23 @@ const FLUSH_MS = 60_000;
 export function createApi(options: ApiOptions): FastifyInstance {
   const { engine } = options;
   const routes = routeTable(engine.lab !== null);
-  const stop = new AbortController();
+  const [stop, close] = [new AbortController(), new AbortController()];
   // Every pending request of a background job listens to it.
   setMaxListeners(0, stop.signal);
   const keyUsage = new KeyUsage((options.sources ?? SYSTEM_SOURCES).wallMs, (options.sources ?? SYSTEM_SOURCES).monotonicMs);
   const readAudit = new ReadAudit(engine, (options.sources ?? SYSTEM_SOURCES).monotonicMs);
-  const api = runtimeOf(options, routes, keyUsage, readAudit, stop.signal);
+  const api = runtimeOf(options, routes, keyUsage, readAudit, { stopping: stop.signal, closing: close.signal });
   const app = createApp(api, routes, consulTarget, options.logger);
   addConsulRoutes(app, api);
 
   let jobs: ReturnType<typeof startJobs> | null = null;
   const signInAudit = new SignInAudit(engine, api.signIns, (options.sources ?? SYSTEM_SOURCES).randomBytes);
   let flushTimer: NodeJS.Timeout | null = null;
+  const stopServing = (): void => {
+    if (flushTimer !== null) clearInterval(flushTimer);
+    stop.abort();
+    jobs?.stop();
+  };
   app.addHook('onReady', (done) => {
     flushTimer = setInterval(() => {
       void recordKeyUsage(engine, keyUsage);
@@ -109,12 +114,12 @@ export function createApi(options: ApiOptions): FastifyInstance {
     flushTimer.unref();
     if (options.runsJobs === true)
       jobs = startJobs(api.services, options.logger, stop.signal, api.settings.allowedOrigins[0] ?? api.settings.advertiseUrl);
+    engine.onAbandoned(stopServing);
     done();
   });
   app.addHook('preClose', (done) => {
-    if (flushTimer !== null) clearInterval(flushTimer);
-    stop.abort();
-    jobs?.stop();
+    stopServing();
+    close.abort();
     api.services.waits.stop();
     done();
   });
@@ -130,7 +135,7 @@ function runtimeOf(
   routes: readonly AnyRoute[],
   keyUsage: KeyUsage,
   readAudit: ReadAudit,
-  stopping: AbortSignal,
+  { stopping, closing }: Pick<ApiRuntime, 'stopping' | 'closing'>,
 ): FeatureRuntime {
   const { engine, settings, version } = options;
   const sources = options.sources ?? SYSTEM_SOURCES;
@@ -218,6 +223,7 @@ function runtimeOf(
     nodeMethods: nodeMethodsOf(services),
     rollouts: stagedPublisher(services),
     stopping,
+    closing,
     takeStream: streamLimit(settings.streamsMax),
     openapi: () => {
       openapi ??= JSON.stringify(openapiDocument(routes, version));

@@ -7,6 +7,7 @@ import type { Authentication, Credentials, AuthResult } from '../auth/authentica
 import { type Right, hasRight } from '../auth/principal.ts';
 import { CLUSTER_GROUP } from '../services/routing/placement.ts';
 import { requireFreshEnough } from '../services/routing/staleness.ts';
+import { abandonedError, SERVED_WHEN_ABANDONED } from '../services/abandoned-node.ts';
 import { ServiceError } from '../services/errors.ts';
 import { requireRight } from '../services/guards.ts';
 import type { ApiReply, ApiRequest, SendFailure } from './exchange.ts';
@@ -43,8 +44,13 @@ const FIRST_PATHS: ReadonlySet<string> = new Set(['/api/v1/cluster', '/api/v1/se
 type Hook = (request: ApiRequest, reply: ApiReply, done: () => void) => void;
 
 export function authenticateRequest(api: ApiRuntime): Hook {
+  const { engine } = api.services;
+  // An abandoned node has the wrong keys, and a 401 would keep the client from asking another node.
+  const refuse = (request: ApiRequest, reply: ApiReply, error: unknown): void =>
+    sendProblem(api, request, reply, request.caller, abandonedError(engine) ?? error);
   return (request, reply, done) => {
     request.startedMs = performance.now();
+    if (engine.abandoned !== null && !SERVED_WHEN_ABANDONED.has(request.routeOptions.config.id)) return refuse(request, reply, null);
     try {
       if ((request.raw.url ?? '').length > URL_BYTES_MAX)
         throw new ServiceError('uri-too-long', `an address has at most ${URL_BYTES_MAX} bytes`);
@@ -53,12 +59,12 @@ export function authenticateRequest(api: ApiRuntime): Hook {
         requireCurrentAccess(api, request);
         const admission = asksWhyUnformed(api, request) ? refuseAsUnformed(api) : admit(api, request, reply, right);
         if (admission !== null) {
-          void awaitAdmission(admission, done, (error) => sendProblem(api, request, reply, request.caller, error));
+          void awaitAdmission(admission, done, (error) => refuse(request, reply, error));
           return;
         }
       }
     } catch (error) {
-      sendProblem(api, request, reply, request.caller, error);
+      refuse(request, reply, error);
       return;
     }
     done();

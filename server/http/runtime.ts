@@ -55,8 +55,10 @@ export interface ApiRuntime {
   readonly relayed: Map<string, Principal>;
   /** Handlers of relayed requests that features send between nodes, by a method that HTTP does not have. */
   readonly nodeMethods: ReadonlyMap<string, NodeMethod>;
-  /** Aborts when the node stops, and ends every stream. */
+  /** Aborts when the node stops serving, and ends every event stream. */
   readonly stopping: AbortSignal;
+  /** Aborts when the process stops, which an abandoned node does later. */
+  readonly closing: AbortSignal;
   /**
    * Takes one of the slots for event streams. The returned function gives it back; calling it twice does no harm. Throws
    * `too-many-streams`.

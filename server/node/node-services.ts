@@ -1,5 +1,6 @@
 import type { ClockValue } from '../clock/hlc.ts';
 import type {
+  Abandonment,
   GroupView,
   HealthCheck,
   LabState,
@@ -42,6 +43,8 @@ export function emptyView(group: string, condition: ReplicaView['condition']): R
 /** Services of the consensus thread for the other threads. */
 export interface NodeServices {
   view(group: string): ReplicaView;
+  /** Why this node has stopped serving for good; null while it serves. It is read whenever a group is published. */
+  abandoned?(): Abandonment | null;
   /** Merges a client's clock value. Later proposals are stamped above it, here or at the leader. */
   mergeClock(value: ClockValue): void;
   propose(group: string, proposal: Proposal): void;

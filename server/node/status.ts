@@ -12,7 +12,13 @@ import type {
   ReplicaRole,
   Verdict,
 } from '../../lib/contract/cluster.ts';
-import { belowFloorNodes, keylessNodes, READ_REPLICA_FRESH_TIMEOUTS, stalledNodes } from '../../lib/contract/cluster-health.ts';
+import {
+  abandonedNodes,
+  belowFloorNodes,
+  keylessNodes,
+  READ_REPLICA_FRESH_TIMEOUTS,
+  stalledNodes,
+} from '../../lib/contract/cluster-health.ts';
 import { COMMAND_LEVEL_FLOOR } from '../../lib/contract/command-levels.ts';
 import { encryptionOffText } from '../../lib/contract/encryption-warnings.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
@@ -146,9 +152,9 @@ export function assembleStatus(input: StatusInput): ClusterStatus {
   };
 }
 
-/** Number of nodes that can serve values; infinite if no node lacks a key or its level. */
+/** Number of nodes that can serve values; infinite if no node is abandoned, or lacks a key or its level. */
 function countServing(nodes: readonly NodeRow[], reasons: readonly Reason[]): number {
-  const unable = new Set([...keylessNodes(reasons), ...belowFloorNodes(reasons)]);
+  const unable = new Set([...keylessNodes(reasons), ...belowFloorNodes(reasons), ...abandonedNodes(reasons)]);
   if (unable.size === 0) return Infinity;
   // Without the state of `default`, a node cannot know that it lacks a key.
   const unaware = new Set(

@@ -28,7 +28,7 @@ export const backupRoutes = [
     handle: async ({ api, call, request }) => {
       const confirm = (): void => confirmBackup(api.services, call);
       const willConfirm = request.headers[CONFIRM_HEADER.toLowerCase()] === 'true';
-      const { signal } = linkedSignal(call.disconnectSignal(), api.stopping);
+      const { signal } = linkedSignal(call.disconnectSignal(), api.closing);
       const { data: backup, ...read } = await startBackup(api.services, call, signal);
       const atRisk = await keysAtRisk(api.services, backup);
       const name = `${backup.clusterName.replaceAll(' ', '-')}-${read.applied.term}-${read.applied.index}.confman-backup`;

@@ -1,6 +1,7 @@
 /** Whether this node can take requests. */
 import type { Readiness } from '../../../lib/contract/schemas/cluster.ts';
 import type { GroupView } from '../../engine/types.ts';
+import { abandonedText } from '../../services/abandoned-node.ts';
 import type { Services } from '../../services/context.ts';
 import { missingKeyIds } from '../../libraries/encryption/keyring.ts';
 import { stalenessErrorOf } from '../../services/routing/staleness.ts';
@@ -64,8 +65,13 @@ function levelChecks(levelGate: Services['levelGate']): Readiness['checks'] {
   return obstacle === null ? [] : [{ name: 'level', ok: false, detail: obstacle.text }];
 }
 
+function abandonedChecks(engine: Services['engine']): Readiness['checks'] {
+  const detail = abandonedText(engine);
+  return detail === null ? [] : [{ name: 'abandoned', ok: false, detail }];
+}
+
 function toReadiness({ engine, levelGate }: Services, health: Readiness['checks']): Readiness {
-  const checks = [...health, ...levelChecks(levelGate), ...keyChecks(engine)];
+  const checks = [...health, ...abandonedChecks(engine), ...levelChecks(levelGate), ...keyChecks(engine)];
   const failing = checks.filter((check) => !check.ok).map((check) => check.name);
   return { status: failing.length === 0 ? 'ready' : 'not-ready', node: engine.nodeId, checks, failing };
 }

@@ -8,6 +8,7 @@ import { isCutOff, isLongStale, isStale } from '../../engine/staleness.ts';
 import type { MessagePort } from 'node:worker_threads';
 import { NumberMap } from '../../../lib/kernel/number-map.ts';
 import {
+  type Abandonment,
   type BackupOutcome,
   type Engine,
   type GroupView,
@@ -56,6 +57,8 @@ export class EngineClient implements Engine {
   readonly hasOneGroup: boolean;
   readonly keyring: Engine['keyring'];
   readonly lab: Engine['lab'];
+  abandoned: Abandonment | null = null;
+  readonly #abandonListeners: (() => void)[] = [];
   readonly #init: EngineClientInit;
   readonly #sharedStatus: SharedStatus;
   readonly #out: PortBatch<ClientMessage>;
@@ -105,6 +108,10 @@ export class EngineClient implements Engine {
         return this.#groups.addOrReplace(message.opened);
       case 'closed':
         return this.#groups.remove(message.group);
+      case 'abandoned':
+        this.abandoned = message.cause;
+        for (const listener of this.#abandonListeners.splice(0)) listener();
+        return;
       case 'nodes':
         this.#nodes = message.nodes;
         return;
@@ -180,6 +187,11 @@ export class EngineClient implements Engine {
     const since = (startMs: number): number => this.#runningTime.since(startMs, nowMs);
     const contactMs = contactAtMs === null ? null : since(contactAtMs);
     return isLongStale({ role, contactMs, stalledMs: since(stalledSinceMs ?? nowMs) }, since(openedAtMs), this.#init.staleAfterMs);
+  }
+
+  onAbandoned(listener: () => void): void {
+    if (this.abandoned === null) this.#abandonListeners.push(listener);
+    else listener();
   }
 
   identity(group: string): StateIdentity | null {

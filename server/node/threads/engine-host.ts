@@ -3,7 +3,7 @@ import { Backlog, isCutOff } from '../../engine/staleness.ts';
 import type { MemberInfo } from '../../state/member-info.ts';
 import type { MessagePort } from 'node:worker_threads';
 import type { ReplicaJournal } from '../../../lib/contract/schemas/journal.ts';
-import type { MetricSample, ReadIndexOutcome, RelayResponse, RelayOutcome, RelayRequest } from '../../engine/types.ts';
+import type { Abandonment, MetricSample, ReadIndexOutcome, RelayResponse, RelayOutcome, RelayRequest } from '../../engine/types.ts';
 import type { Backups } from '../snapshots/backups.ts';
 import { statusSamples } from '../metrics.ts';
 import type { Logger, Runtime } from '../runtime.ts';
@@ -51,6 +51,7 @@ export class EngineHost {
     { readonly client: Client; readonly settle: (response: RelayResponse | null) => void; readonly lose: () => void }
   >();
   #nextRelay = 1;
+  #abandoned: Abandonment | null = null;
 
   constructor(options: EngineHostOptions) {
     this.#options = options;
@@ -79,6 +80,7 @@ export class EngineHost {
       this.#removeClient(index, client);
     });
     client.out.send({ type: 'nodes', nodes: this.#nodes });
+    if (this.#abandoned !== null) client.out.send({ type: 'abandoned', cause: this.#abandoned });
     for (const opened of this.#openedGroups.values()) client.out.send({ type: 'opened', opened });
     const { nodeId, hasOneGroup, lab, staleAfterMs, waitersMax } = this.#options;
     return { nodeId, client: index, sharedStatus: this.#sharedStatus.buffer, hasOneGroup, lab, staleAfterMs, waitersMax };
@@ -104,6 +106,7 @@ export class EngineHost {
    * @param state null for a group that exists but has nothing to read
    */
   publishOpened(group: string, state: OpenedState | null): void {
+    this.#publishAbandoned();
     const opened: GroupOpened = {
       group,
       slot: this.#slot(group),
@@ -113,6 +116,12 @@ export class EngineHost {
     };
     this.#openedGroups.set(group, opened);
     this.#broadcast({ type: 'opened', opened });
+  }
+
+  #publishAbandoned(): void {
+    if (this.#abandoned !== null) return;
+    this.#abandoned = this.#options.services.abandoned?.() ?? null;
+    if (this.#abandoned !== null) this.#broadcast({ type: 'abandoned', cause: this.#abandoned });
   }
 
   /** Publishes that a group was removed. Its slot stays empty, so that no thread takes another group's numbers for its. */
@@ -139,6 +148,7 @@ export class EngineHost {
 
   /** Writes the present view of a group to the shared status, and wakes the threads that waited for it. */
   publish(group: string): void {
+    this.#publishAbandoned();
     const view = this.#options.services.view(group);
     const slot = this.#slot(group);
     const leader = view.leader === null ? -1 : this.#nodes.findIndex(({ node }) => node === view.leader);

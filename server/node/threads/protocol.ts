@@ -3,6 +3,7 @@
  * responses with their requests. Each client keeps its own deadlines, and drops responses that come too late.
  */
 import type {
+  Abandonment,
   HealthCheck,
   LabState,
   MemberChange,
@@ -93,6 +94,8 @@ export type HostMessage =
   | { readonly type: 'opened'; readonly opened: GroupOpened }
   /** Reports that a group was removed from this node. */
   | { readonly type: 'closed'; readonly group: string }
+  /** It precedes `opened` if the node knows at its start. */
+  | { readonly type: 'abandoned'; readonly cause: Abandonment }
   /** Known nodes. A position in this list never changes its name, so the shared status can refer to it. */
   | { readonly type: 'nodes'; readonly nodes: readonly NodeAddress[] }
   | { readonly type: 'relay'; readonly id: number; readonly request: RelayRequest };

@@ -12,6 +12,8 @@ import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import { ReplicaUnavailableError } from '../../engine/types.ts';
 import type { WatchCommand } from '../../state/watch-types.ts';
 import type { Routing } from '../routing/routing.ts';
+import { abandonedError } from '../abandoned-node.ts';
+import { stoppingError } from '../routing/read-errors.ts';
 import { requireFreshEnough } from '../routing/staleness.ts';
 import { StaleNotices } from './stale-notices.ts';
 import { type Audience, Audiences, type Filter } from './audiences.ts';
@@ -101,9 +103,10 @@ export class Dispatcher {
   /**
    * Starts the dispatcher unless it runs. It misses no change after that, and stops a while after its last member and listener have left.
    *
-   * @throws ServiceError if `default` cannot be read
+   * @throws ServiceError if `default` cannot be read, or the node has stopped serving
    */
   async ensureStarted(): Promise<void> {
+    if (this.#stopping.aborted) throw abandonedError(this.#routing.engine) ?? stoppingError();
     this.#lastUsedMs = this.#routing.waits.monotonicMs();
     this.#startup ??= this.#start().catch((error: unknown) => {
       this.#startup = null;
