@@ -3,12 +3,13 @@ import { expect, onTestFinished, test } from 'vitest';
 import { ensureLog } from '../../server/external-log/testing/ensure-log.ts';
 import { hasPostgres, PostgresServer } from '../../server/external-log/testing/postgres-server.ts';
 import { until } from '../../testing/harness/until.ts';
+import { confman } from '../cluster/cli.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 
 const LINEARIZABLE = { 'x-confman-consistency': 'linearizable' };
 
-test.runIf(hasPostgres)('a node at the old database confirms no read, and is told to follow', async () => {
+test.runIf(hasPostgres)('a node at the old database confirms no read, is stale, and is told to follow', async () => {
   const server = await PostgresServer.start();
   onTestFinished(async () => server.remove());
   await ensureLog([server.url]);
@@ -35,7 +36,12 @@ test.runIf(hasPostgres)('a node at the old database confirms no read, and is tol
     await until(`${node.id} is told to follow`, async () =>
       (await cluster.status(node)).cluster.reasons.some(({ node: id, help }) => id === node.id && help.includes(advice)),
     );
-    expect((await cluster.get(node, 'shop', 'k')).json['value']).toBe('old');
+    const { json, headers } = await cluster.get(node, 'shop', 'k');
+    expect([json['value'], headers['x-confman-replica']]).toEqual(['old', expect.stringContaining(';stale=?1')]);
+    const health = [await cluster.api(node, '/health/readable'), await cluster.api(node, '/health/ready')];
+    expect(health.map(({ status }) => status)).toEqual([200, 503]);
+    const env = { CONFMAN_ENDPOINT: `${node.url},${moved.url}`, CONFMAN_KEY: cluster.adminKey, XDG_STATE_HOME: cluster.folder };
+    expect(await confman(['get', 'shop', 'k'], env)).toMatchObject({ code: 0, out: expect.stringMatching(/^new\n?$/) as string });
     await node.terminate();
     node.start(copy);
     await cluster.ready([node]);
@@ -44,6 +50,6 @@ test.runIf(hasPostgres)('a node at the old database confirms no read, and is tol
   await expectLeft(running, `restart ${running.id} with its address`);
   // It finds no other node through the old database.
   stopped.start();
-  await cluster.ready([stopped]);
+  await until('it is readable', async () => (await cluster.api(stopped, '/health/readable')).status === 200);
   await expectLeft(stopped, 'point the node at the new server');
 });

@@ -14,6 +14,7 @@ export interface LogGroupOptions {
   readonly completeness: Completeness;
   readonly neighbours: Neighbours;
   readonly logger: Logger;
+  readonly staleAfterMs: number;
   /** Called when the state has to be replaced. The log has everything that it should hold. */
   readonly replaceState: (reason: string) => void;
 }
@@ -125,8 +126,14 @@ export class LogGroup implements NodeGroups {
       appliedIndex: machine.applied().index,
       commonIndex: machine.commonIndex(),
       level: machine.level(),
-      contactMs: replica.contactMs(),
+      contactMs: this.#contactMs(replica),
       leader: serving && isWriterConnected ? writer : null,
     };
+  }
+
+  /** Decides both the stale mark and readiness. Only responses that the node can vouch for count, and a doubt ends the contact at once. */
+  #contactMs(replica: LogReplica): number | null {
+    const vouchedMs = replica.vouchedMs();
+    return vouchedMs !== null && replica.isInDoubt ? Math.max(vouchedMs, this.#options.staleAfterMs + 1) : vouchedMs;
   }
 }

@@ -95,9 +95,8 @@ export class LogNode implements NodeServices {
       changed: () => options.observer.membersChanged(),
     });
     this.#group = new LogGroup({
-      completeness: options.completeness,
+      ...options,
       neighbours: this.#neighbours,
-      logger,
       replaceState: (reason) => this.#restartWithNewState('state-set-aside', reason),
     });
     this.#forwarder = new Forwarder(

@@ -179,6 +179,17 @@ export class LogReplica {
     return contactAtMs === null ? null : this.#options.runtime.monotonicMs() - contactAtMs;
   }
 
+  /** Time since this node could last vouch for the end of its log; null if it could not since the start. */
+  vouchedMs(): number | null {
+    const { vouchedAtMs } = this.#reader;
+    return vouchedAtMs === null ? null : this.#options.runtime.monotonicMs() - vouchedAtMs;
+  }
+
+  /** Whether this node knows a reason why its store may not hold the cluster's current log. */
+  get isInDoubt(): boolean {
+    return this.regression !== null || !this.peers.agrees || this.peers.mayBeLeft;
+  }
+
   #isCutOff(): boolean {
     return (this.contactMs() ?? this.#options.runtime.monotonicMs() - this.#startedMs) >= CUT_OFF_MS;
   }

@@ -1,6 +1,7 @@
 /** Reports on this node and its cluster: status, health and metrics. */
 import type { ClusterStatus, LogStore, Reason } from '../../lib/contract/cluster.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
+import { isCutOff } from '../engine/staleness.ts';
 import type { HealthCheck, MetricSample } from '../engine/types.ts';
 import type { Comparisons } from '../node/snapshots/comparisons.ts';
 import { healthChecks, type NodeHealthInput, nodeReasons } from '../node/node-health.ts';
@@ -161,14 +162,17 @@ export class LogReports {
     );
   }
 
-  /** Why this node cannot rely on its store; null if it can. */
+  /** Why this node cannot vouch for its log, and so marks its responses as stale; null if it can. */
   #logFault(): string | null {
-    const { group, health } = this.#dependencies;
-    const { conflict = null, agrees = false } = group.replica?.peers ?? {};
+    const { group, health, options } = this.#dependencies;
+    const { role, contactMs } = group.view(DEFAULT_GROUP);
+    if (!isCutOff(role, contactMs, options.staleAfterMs)) return null;
+    const { conflict = null, mayBeLeft = false } = group.replica?.peers ?? {};
     if (conflict !== null) return `the store contradicts another node (store-went-back): ${conflict}`;
     if ((group.replica?.regression ?? null) !== null) return 'the store lacks entries that this node has read (store-went-back)';
     if (!this.#isInContact()) return `the store is unavailable (${health.failure(false)?.code}); the status has the cause`;
-    return agrees ? null : 'the store is being compared with the other nodes';
+    if (mayBeLeft) return 'the log may continue on another server (store-refuses-writes); the status has the cause';
+    return 'the store is being compared with the other nodes';
   }
 
   metrics(facts: LogFacts): readonly MetricSample[] {

@@ -131,7 +131,7 @@ const STORE_FAILURES: Readonly<Record<StoreFailure['code'], { readonly what: str
   },
   'store-refuses-writes': {
     what: 'The log store does not accept the writes of',
-    help: 'Remove the cause in the store. Reads continue, and writes resume without a restart.',
+    help: 'Remove the cause in the store. Ordinary reads continue, and writes resume without a restart.',
   },
 };
 
@@ -250,7 +250,7 @@ function logSamples(
     gauge('confman_shared_log_duplicate_name', 'Whether another running node has the name of this one.', isDuplicate ? 1 : 0),
     gauge('confman_shared_log_head_index', 'Last index of the log that this node has heard of.', view.commitIndex),
     gauge('confman_shared_log_applied_index', 'Last applied index.', view.appliedIndex),
-    gauge('confman_shared_log_contact_ms', 'Since the store last answered; -1: it never has.', Math.round(view.contactMs ?? -1)),
+    gauge('confman_shared_log_contact_ms', 'Since the store last answered; -1: it never has.', Math.round(replica.contactMs() ?? -1)),
     gauge(
       'confman_shared_log_went_back',
       'Whether the store lacks entries that a node has read, or a peer uses a newer or unrelated server.',

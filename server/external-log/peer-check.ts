@@ -109,9 +109,14 @@ export class PeerCheck {
     return this.#compared !== null && !isOtherSystem(this.#compared, this.#server) && this.#conflict === null && !this.isDisputed;
   }
 
-  /** Whether an end of the log may serve linearizable reads. At a database that may have been left, the peers may be out of sight. */
-  vouchesFor(head: LogHead): boolean {
-    return head.isRevoked !== true && this.#isProven(head);
+  /** Whether the log may continue on another server, among peers that are out of sight from this one. */
+  get mayBeLeft(): boolean {
+    return this.#head !== null && mayBeLeft(this.#head);
+  }
+
+  /** Whether an end of the log, by default the last one, shows what is current. Linearizable reads and freshness both depend on that. */
+  vouchesFor(head: LogHead | null = this.#head): boolean {
+    return head !== null && !mayBeLeft(head) && this.#isProven(head);
   }
 
   /** A server that has taken over needs a new round first. */
@@ -221,6 +226,10 @@ export class PeerCheck {
     if (this.#conflict !== null && detail === null) this.#options.logger('info', 'store-is-back');
     this.#conflict = detail;
   }
+}
+
+function mayBeLeft({ isRevoked, hasRival }: LogHead): boolean {
+  return isRevoked === true || hasRival === true;
 }
 
 function confirmedEntry({ node, confirmed }: PeerReport & { readonly node: string }): MissingEntry {

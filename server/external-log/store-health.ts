@@ -19,7 +19,7 @@ const FORGET_MS = 10_000;
 const LOG_INTERVAL_MS = 5_000;
 const NO_RESPONSE: StoreFailure = { code: 'store-unreachable', detail: 'no response' };
 const REVOKED_HELP =
-  'Linearizable reads pause too. If the database is being moved or has moved, point the node at the new server: granting INSERT here would split the cluster in two. Otherwise grant the role INSERT on confman_record.';
+  'Linearizable reads pause too, and other reads are marked as stale. If the database is being moved or has moved, point the node at the new server: granting INSERT here would split the cluster in two. Otherwise grant the role INSERT on confman_record.';
 
 interface FailingAppends {
   /** Index that the log has not reached. */

@@ -87,6 +87,8 @@ export class StoreReader {
   #polledMs = Number.NEGATIVE_INFINITY;
   /** Time at which the store last gave a response that agrees with the state. */
   #contactAtMs: number | null = null;
+  /** Time of the last such response for which this node could vouch. */
+  #vouchedAtMs: number | null = null;
   #refilledCount = 0;
 
   constructor(options: StoreReaderOptions) {
@@ -114,6 +116,10 @@ export class StoreReader {
 
   get contactAtMs(): number | null {
     return this.#contactAtMs;
+  }
+
+  get vouchedAtMs(): number | null {
+    return this.#vouchedAtMs;
   }
 
   /** Number of records that were written again. */
@@ -229,6 +235,7 @@ export class StoreReader {
     const { peers, runtime } = this.#options;
     if (peers.isDisputed) return;
     if (peers.conflict === null) this.#contactAtMs = runtime.monotonicMs();
+    if (peers.vouchesFor()) this.#vouchedAtMs = runtime.monotonicMs();
     this.#confirmedIndex = Math.max(this.#confirmedIndex, index);
   }
 

@@ -43,6 +43,8 @@ export interface LogHead extends LogPosition, ServerIdentity {
   readonly refusal?: string | undefined;
   /** Whether this node's role may not insert. A move leaves the old database so, and the log may continue elsewhere. */
   readonly isRevoked?: boolean | undefined;
+  /** Whether another primary has the log too, and may be the one on which it continues. */
+  readonly hasRival?: boolean | undefined;
   /** Servers whose promotion would go unnoticed, because logins keep failing there. */
   readonly loginFailures?: readonly LoginFailure[];
   /** The address of this server, if new connections to it reach a replaced primary. */

@@ -15,6 +15,15 @@ test('a node is current while it applies a write, and while another node or grou
   expect(stalenessOf(liveState(0, { code: 'no-leader', group: 'far' }), 1500, ['default'])).toBeNull();
 });
 
+test('a node whose store refuses writes is cut off only if it cannot vouch for that store', () => {
+  const live = liveState(0, { code: 'store-refuses-writes', node: 'n1', group: 'default' });
+  const causeAt = (lastContactMs: number | null): string | undefined => {
+    const groups = live.status!.groups.map((group) => ({ ...group, members: group.members.map((row) => ({ ...row, lastContactMs })) }));
+    return stalenessOf({ ...live, status: { ...live.status!, groups } }, 1500)?.cause;
+  };
+  expect([100, 3000, null].map(causeAt)).toEqual([undefined, 'is cut off', 'is cut off']);
+});
+
 test('names the cause, with an age that grows between two statuses', () => {
   expect(stalenessOf(liveState(4000), 1500)).toEqual({ node: 'n1', cause: 'is behind', ageMs: 4500 });
   expect(stalenessOf({ ...liveState(0), isNodeSilent: true }, 7000)).toMatchObject({ cause: 'does not respond', ageMs: 6000 });

@@ -39,9 +39,11 @@ export function stalenessOf(
   const nodeReplicas = groups.filter(({ id }) => isRelevant(id)).flatMap(({ members }) => members.filter((member) => member.node === node));
   const hasReason = (codes: RegExp): boolean =>
     cluster.reasons.some((reason) => codes.test(reason.code) && (reason.node ?? node) === node && isRelevant(reason.group));
+  // A store that responds counts as contact only while the node can vouch for it.
+  const doubtsStore = hasReason(/^store-/) && nodeReplicas.some(({ lastContactMs }) => (lastContactMs ?? Infinity) > BEHIND_MS);
   const cause = isSilent(live, nowMs)
     ? 'does not respond'
-    : hasReason(/cut-off|(?:leader|store)-unreachable/)
+    : doubtsStore || hasReason(/cut-off|(?:leader|store)-unreachable/)
       ? 'is cut off'
       : hasReason(/no-leader/)
         ? 'has no leader'

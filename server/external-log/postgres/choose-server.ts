@@ -23,6 +23,8 @@ export interface Choice<T extends Candidate> {
   readonly server: T | null;
   /** Why nothing may be written. */
   readonly refusal?: string | undefined;
+  /** Whether the log may continue on another primary than `server`. */
+  readonly hasRival?: boolean | undefined;
   /** The address of `server`, if it leads to a replaced primary by now. */
   readonly staleAddress?: string | undefined;
 }
@@ -48,7 +50,7 @@ export function chooseServer<T extends Candidate>(seen: readonly T[], current: T
   const rival = ranked.find(({ instance, hasLog, isWritable }) => instance !== best.instance && hasLog && isWritable);
   if (rival !== undefined) {
     const refusal = `${best.address} and ${rival.address} both accept writes to this log, and neither is known to have replaced the other: stop one, or revoke INSERT on confman_record there`;
-    return { server: ranked.find(isCurrent) ?? null, refusal };
+    return { server: ranked.find(isCurrent) ?? null, refusal, hasRival: true };
   }
   return best === unseen && successor !== undefined ? stay(best, successor) : { server: best };
 }
@@ -69,5 +71,5 @@ function stay<T extends Candidate>(server: T, successor: T): Choice<T> {
   const refusal = hasLog
     ? `${address} now leads to a server on the lower timeline ${timeline}, and without pg_control_system() a copy looks like a replaced primary: stop the server that is obsolete`
     : `${address} now leads to a server that lacks this log: copy the database there, or point the address back`;
-  return { server, refusal };
+  return { server, refusal, hasRival: hasLog };
 }

@@ -76,6 +76,7 @@ describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', ()
     if (name === 'another log') await open(name, next.url);
     address.pointAt(next);
     expect(await refusalOf(log)).toContain('lacks this log');
+    expect((await log.head()).hasRival).toBe(false);
     expect(await log.append(LOG_BEGINNING, RECORD)).toMatchObject({ kind: 'refused' });
     next.restoreFrom(old);
     await reaches(log, next);
@@ -87,6 +88,7 @@ describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', ()
     await reaches(log, old);
     next.restoreFrom(old);
     expect(await refusalOf(log)).toContain('both accept writes');
+    expect((await log.head()).hasRival).toBe(true);
     const rivalry = async (): Promise<boolean> =>
       connect('listed', next.url, old.url)
         .identity()
@@ -110,6 +112,7 @@ describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', ()
     next.restoreFrom(old);
     address.pointAt(next);
     expect(await refusalOf(log)).toContain('pg_control_system');
+    expect((await log.head()).hasRival).toBe(true);
   });
 
   test('says that the timeline is hidden, and follows its address', async () => {

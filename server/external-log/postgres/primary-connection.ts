@@ -77,9 +77,9 @@ export class PrimaryConnection {
   }
 
   /** What is wrong with the servers that the addresses lead to. */
-  get findings(): Pick<LogHead, 'refusal' | 'staleAddress' | 'loginFailures'> {
-    const { refusal, staleAddress } = this.#chooseWhileWorking();
-    return { refusal, staleAddress, loginFailures: this.#probes.flatMap((probe) => probe.loginFailure ?? []) };
+  get findings(): Pick<LogHead, 'refusal' | 'hasRival' | 'staleAddress' | 'loginFailures'> {
+    const { refusal, hasRival, staleAddress } = this.#chooseWhileWorking();
+    return { refusal, hasRival, staleAddress, loginFailures: this.#probes.flatMap((probe) => probe.loginFailure ?? []) };
   }
 
   /** Takes note of the server that has responded. A pooler can change it under an open session. */

@@ -140,17 +140,27 @@ test('writes that only nodes at the old system had are reported when those are g
 });
 
 test.each([
-  ['may not insert', true, 'timeout'],
-  ['finds the disk full', false, 'ok'],
-])('a node that %s, and knows of no other server, stays ready', async (_name, isRevoked, read) => {
+  ['may not insert', { isRevoked: true }, false],
+  ['finds a second primary', { hasRival: true }, false],
+  ['finds the disk full', {}, true],
+])('reads, readiness and the stale mark agree at a node that %s, and has no peer', async (_name, finding, vouches) => {
   const world = new World();
-  const one = await world.add('n1');
+  const one = await world.add('n1', undefined, { checkpoints: { walBytes: 1, aheadBytes: 1e9, restBytes: 0, intervalMs: 100 } });
   const store = world.stores.primary;
   const head = store.head.bind(store);
-  store.head = async () => ({ ...(await head()), refusal: 'refused', isRevoked });
-  expect(await world.read(one)).toBe(read);
-  expect((await one.node?.health())?.filter(({ ok }) => !ok)).toEqual([]);
-  expect((await world.advice(one, 'store-refuses-writes')).includes('has moved')).toBe(isRevoked);
+  store.head = async () => ({ ...(await head()), refusal: 'refused', ...finding });
+  const expectVouches = async (expected: boolean): Promise<void> => {
+    const failing = (await one.node?.health())?.filter(({ ok }) => !ok).map(({ name }) => name);
+    expect([failing, world.isStale(one), await world.read(one)]).toEqual(expected ? [[], false, 'ok'] : [['log'], true, 'timeout']);
+  };
+  // One poll, which is less than a silent store takes to make a node stale.
+  await world.pass(600);
+  await expectVouches(vouches);
+  expect((await world.advice(one, 'store-refuses-writes')).includes('has moved')).toBe('isRevoked' in finding);
+  one.restart('kill', 100);
+  await world.pass(5_000);
+  await expectVouches(vouches);
   store.head = head;
-  expect(await world.read(one)).toBe('ok');
+  await world.pass(600);
+  await expectVouches(true);
 });

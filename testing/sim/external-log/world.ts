@@ -3,6 +3,7 @@ import { expect, onTestFinished } from 'vitest';
 import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import { must } from '../../../lib/kernel/assert.ts';
+import { isCutOff } from '../../../server/engine/staleness.ts';
 import { LOG_BEGINNING } from '../../../server/external-log/types.ts';
 import { encodeCommand } from '../../../server/state/codec.ts';
 import { REFERENCE } from '../machines.ts';
@@ -99,9 +100,16 @@ export class World {
     return outcome;
   }
 
-  /** Whether a node is ready, confirms a linearizable read, and acknowledges a write. */
+  /** Whether a node's responses would be marked as stale for lack of contact. */
+  isStale({ node }: LogSimNode): boolean {
+    const { role, contactMs } = must(node, 'the node runs').view(DEFAULT_GROUP);
+    return isCutOff(role, contactMs, 1_000);
+  }
+
+  /** Whether a node is ready, confirms a linearizable read, and acknowledges a write. One that is not ready has to be stale. */
   async serves(through: LogSimNode): Promise<readonly boolean[]> {
     const isReady = (await through.node?.health())?.every(({ ok }) => ok) === true;
+    if (through.node !== null) expect(this.isStale(through), `${through.name} is stale`).toBe(!isReady);
     return [isReady, (await this.read(through)) === 'ok', (await this.write(through)) === 'applied'];
   }
 
