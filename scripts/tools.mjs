@@ -1,7 +1,7 @@
 // Finds the programs that tests need, and installs those that are missing in this checkout. They never get into the system, and nothing is
 // started.
 
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
@@ -33,6 +33,7 @@ import { withLock } from './lock.mjs';
 export const TOOLS = join(WORK_DIR, 'tools');
 /** Limit for each command, most of which download something. */
 export const STEP_MS_MAX = 300_000;
+const DEBIAN_KEYS = '/usr/share/keyrings/debian-archive-keyring.gpg';
 
 /** Returns the folders in which the system looks for commands. */
 export const onPath = () => (process.env['PATH'] ?? '').split(delimiter);
@@ -126,15 +127,61 @@ export function debianWithLibraries(names, folder, { withRecommends = false } = 
     const request = [...options, 'install', '--download-only', '--reinstall', recommends, ...[names].flat()];
     const programs = await unpackFromDebian(request, folder, home);
     if (programs === null) return null;
-    const path = join(programs, program);
-    renameSync(path, `${path}.real`);
     const usr = `"${join(home, 'root', 'usr')}"`;
     const libraries = `LD_LIBRARY_PATH=$(echo ${usr}/lib/*-linux-gnu*)`;
     const modules = `PERL5LIB=${usr}/share/perl5:$(echo ${usr}/lib/*-linux-gnu*/perl5/*)`;
-    writeFileSync(path, `#!/bin/sh\n${libraries} ${modules} exec "${path}.real" "$@"\n`, { mode: 0o755 });
+    wrap(join(programs, program), `${libraries} ${modules} exec`);
     return programs;
   };
   return hasCommands('apt-get', 'dpkg-deb') ? [installer] : [];
+}
+
+/**
+ * Returns the installer for a package of other suites of Debian than this machine's. It takes the tool's version, or one that continues it,
+ * from this machine's mirror. The program runs with the libraries of those suites, including their C library.
+ * @param {readonly string[]} suites
+ * @param {string} name
+ * @param {string} folder
+ * @returns {readonly Way[]}
+ */
+export function debianSuites(suites, name, folder) {
+  /** @type {Way} */
+  const installer = async ({ program, version }, home) => {
+    const uris = execFileSync('apt-get', ['update', '--print-uris'], { encoding: 'utf8' });
+    const [, mirror] = /^'(\S+\/debian)\/dists\//m.exec(uris) ?? [];
+    if (mirror === undefined) return null;
+    mkdirSync(join(home, 'lists', 'partial'), { recursive: true });
+    writeFileSync(join(home, 'sources.list'), suites.map((suite) => `deb [signed-by=${DEBIAN_KEYS}] ${mirror} ${suite} main\n`).join(''));
+    const options = [
+      `Dir::Etc::SourceList=${join(home, 'sources.list')}`,
+      'Dir::Etc::SourceParts=-',
+      `Dir::State::lists=${join(home, 'lists')}`,
+      // With nothing installed, apt-get downloads every dependency.
+      'Dir::State::status=/dev/null',
+      `Dir::Cache=${home}`,
+      `Dir::Cache::archives=${home}`,
+      'Debug::NoLocking=true',
+    ].flatMap((option) => ['-o', option]);
+    if (!(await succeeds('apt-get', ['-qq', ...options, 'update'], { cwd: home }))) return null;
+    const request = [...options, 'install', '--download-only', '--no-install-recommends', `${name}=${version}.*`];
+    const programs = await unpackFromDebian(request, folder, home);
+    if (programs === null) return null;
+    const loader = `"$(find "${join(home, 'root')}" -type f -name 'ld-linux*')"`;
+    const libraries = `$(printf %s: "${join(home, 'root')}"/lib/*-linux-gnu* "${join(home, 'root')}"/usr/lib/*-linux-gnu*)`;
+    wrap(join(programs, program), `libraries=${libraries}\nexec ${loader} --library-path "\${libraries%:}"`);
+    return programs;
+  };
+  return hasCommands('apt-get', 'dpkg-deb') ? [installer] : [];
+}
+
+/**
+ * Puts a shell script in the place of a program.
+ * @param {string} path
+ * @param {string} start what precedes the program's path and arguments in the script
+ */
+function wrap(path, start) {
+  renameSync(path, `${path}.real`);
+  writeFileSync(path, `#!/bin/sh\n${start} "${path}.real" "$@"\n`, { mode: 0o755 });
 }
 
 /**
