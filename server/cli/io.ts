@@ -1,3 +1,5 @@
+import { type Output, type Sink, createOutputs } from './output.ts';
+
 /** A command's view of its process. Tests can replace all of it. */
 export interface Io {
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -25,15 +27,6 @@ export interface Input {
   readLine(hidden?: { prompt(): Promise<void> }): Promise<string | null>;
 }
 
-export interface Output {
-  readonly isTerminal: boolean;
-  readonly columns: number;
-  /** Set by a command that fails if the reader closes the pipe early. */
-  mustComplete?: boolean;
-  /** Writes data, and resolves when more may be written. */
-  write(data: string | Uint8Array): Promise<void>;
-}
-
 /** Returns the view of the real process. */
 export function processIo(programs: string): Io {
   const controller = new AbortController();
@@ -56,8 +49,7 @@ export function processIo(programs: string): Io {
       },
       readLine: readTerminalLine,
     },
-    stdout: outputOf(process.stdout),
-    stderr: outputOf(process.stderr),
+    ...createOutputs({ stdout: sinkOf(process.stdout), stderr: sinkOf(process.stderr) }, process.env),
     interrupted: controller.signal,
     programs,
   };
@@ -76,7 +68,7 @@ async function readTerminalLine(hidden?: { prompt(): Promise<void> }): Promise<s
   }
 }
 
-function outputOf(stream: NodeJS.WriteStream): Output {
+function sinkOf(stream: NodeJS.WriteStream): Sink {
   return {
     get isTerminal() {
       return stream.isTTY;

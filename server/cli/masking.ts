@@ -1,14 +1,17 @@
 /** Masks the secrets in what the CLI prints. */
 import { LRUCache } from 'lru-cache';
 import { isNotFound } from '../../lib/client/errors.ts';
+import type { SecretFingerprint } from '../../lib/contract/fingerprints.ts';
 import { type PolicyOf, policyInForce } from '../../lib/contract/policy.ts';
 import type { WatchChange } from '../../lib/contract/schemas/audit.ts';
-import { isSecretKey, type Masks, masksAmong, masksOf, mayBeSecret } from '../../lib/contract/secrets.ts';
+import { fingerprintsOf, isSecretKey, type Masks, masksAmong, masksOf, mayBeSecret, secretsOf } from '../../lib/contract/secrets.ts';
+import { append } from '../../lib/kernel/append.ts';
 import { mapConcurrently } from '../../lib/kernel/concurrently.ts';
 import { groupBy } from '../../lib/kernel/group-by.ts';
 import { flagOption } from './arguments.ts';
 import type { Connection } from './connect.ts';
 import type { Run } from './declaration.ts';
+import type { Pages } from './print-list.ts';
 import { readPolicies } from './read-policies.ts';
 
 export const MASK = '********';
@@ -37,9 +40,14 @@ function orUnknown<T>(unknown: T): (error: unknown) => T {
 }
 
 /** What masks the values of a namespace, by the same facts as in the console. */
-export async function readMasks({ client, read }: Connection, policyOf: PolicyOf, namespace: string): Promise<Masks> {
+export async function readMasks(
+  { client, read }: Connection,
+  policyOf: PolicyOf,
+  namespace: string,
+  further: readonly SecretFingerprint[] = [],
+): Promise<Masks> {
   const response = await client.config.fingerprints(namespace, read).catch(orUnknown(null));
-  return masksOf(policyInForce(namespace, policyOf), response?.data.items);
+  return masksOf(policyInForce(namespace, policyOf), response?.data.items.concat(further));
 }
 
 /** For a command that must not fail for the sake of its masks. After a failure, every value is masked. */
@@ -49,40 +57,72 @@ export async function readMasksOrUnknown(connection: Connection, namespace: stri
     .catch(() => masksOf(policyInForce(namespace, UNKNOWN_POLICY), undefined));
 }
 
+type Masker = <T extends ValueItem>(items: readonly T[], reread: Pages<T> | null) => Promise<readonly Masked<T>[]>;
+
+/** The fingerprints of the secrets in a list, by namespace. */
+async function listedFingerprints<T extends ValueItem>(
+  pages: Pages<T> | null,
+  policyOf: PolicyOf,
+  consumer?: string,
+): Promise<ReadonlyMap<string, readonly SecretFingerprint[]>> {
+  const found = new Map<string, SecretFingerprint[]>();
+  for await (const { items } of pages?.() ?? []) {
+    for (const [namespace, some] of groupBy(items, (item) => consumer ?? item.namespace)) {
+      const policy = policyInForce(namespace, policyOf);
+      const fingerprints = fingerprintsOf(some.flatMap((item) => secretsOf(policy, item)));
+      if (fingerprints.length > 0) found.set(namespace, append(found.get(namespace) ?? [], fingerprints));
+    }
+  }
+  return found;
+}
+
 /**
- * Returns the items as they are to be printed, and says on standard error if some are masked.
+ * Returns a function that makes the pages of one list ready to be printed, and says once on standard error if some values are masked. A
+ * value may contain a secret of any other page, and a node has the fingerprints of only so many current ones. So a list of several pages
+ * is first read for its secrets.
  *
  * @param consumer the namespace that has or inherits all items. Its policies apply, and the node has marked the secrets of its sources
  */
+export function secretMasker(run: Run, connection: Connection, consumer?: string): Masker {
+  const masksByNamespace = new LRUCache<string, Masks>({ max: 1000 });
+  let policies: PolicyOf | undefined;
+  let listed: ReadonlyMap<string, readonly SecretFingerprint[]> | undefined;
+  let isNoted = false;
+  return async (items, reread) => {
+    const itemsWithValue = items.filter(({ value }) => typeof value === 'string');
+    if (itemsWithValue.length === 0 || flagOption(run, 'reveal')) return items;
+    const policyOf = (policies ??= await readPolicies(connection.client, connection.read).catch(orUnknown(UNKNOWN_POLICY)));
+    listed ??= await listedFingerprints(reread, policyOf, consumer);
+    const groups = [...groupBy(itemsWithValue, (item) => consumer ?? item.namespace)];
+    const found = await mapConcurrently(groups, CONCURRENCY, async ([namespace, printed]) => {
+      const known = masksByNamespace.get(namespace) ?? (await readMasks(connection, policyOf, namespace, listed?.get(namespace)));
+      masksByNamespace.set(namespace, known);
+      // An earlier or proposed secret is not among the stored ones.
+      const masks = masksAmong(known, printed);
+      return printed.filter(({ key, value, secret }) => secret === true || isSecretKey(masks, key, value));
+    });
+    const secrets = new Set(found.flat());
+    if (secrets.size === 0) return items;
+    if (!isNoted) await run.io.stderr.write(MASKED_NOTE);
+    isNoted = true;
+    return items.map((item) => (secrets.has(item) ? { ...item, value: null, masked: true } : item));
+  };
+}
+
+/** Like `secretMasker`, for items that are printed at once. */
 export async function maskSecrets<T extends ValueItem>(
   run: Run,
   connection: Connection,
   items: readonly T[],
   consumer?: string,
 ): Promise<readonly Masked<T>[]> {
-  const itemsWithValue = items.filter(({ value }) => typeof value === 'string');
-  if (itemsWithValue.length === 0 || flagOption(run, 'reveal')) return items;
-  const policyOf = await readPolicies(connection.client, connection.read).catch(orUnknown(UNKNOWN_POLICY));
-  const groups = [...groupBy(itemsWithValue, (item) => consumer ?? item.namespace)];
-  const found = await mapConcurrently(groups, CONCURRENCY, async ([namespace, printed]) => {
-    // An earlier or proposed secret is not among the stored ones.
-    const masks = masksAmong(await readMasks(connection, policyOf, namespace), printed);
-    return printed.filter(({ key, value, secret }) => secret === true || isSecretKey(masks, key, value));
-  });
-  const secrets = new Set(found.flat());
-  if (secrets.size === 0) return items;
-  await run.io.stderr.write(MASKED_NOTE);
-  return items.map((item) => (secrets.has(item) ? { ...item, value: null, masked: true } : item));
+  return secretMasker(run, connection, consumer)(items, null);
 }
 
-/** Like `maskSecrets`, for a list. A program that reads JSON or YAML from a pipe gets the exact values. */
-export async function maskListed<T extends ValueItem>(
-  run: Run,
-  connection: Connection,
-  items: readonly T[],
-): Promise<readonly Masked<T>[]> {
+/** Like `secretMasker`, but a program that reads JSON or YAML from a pipe gets the exact values. */
+export function listMasker(run: Run, connection: Connection): Masker {
   const isForProgram = (connection.output ?? 'table') !== 'table' && !run.io.stdout.isTerminal;
-  return isForProgram ? items : maskSecrets(run, connection, items);
+  return isForProgram ? async (items) => items : secretMasker(run, connection);
 }
 
 /** Returns a function that masks the values of a stream's changes. It reads the masks at most once a second, or after a change of a secret. */

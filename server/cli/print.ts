@@ -2,24 +2,19 @@
 import { textTable } from './text-table.ts';
 import type { OutputFormat } from '../libraries/config/client-table.ts';
 import type { Io } from './io.ts';
+import type { StyleOf } from './output.ts';
 
 export interface Table {
   readonly header: readonly string[];
   readonly rows: readonly (readonly string[])[];
 }
 
+export const boldHeader: StyleOf = (_line, index) => (index === 0 ? 'bold' : undefined);
+
 /** Prints data as JSON or YAML, or as the table or text that `table` returns for people. */
 export async function print(io: Io, format: OutputFormat | null, data: unknown, table: () => Table | string): Promise<void> {
-  await io.stdout.write(await render(io, format ?? 'table', data, table));
-}
-
-async function render(io: Io, format: OutputFormat, data: unknown, table: () => Table | string): Promise<string> {
-  if (format === 'json') return `${JSON.stringify(data, null, 2)}\n`;
-  if (format === 'yaml') return (await import('./yaml.ts')).stringify(data);
+  if (format === 'json') return io.stdout.writeJson(`${JSON.stringify(data, null, 2)}\n`);
+  if (format === 'yaml') return io.stdout.write((await import('./yaml.ts')).stringify(data));
   const shown = table();
-  return typeof shown === 'string' ? shown : textTable(shown.header, shown.rows, hasColor(io));
-}
-
-export function hasColor(io: Io): boolean {
-  return io.stdout.isTerminal && (io.env['NO_COLOR'] ?? '') === '' && io.env['TERM'] !== 'dumb';
+  return typeof shown === 'string' ? io.stdout.write(shown) : io.stdout.write(textTable(shown.header, shown.rows), boldHeader);
 }

@@ -23,14 +23,15 @@ export class Progress {
     const now = performance.now();
     if (now - this.#shownAtMs < (this.#io.stderr.isTerminal ? redrawMsMin : lineMsMin)) return;
     this.#shownAtMs = now;
-    void this.#io.stderr.write(
-      this.#io.stderr.isTerminal ? `\r${this.#bar()}` : `confman: ${this.#label} ${this.#doneCount} of ${this.#total}\n`,
-    );
+    const { stderr } = this.#io;
+    void (stderr.isTerminal
+      ? stderr.showStatus(this.#bar())
+      : stderr.write(`confman: ${this.#label} ${this.#doneCount} of ${this.#total}\n`));
   }
 
   /** Removes the bar. */
   async end(): Promise<void> {
-    if (this.#io.stderr.isTerminal) await this.#io.stderr.write('\r\u001b[K');
+    await this.#io.stderr.showStatus('');
   }
 
   #bar(): string {

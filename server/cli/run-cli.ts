@@ -69,7 +69,7 @@ async function reportFailure(error: unknown, argv: readonly string[], io: Io, { 
   // Commander has printed the error, the help text or the version already.
   if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : argv[0] === 'run' ? NOT_STARTED : EXIT.usage;
   try {
-    if (isConfmanError(error) && error.problem !== null && wantsJson(argv)) await io.stderr.write(`${JSON.stringify(error.problem)}\n`);
+    if (isConfmanError(error) && error.problem !== null && wantsJson(argv)) await io.stderr.writeJson(`${JSON.stringify(error.problem)}\n`);
     else {
       await io.stderr.write(`confman: ${explain(error)}\n`);
       // `login` has sent what its user has just given, and not the credential of other commands.

@@ -1,25 +1,28 @@
 /** Formats tables and other texts for people. */
+import { visible } from './output.ts';
 
-/**
- * Formats cells as columns. The last column is not padded. Control characters are made visible, so that they have no effect on the
- * terminal.
- */
-export function textTable(header: readonly string[], rows: readonly (readonly string[])[], bold: boolean): string {
-  const shown = [header, ...rows].map((row) => row.map(printable));
-  const widths = header.map((_, column) => Math.max(...shown.map((row) => row[column]?.length ?? 0)));
-  const lines = shown.map((row) =>
-    row
-      .map((cell, column) => (column === row.length - 1 ? cell : cell.padEnd(widths[column] ?? 0)))
-      .join('  ')
-      .trimEnd(),
-  );
-  const [first = '', ...others] = lines;
-  return `${[bold ? `\u001b[1m${first}\u001b[22m` : first, ...others].join('\n')}\n`;
+type Rows = readonly (readonly string[])[];
+
+/** Formats cells as columns, one row on each line. */
+export function textTable(header: readonly string[], rows: Rows): string {
+  const all = [header, ...rows];
+  return tableLines(all, columnWidths(all));
 }
 
-/** Returns a text on one line, without characters that would have an effect on a terminal. */
+export function columnWidths(rows: Rows): readonly number[] {
+  return (rows[0] ?? []).map((_, column) => rows.reduce((width, row) => Math.max(width, printable(row[column] ?? '').length), 0));
+}
+
+/** A cell that is wider than its column moves the rest of its row. The last column is not padded. */
+export function tableLines(rows: Rows, widths: readonly number[]): string {
+  const cellsOf = (row: readonly string[]): readonly string[] =>
+    row.map((cell, column) => printable(cell).padEnd(column === row.length - 1 ? 0 : (widths[column] ?? 0)));
+  return rows.map((row) => `${cellsOf(row).join('  ').trimEnd()}\n`).join('');
+}
+
+/** Returns a text for one line of a table or a list, which it can neither break nor overwrite, also in a pipe. */
 export function printable(text: string): string {
-  return text.replaceAll(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, (character) => (character === '\n' ? '⏎' : character === '\t' ? ' ' : '·'));
+  return visible(text).replaceAll('\n', '⏎').replaceAll('\t', ' ');
 }
 
 /** Returns the start of a text, on one line. */

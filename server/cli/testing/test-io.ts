@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runBuiltCli } from './built-cli.ts';
 import { withoutProgress } from './progress-lines.ts';
-import type { Io, Output } from '../io.ts';
+import type { Io } from '../io.ts';
+import { type Sink, createOutputs } from '../output.ts';
 
 export interface TestProcess {
   readonly stdin?: string | Uint8Array;
@@ -58,8 +59,7 @@ export function captureIo(cwd: string, process: TestProcess): { readonly io: Io;
       readAll: () => Promise.resolve(Buffer.from(process.stdin ?? '')),
       readLine: () => Promise.resolve(typed.shift() ?? null),
     },
-    stdout,
-    stderr,
+    ...createOutputs({ stdout, stderr }, process.env ?? {}),
     interrupted: process.interrupted ?? new AbortController().signal,
     programs: join(cwd, 'dist'),
     // On a slow machine, hedges would add requests and log entries that a test does not expect.
@@ -68,7 +68,7 @@ export function captureIo(cwd: string, process: TestProcess): { readonly io: Io;
   return { io, ended: (code) => ({ code, stdout: stdout.text, stdoutBytes: stdout.data, stderr: withoutProgress(stderr.text) }) };
 }
 
-class Capture implements Output {
+class Capture implements Sink {
   readonly isTerminal: boolean;
   readonly columns = 120;
   readonly #onOutput: ((text: string) => void) | undefined;

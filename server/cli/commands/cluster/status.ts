@@ -54,7 +54,7 @@ function describe(data: ClusterStatus): string {
   }
   if (cluster.store !== undefined) lines.push(`  ${storeLine(cluster.store)}`);
   const [nodes, replicas] = [nodeTable(data), groupTable(data.groups)];
-  return `${lines.join('\n')}\n\n${textTable(nodes.header, nodes.rows, false)}\n${textTable(replicas.header, replicas.rows, false)}`;
+  return `${lines.join('\n')}\n\n${textTable(nodes.header, nodes.rows)}\n${textTable(replicas.header, replicas.rows)}`;
 }
 
 function storeLine(store: LogStore | null): string {

@@ -7,7 +7,6 @@ import { nodeText } from '../../hints.ts';
 import { flagOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import type { Io } from '../../io.ts';
-import { hasColor } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { printable, textTable } from '../../text-table.ts';
 
@@ -22,7 +21,7 @@ function progressText({ phase, rowsLeft, waitingFor, commands, nodes }: Encrypti
   return `${lines.map(printable).join('\n')}\n`;
 }
 
-function textOf(state: EncryptionStatus, bold: boolean): string {
+function textOf(state: EncryptionStatus): string {
   const listText = (ids: readonly string[]): string => ids.join(', ') || '-';
   const keys = state.keys.map((key) => [key.id, key.state, missingText(key) || '-']);
   const nodes = state.nodes.map((node) => [
@@ -34,10 +33,10 @@ function textOf(state: EncryptionStatus, bold: boolean): string {
   const unscrubbedFileRows = state.nodes.flatMap(({ id, asideFiles }) => asideFiles.map((file) => [id, file]));
   return [
     `Encryption: ${state.activeKeyId === null ? 'off' : `on, with the key ${state.activeKeyId}`}\n${progressText(state)}`,
-    ...(keys.length === 0 ? [] : [textTable(['KEY', 'STATE', 'MISSING ON'], keys, bold)]),
-    textTable(['NODE', 'REACHABLE', 'SCRUB', 'KEYS'], nodes, bold),
+    ...(keys.length === 0 ? [] : [textTable(['KEY', 'STATE', 'MISSING ON'], keys)]),
+    textTable(['NODE', 'REACHABLE', 'SCRUB', 'KEYS'], nodes),
     ...encryptionWarnings(state).map((warning) => `Warning: ${printable(warning)}\n`),
-    ...(unscrubbedFileRows.length === 0 ? [] : [textTable(['NODE', 'SET ASIDE BY A RECOVERY, NOT SCRUBBED'], unscrubbedFileRows, bold)]),
+    ...(unscrubbedFileRows.length === 0 ? [] : [textTable(['NODE', 'SET ASIDE BY A RECOVERY, NOT SCRUBBED'], unscrubbedFileRows)]),
   ].join('\n');
 }
 
@@ -63,5 +62,5 @@ export async function status(run: Run): Promise<undefined> {
   const connection = await run.connect();
   const { client, read, print } = connection;
   const state = flagOption(run, 'wait') ? await waitUntilIdle(run.io, connection) : (await client.cluster.encryption(read)).data;
-  await print(state, () => textOf(state, hasColor(run.io)));
+  await print(state, () => textOf(state));
 }

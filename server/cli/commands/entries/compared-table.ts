@@ -18,7 +18,7 @@ export function tableOf(from: string, to: string, rows: readonly ComparedRow[]):
 /** The table as part of a message. */
 export function tableText(from: string, to: string, rows: readonly ComparedRow[]): string {
   const table = tableOf(from, to, rows);
-  return textTable(table.header, table.rows, false).trimEnd();
+  return textTable(table.header, table.rows).trimEnd();
 }
 
 function differenceText({ state, own, renamed }: ComparedRow, to: string): string {

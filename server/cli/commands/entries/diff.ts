@@ -15,12 +15,14 @@ import { hint } from '../../hints.ts';
 import { resolvedEntry } from '../../inherited.ts';
 import { unifiedDiff } from '../../line-diff.ts';
 import { MASK, maskSecrets } from '../../masking.ts';
-import { hasColor } from '../../print.ts';
+import type { StyleOf } from '../../output.ts';
 import { failWithNamespace } from '../../resolve-namespace.ts';
 import type { Revision } from '../../../../lib/contract/schemas/entries.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
 import { diffOfChange } from './diff-change.ts';
+
+const LINE_COLORS: Readonly<Record<string, ReturnType<StyleOf>>> = { '-': 'red', '+': 'green', '@': 'cyan' };
 
 /** Prints a unified diff; nothing if there is no difference. */
 export async function diff(run: Run, [namespaceText, keyText, fromText, toText]: readonly string[]): Promise<number | undefined> {
@@ -32,7 +34,7 @@ export async function diff(run: Run, [namespaceText, keyText, fromText, toText]:
   if (change !== undefined) {
     await warnOfOutput();
     refuseOptions(run, ['file'], 'works only with a key');
-    await run.io.stdout.write(colorize(await diffOfChange(run, namespace, change), hasColor(run.io)));
+    await run.io.stdout.write(await diffOfChange(run, namespace, change), diffColor);
     return EXIT.ok;
   }
   const key = keyArgument(keyText);
@@ -66,7 +68,7 @@ export async function diff(run: Run, [namespaceText, keyText, fromText, toText]:
       [before, after].map((value) => ({ namespace, key, value, secret })),
     );
     const shown = sides.some((side) => side.masked === true) ? `-${MASK}\n+${MASK}\n` : text;
-    await run.io.stdout.write(colorize(`--- ${beforeName}\n+++ ${afterName}\n${shown}`, hasColor(run.io)));
+    await run.io.stdout.write(`--- ${beforeName}\n+++ ${afterName}\n${shown}`, diffColor);
   };
   if (file === undefined) {
     const [before, after] = await twoRevisions(connection, namespace, key, from, to).catch(fail);
@@ -125,7 +127,6 @@ async function twoRevisions(
   return [previous.purged === true ? await readRevision(previous.revision) : previous, newest];
 }
 
-function colorize(text: string, color: boolean): string {
-  if (!color) return text;
-  return text.replaceAll(/^([-+@]).*$/gm, (line, mark: string) => `\u001b[${mark === '-' ? 31 : mark === '+' ? 32 : 36}m${line}\u001b[39m`);
+function diffColor(line: string): ReturnType<StyleOf> {
+  return LINE_COLORS[line.charAt(0)];
 }

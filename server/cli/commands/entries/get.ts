@@ -33,5 +33,5 @@ export async function get(run: Run, [namespaceText, keyText]: readonly string[])
 
 /** Prints a value. Only on a terminal, a missing line end is added. */
 async function printValue(io: Io, value: string): Promise<void> {
-  await io.stdout.write(io.stdout.isTerminal && !value.endsWith('\n') ? `${value}\n` : value);
+  await io.stdout.writeExact(io.stdout.isTerminal && !value.endsWith('\n') ? `${value}\n` : value);
 }

@@ -1,6 +1,6 @@
 import { keyArgument, namespaceArgument, numberArgument, textOption, versionOption } from '../../arguments.ts';
 import { failWithSource } from '../../inherited.ts';
-import { MASK, type Masked, maskListed } from '../../masking.ts';
+import { MASK, type Masked, listMasker } from '../../masking.ts';
 import { reportCreated } from '../../new-namespace.ts';
 import { printList } from '../../print-list.ts';
 import { preview } from '../../text-table.ts';
@@ -24,9 +24,10 @@ export async function history(run: Run, [namespaceText, keyText]: readonly strin
   const [namespace, key] = [namespaceArgument(namespaceText), keyArgument(keyText)];
   const connection = await run.connect();
   const { client, read, output } = connection;
+  const mask = listMasker(run, connection);
   await printList<Masked<Revision>>(run, output, {
     open: (limit) => client.config.history(namespace, key, { ...read, restricted: 'omit', limit }),
-    prepare: async (items) => (await maskListed(run, connection, items)).map(({ secret: _secret, ...printed }) => printed),
+    prepare: async (items, reread) => (await mask(items, reread)).map(({ secret: _secret, ...printed }) => printed),
     header: ['REVISION', 'VERSION', 'TIME', 'BY', 'TYPE', 'VALUE', 'MESSAGE'],
     row: (revision) => [
       String(revision.revision),

@@ -2,9 +2,9 @@ import { isConfmanError } from '../../../../lib/client/errors.ts';
 import { type Resolution, inKeyOrder, resolveLayers } from '../../../../lib/contract/inheritance.ts';
 import type { Entry } from '../../../../lib/contract/model.ts';
 import { withHint } from '../../exit.ts';
-import { hasSources, readLayers } from '../../inherited.ts';
+import { hasSources, readLayers, resolvedInPages } from '../../inherited.ts';
 import { flagOption, namespaceArgument, textOption, warnOfOptions } from '../../arguments.ts';
-import { MASK, type Masked, maskSecrets } from '../../masking.ts';
+import { MASK, type Masked, secretMasker } from '../../masking.ts';
 import { failWithNamespace } from '../../resolve-namespace.ts';
 import { printList } from '../../print-list.ts';
 import { ago, preview } from '../../text-table.ts';
@@ -74,6 +74,11 @@ async function listEntries(run: Run, connection: Connection, namespace: string):
     let isFirst = true;
     for await (const { data, meta } of client.config.list(namespace, { ...options, limit }).pages()) {
       if (isFirst && !flagOption(run, 'own') && (await hasSources(client, namespace, meta, read))) {
+        if (data.nextCursor !== null) {
+          const long = await resolvedInPages(connection, namespace, { ...options, limit });
+          isLinked = long.inherits;
+          return yield* long.entries;
+        }
         const { entries } = await readLayers(client, namespace, options);
         isLinked = entries.some((entry) => entry.namespace !== namespace);
         return yield* inKeyOrder(resolveLayers([entries]).values());
@@ -86,7 +91,7 @@ async function listEntries(run: Run, connection: Connection, namespace: string):
     origin === namespace ? (overrides === undefined ? '' : `overrides ${overrides[0]}`) : origin;
   await printList<Masked<Resolution<Entry>>>(run, output, {
     open,
-    prepare: (output ?? 'table') === 'table' ? async (items) => maskSecrets(run, connection, items, namespace) : undefined,
+    prepare: (output ?? 'table') === 'table' ? secretMasker(run, connection, namespace) : undefined,
     get header() {
       return ['KEY', 'TYPE', 'REVISION', 'VERSION', 'CHANGED', 'BY', ...(isLinked ? ['FROM'] : []), ...(values ? ['VALUE'] : [])];
     },

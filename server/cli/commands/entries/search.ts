@@ -1,16 +1,14 @@
 import { textOption } from '../../arguments.ts';
 import { UsageError } from '../../exit.ts';
-import { MASK, type Masked, maskListed } from '../../masking.ts';
+import { MASK, type Masked, listMasker } from '../../masking.ts';
 import { printList } from '../../print-list.ts';
 import { preview } from '../../text-table.ts';
 import type { Run } from '../../declaration.ts';
 import { RESTRICTED } from '../../restricted.ts';
-import type { Output } from '../../io.ts';
+import type { Output } from '../../output.ts';
 import type { Listing } from '../../../../lib/client/listing.ts';
 import type { Entry } from '../../../../lib/contract/model.ts';
 import type { SearchPage } from '../../../../lib/contract/schemas/entries.ts';
-
-const CLEAR_LINE = '\r\u001B[K';
 
 export async function search(run: Run, [text = '']: readonly string[]): Promise<undefined> {
   const fields = parseSearchFields(textOption(run, 'in'));
@@ -23,7 +21,7 @@ export async function search(run: Run, [text = '']: readonly string[]): Promise<
         client.search({ ...read, restricted: 'omit', search: text, in: fields, prefix: textOption(run, 'prefix'), limit }),
       ),
     onTerminal: 100,
-    prepare: async (items) => maskListed(run, connection, items),
+    prepare: listMasker(run, connection),
     header: ['NAMESPACE', 'KEY', 'TYPE', 'VALUE'],
     row: ({ namespace, key, type, value, restricted, masked: isMasked }) => [
       namespace,
@@ -37,18 +35,15 @@ export async function search(run: Run, [text = '']: readonly string[]): Promise<
 /** Yields the matches. On a terminal, one line shows the progress until the search ends, fails or is interrupted. */
 async function* withProgress(stderr: Output, listing: Listing<Entry, SearchPage>): AsyncGenerator<Entry> {
   let matchCount = 0;
-  let isShown = false;
   try {
     for await (const { data } of listing.pages()) {
       yield* data.items;
       matchCount += data.items.length;
-      if (!stderr.isTerminal || data.progress === undefined || data.nextCursor === null) continue;
-      const line = `Searched ${data.progress.scanned} of ${data.progress.total} entries, ${matchCount} found. Ctrl-C cancels.`;
-      isShown = true;
-      await stderr.write(CLEAR_LINE + line.slice(0, stderr.columns - 1));
+      if (data.progress === undefined || data.nextCursor === null) continue;
+      await stderr.showStatus(`Searched ${data.progress.scanned} of ${data.progress.total} entries, ${matchCount} found. Ctrl-C cancels.`);
     }
   } finally {
-    if (isShown) await stderr.write(CLEAR_LINE);
+    await stderr.showStatus('');
   }
 }
 

@@ -6,6 +6,7 @@ import { streamClient } from '../../named-node.ts';
 import { preview } from '../../text-table.ts';
 import type { WatchChange, WatchEvent } from '../../../../lib/contract/schemas/audit.ts';
 import type { OutputFormat } from '../../../libraries/config/client-table.ts';
+import type { Output } from '../../output.ts';
 import type { Run } from '../../declaration.ts';
 
 /** Prints one line per change, or one JSON document per line, until interrupted. */
@@ -29,7 +30,7 @@ export async function watch(run: Run, [namespaceText]: readonly string[]): Promi
       if (item.type === 'compacted') throw new CommandError(`${item.message}; list again and watch from there`, EXIT.conflict);
       if (item.type !== 'change') continue;
       const changes = (await mask?.(item.change.changes)) ?? item.change.changes;
-      await run.io.stdout.write(await render({ ...item.change, changes: [...changes] }, item.token, output));
+      await printChange(run.io.stdout, { ...item.change, changes: [...changes] }, item.token, output);
     }
   } catch (error) {
     // An interruption is the normal end of a watch.
@@ -37,15 +38,11 @@ export async function watch(run: Run, [namespaceText]: readonly string[]): Promi
   }
 }
 
-async function render(change: WatchEvent, token: string, output: OutputFormat | null): Promise<string> {
-  if (output === 'json') return `${JSON.stringify({ token, ...change })}\n`;
-  if (output === 'yaml') return `---\n${(await import('../../yaml.ts')).stringify({ token, ...change })}`;
-  return change.changes
-    .map(
-      (one) =>
-        `${change.version}  ${describe(one)}  by ${change.actor}${change.message === '' ? '' : `: ${preview(change.message, 80)}`}\n`,
-    )
-    .join('');
+async function printChange(stdout: Output, change: WatchEvent, token: string, output: OutputFormat | null): Promise<void> {
+  if (output === 'json') return stdout.writeJson(`${JSON.stringify({ token, ...change })}\n`);
+  if (output === 'yaml') return stdout.write(`---\n${(await import('../../yaml.ts')).stringify({ token, ...change })}`);
+  const message = change.message === '' ? '' : `: ${preview(change.message, 80)}`;
+  return stdout.write(change.changes.map((one) => `${change.version}  ${describe(one)}  by ${change.actor}${message}\n`).join(''));
 }
 
 function describe({ op, namespace, key, value, revision, count }: WatchChange): string {

@@ -8,6 +8,7 @@ import { flagOption, textOption } from '../../arguments.ts';
 import { CommandError, ConsentError, exitCodeOf, explain, UsageError } from '../../exit.ts';
 import type { Run } from '../../declaration.ts';
 import { confirm, requireConsent } from '../../confirm.ts';
+import { printList } from '../../print-list.ts';
 import { grantsText, roleText } from './grant-text.ts';
 import { listOption } from './options.ts';
 
@@ -123,12 +124,12 @@ async function sendWithConfirmation(
 }
 
 export async function listPeople(run: Run): Promise<undefined> {
-  const { client, read, print } = await run.connect();
-  const people = await client.people.list({ ...read, limit: 1000 }).all();
-  await print(people, () => ({
+  const { client, read, output } = await run.connect();
+  await printList(run, output, {
+    open: (limit) => client.people.list({ ...read, limit }),
     header: ['ID', 'NAME', 'EMAIL', 'PERMISSIONS', 'SIGNED IN'],
-    rows: people.map(({ id, name, email, grants, signedInAt }) => [id, name, email ?? '-', grantsText(grants), signedInAt]),
-  }));
+    row: ({ id, name, email, grants, signedInAt }) => [id, name, email ?? '-', grantsText(grants), signedInAt],
+  });
 }
 
 export async function endSessions(run: Run, [id = '']: readonly string[]): Promise<undefined> {

@@ -7,14 +7,15 @@ import type { Role } from '../../../../lib/contract/model.ts';
 import type { Run } from '../../declaration.ts';
 import { hint } from '../../hints.ts';
 import { roleText } from './grant-text.ts';
+import { printList } from '../../print-list.ts';
 import { listOption } from './options.ts';
 
 export async function listKeys(run: Run): Promise<undefined> {
-  const { client, read, print } = await run.connect();
-  const keys = await client.keys.list({ ...read, limit: 1000 }).all();
-  await print(keys, () => ({
+  const { client, read, output } = await run.connect();
+  await printList(run, output, {
+    open: (limit) => client.keys.list({ ...read, limit }),
     header: ['ID', 'NAME', 'ROLE', 'SCOPE', 'CREATED', 'EXPIRES', 'LAST USED', 'REVOKED', 'CREATED BY'],
-    rows: keys.map((key) => [
+    row: (key) => [
       key.id,
       key.owner === undefined ? key.name : `${key.name} (personal token of ${key.owner.name})`,
       key.backupOnly === true ? 'backup-only' : roleText(key),
@@ -24,8 +25,8 @@ export async function listKeys(run: Run): Promise<undefined> {
       key.lastUsedAt ?? 'unrecorded',
       key.revokedAt ?? '-',
       key.createdBy,
-    ]),
-  }));
+    ],
+  });
 }
 
 export async function createKey(run: Run, [name = '']: readonly string[]): Promise<undefined> {

@@ -81,7 +81,7 @@ export async function writeDocuments(
   if (root === null) await run.io.stderr.write(skippedLines(skipped));
   if (lacksKeptKeys) await run.io.stderr.write('warning: plain JSON cannot record skipped keys: name them with --keep when you prune\n');
   if (root === null) {
-    await run.io.stdout.write(documents.map(({ text }) => text).join(''));
+    await run.io.stdout.writeExact(documents.map(({ text }) => text).join(''));
     return;
   }
   for (const { file, text, secret } of documents) {

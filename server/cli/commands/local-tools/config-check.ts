@@ -7,7 +7,7 @@ import { parseFlags } from '../../../libraries/config/flags.ts';
 import { type ResolvedSettings, describeOrigin } from '../../../libraries/config/sources.ts';
 import { resolveClientSettings } from '../../connect.ts';
 import { EXIT, UsageError, explain } from '../../exit.ts';
-import { hasColor, print } from '../../print.ts';
+import { print } from '../../print.ts';
 import { type ClientSettings, chooseTarget } from '../../target/choose-target.ts';
 import { surroundingsOf } from '../../target/surroundings.ts';
 import { textTable } from '../../text-table.ts';
@@ -88,7 +88,7 @@ async function show(
   const shown = rows.filter(({ setting }) => showsAll || (resolved.origins[setting]?.kind ?? 'default') !== 'default');
   await print(io, format, rows, () => {
     const cells = shown.map(({ setting, value, from }) => [setting, value === '' ? '-' : value, from]);
-    const list = cells.length === 0 ? '' : `${textTable(['SETTING', 'VALUE', 'FROM'], cells, hasColor(io))}\n`;
+    const list = cells.length === 0 ? '' : `${textTable(['SETTING', 'VALUE', 'FROM'], cells)}\n`;
     const defaults = showsAll ? '' : ` ${shown.length === 0 ? 'All' : 'All others'} have their defaults, which --all shows.`;
     return `${list}The settings are valid.${defaults}\n${footer}`;
   });

@@ -12,11 +12,10 @@ import { textOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
 import { CommandError, EXIT, withHint } from '../../exit.ts';
-import type { Output } from '../../io.ts';
 import { NAMESPACES_AT_ONCE } from '../../plan/plan.ts';
 import { printable } from '../../text-table.ts';
 import { UNKNOWN_COVERAGE, previewOf } from './coverage.ts';
-import { Progress, fetchAdvice, returnLines } from './progress.ts';
+import { Progress, type ProgressOutput, fetchAdvice, returnLines } from './progress.ts';
 import { type Attempt, type Ending, endingOf, latestAttempt, nameOf, waitText, watchCommand } from './attempt.ts';
 
 const POLL_MS = 500;
@@ -38,11 +37,11 @@ function isPublished({ ending }: Followed): boolean {
 }
 
 /** Starts each line with the name of a request. Several requests cannot share the status line of a terminal. */
-function prefixed(output: Output, prefix: string): Output {
+function prefixed(output: ProgressOutput, prefix: string): ProgressOutput {
   return {
     isTerminal: false,
-    columns: output.columns,
-    write: async (text) => output.write(String(text).replaceAll(/^(?=.)/gm, () => prefix)),
+    showStatus: async () => undefined,
+    write: async (text) => output.write(text.replaceAll(/^(?=.)/gm, () => prefix)),
   };
 }
 
@@ -54,7 +53,7 @@ class Follower {
   /** The readers when the rollout was first seen in progress. Those of today say nothing about one that had ended before. */
   #firstPreview: RolloutPreview | null | undefined;
 
-  constructor(attempt: Attempt | RequestName, output: Output, isAlone: boolean) {
+  constructor(attempt: Attempt | RequestName, output: ProgressOutput, isAlone: boolean) {
     this.followed = { namespace: attempt.namespace, number: attempt.number, ending: null };
     this.#attempt = 'afterStep' in attempt ? attempt : undefined;
     this.progress = new Progress(isAlone ? output : prefixed(output, `${nameOf(attempt)}: `));

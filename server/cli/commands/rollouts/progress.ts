@@ -6,13 +6,14 @@ import { failureText, unavailableLimit } from '../../../../lib/contract/instance
 import { isActive } from '../../../../lib/contract/rollouts.ts';
 import type { Rollout } from '../../../../lib/contract/schemas/rollouts.ts';
 import { joinTruncated } from '../../../../lib/kernel/truncate.ts';
-import type { Output } from '../../io.ts';
+import type { Output } from '../../output.ts';
 import { printable } from '../../text-table.ts';
 import { hint } from '../../hints.ts';
 
 const BAR_CHARS = 20;
 const SERVICES_SHOWN_MAX = 10;
-const ERASE_LINE = '\r\u001B[K';
+
+export type ProgressOutput = Pick<Output, 'isTerminal' | 'write' | 'showStatus'>;
 
 /** The place of a stage of the plan among those that run. */
 export function stageNumber({ stages }: Rollout, stage: number): number {
@@ -102,7 +103,7 @@ function liveLine({ counts, total, status, bakeRemainingMs }: Rollout): string {
 }
 
 export class Progress {
-  readonly #output: Output;
+  readonly #output: ProgressOutput;
   /** Lines that are printed only once, however often the rollout is read. */
   readonly #printedLines = new Set<string>();
   /** The reach that was printed last for each stage of the plan. */
@@ -110,7 +111,7 @@ export class Progress {
   readonly #verdictByMetric = new Map<string, string>();
   #lastLine = '';
 
-  constructor(output: Output) {
+  constructor(output: ProgressOutput) {
     this.#output = output;
   }
 
@@ -118,7 +119,6 @@ export class Progress {
   async printLine(text: string, advice: readonly string[] = []): Promise<void> {
     if (text === this.#lastLine) return;
     this.#lastLine = text;
-    await this.clear();
     await this.#output.write([text, ...advice].map((one) => `${printable(one)}\n`).join(''));
   }
 
@@ -129,7 +129,6 @@ export class Progress {
   async show(rollout: Rollout): Promise<void> {
     const { state, status, plan, publishedVersion, metricWarning } = rollout;
     const published = `published, version ${publishedVersion}${metricWarning === undefined ? '' : `; ${metricWarning}`}`;
-    const { isTerminal, columns } = this.#output;
     await this.printLines([
       ...this.#takeUnprinted(isActive(state) ? windowLines(plan) : []),
       ...this.#stageLines(rollout),
@@ -137,12 +136,12 @@ export class Progress {
       ...this.#metricLines(rollout),
     ]);
     if (state !== 'running') await this.printLine(state === 'published' ? published : status, resumeLines(rollout));
-    else if (isTerminal) await this.#output.write(ERASE_LINE + printable(liveLine(rollout)).slice(0, Math.max(BAR_CHARS, columns - 1)));
+    else if (this.#output.isTerminal) await this.#output.showStatus(liveLine(rollout));
     else if (plan.bake === 'manual') await this.printLine(status);
   }
 
   async clear(): Promise<void> {
-    if (this.#output.isTerminal) await this.#output.write(ERASE_LINE);
+    await this.#output.showStatus('');
   }
 
   /** A stage is named once. Its further batches, such as the canaries that follow the first one of a shared value, continue that line. */

@@ -4,7 +4,7 @@ import type { SubscribeOptions } from '../../../../lib/client/view/options.ts';
 import type { Permit } from '../../../../lib/contract/schemas/restarts.ts';
 import type { Rollout } from '../../../../lib/contract/schemas/rollouts.ts';
 import { type RolloutFixture, rolloutFixture } from '../../../features/rollouts/testing/rollout-fixture.ts';
-import { type CliResult, TestWorkspace } from '../../testing/test-io.ts';
+import { type CliResult, TestWorkspace, captureIo } from '../../testing/test-io.ts';
 import { Progress, stageLines, stageNumber } from './progress.ts';
 
 const prepared = rolloutFixture();
@@ -96,9 +96,9 @@ test('starts, pauses, resumes, advances and watches', async () => {
     stderr: expect.stringContaining(`confman revert ${r.ns.name} --request 1\n`) as string,
   });
 
-  const written: unknown[] = [];
-  await new Progress({ isTerminal: true, columns: 80, write: (text) => Promise.resolve(void written.push(text)) }).show(baking);
-  expect(written.at(-1)).toBe(`\r\u001B[K[${'#'.repeat(20)}] 1/1 ${baking.status}`);
+  const { io, ended } = captureIo('.', { terminal: true });
+  await new Progress(io.stdout).show(baking);
+  expect(ended(0).stdout.split('\n').at(-1)).toBe(`\r\u001B[K[${'#'.repeat(20)}] 1/1 ${baking.status}`);
 });
 
 test.each(['--max-unavailable 0%', '--accept-timeout 2h', '--max-silent 26', '--min-instances many'])('refuses %s', async (flags) => {
@@ -254,7 +254,11 @@ test('progress names each batch, failing check and departure once', async () => 
     instances: [{ id: 'i', name: 'web-1', caller: 'key', stage: 1, status: 'applying', reason: null, failure }],
   });
   let written = '';
-  const progress = new Progress({ isTerminal: false, columns: 80, write: (text) => Promise.resolve(void (written += String(text))) });
+  const progress = new Progress({
+    isTerminal: false,
+    showStatus: () => Promise.resolve(),
+    write: (text) => Promise.resolve(void (written += text)),
+  });
   const { services = [] } = state(2, 0);
   const unselected = { ...base, stages: [], instances: [], services: services.map((one) => ({ ...one, selected: 0 })) };
   const reordered = { ...state(2, 0), services: services.toReversed() };

@@ -55,13 +55,12 @@ function registryText({ epoch, groups, routes: prefixes, moves }: Registry): str
     String(partitions),
     String(count),
   ]);
-  parts.push(textTable(['GROUP', 'STATE', 'NODES', 'PARTITIONS', 'ROUTES'], shares, false));
+  parts.push(textTable(['GROUP', 'STATE', 'NODES', 'PARTITIONS', 'ROUTES'], shares));
   if (prefixes.length > 0)
     parts.push(
       textTable(
         ['PREFIX', 'GROUP'],
         prefixes.map(({ prefix, group }) => [prefix, group]),
-        false,
       ),
     );
   if (moves.length > 0)
@@ -76,7 +75,6 @@ function registryText({ epoch, groups, routes: prefixes, moves }: Registry): str
           rows === null ? '-' : String(rows),
           bytes === null ? '-' : String(bytes),
         ]),
-        false,
       ),
     );
   return parts.join('\n');

@@ -80,7 +80,7 @@ export async function withRenderContext(
         command === RELOAD_URL && reloadUrl !== null
           ? reloadUrl({ variables: variables(desired), timeoutMs: commandTimeoutMs(run), signal: signal() })
           : runCommand(command, 'reload'),
-      print: async (text) => io.stdout.write(text),
+      print: async (text) => io.stdout.writeExact(text),
       onNotice: notice,
     });
     return await work({ source, plan: planOf(targets, validate), supervision, reloader, variables, notice, interruptCommands }, validate);

@@ -35,7 +35,7 @@ export async function backup(run: Run, [file = '']: readonly string[]): Promise<
   await withClient(run, async (connection) => {
     const { read, output } = connection;
     const client = await streamClient(run, connection);
-    if (run.io.stderr.isTerminal) await run.io.stderr.write('confman: waiting for the node to take a snapshot\r');
+    await run.io.stderr.showStatus('confman: waiting for the node to take a snapshot');
     const download = await client.backup(backupReadOptions(read));
     const now = new Date();
     const nameOf = (header: BackupHeader): string => (keep === null ? file : join(file, scheduledName(header, now)));
@@ -102,7 +102,7 @@ async function backupToStdout({ io, ...run }: Run): Promise<undefined> {
     const reader = new BackupReader();
     for await (const chunk of download.chunks) {
       reader.write(chunk);
-      await io.stdout.write(chunk);
+      await io.stdout.writeExact(chunk);
     }
     reader.end();
     await confirmAndWarn(io, download);
