@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { encodeName, entryPath } from './api-paths.ts';
-import { isKey, isNamespace, keyError, labelError, namespaceError, textError } from './names.ts';
+import { codeError, filledTextError, isKey, isNamespace, keyError, labelError, namespaceError, textError } from './names.ts';
 import { isWithin } from './hierarchy.ts';
 
 describe('namespaceError', () => {
@@ -102,4 +102,25 @@ test('validates labels and longer text', () => {
   expect(labelError('😀'.repeat(11), 10)).toMatch(/at most 10/);
   expect(textError('one\r\ntwo\tthree\n', 100)).toBeNull();
   expect(textError('bell \u0007', 100)).toMatch(/U\+0007/);
+});
+
+test.each([
+  ['an ideographic space', '決済\u3000障害'],
+  ['no-break spaces', 'délai\u202f: 30\u00a0s'],
+  ['a joined emoji', '🧑\u200d💻 longer timeout'],
+  ['a flag with tags', '🏴\u{e0067}\u{e0062}\u{e0073}\u{e0063}\u{e0074}\u{e007f}'],
+  ['a non-joiner', 'می\u200cخواهم'],
+  ['direction marks and isolates', 'שגיאה\u200f \u2066db/host\u2069 \u061cخطأ \u202a+1\u202c'],
+  ['a soft hyphen and a zero-width space', 'Zeit\u00adlimit ไทย\u200bไทย'],
+])('prose may have %s, unlike keys, labels and queries', (_, text) => {
+  expect([textError(text, 100), filledTextError(text, 100)]).toEqual([null, null]);
+  for (const error of [keyError(text), labelError(text, 100), codeError(text, 100)]) expect(error).toContain('printable');
+});
+
+test.each(['0000', '000D', '001B', '007F', '0085', '009B', '202D', '202E', 'D83D'])('prose may not have U+%s', (code) => {
+  expect(textError(`a${String.fromCodePoint(Number.parseInt(code, 16))}b`, 100)).toContain(`remove U+${code} at position 2`);
+});
+
+test('a reason needs something that can be seen', () => {
+  for (const text of ['', ' \n', '\u3000', '\u200b\u200f']) expect(filledTextError(text, 100)).toBe('it may not be empty');
 });

@@ -23,6 +23,8 @@ const NODE_ID = /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/;
 const PLAIN_KEY = /^[A-Za-z0-9_][A-Za-z0-9_.:-]*(?:\/[A-Za-z0-9_][A-Za-z0-9_.:-]*)*$/;
 // Matches control, format, private-use and surrogate code points, and every separator except the plain space.
 const UNPRINTABLE = /[\p{Cc}\p{Cf}\p{Co}\p{Cs}\p{Zl}\p{Zp}]|(?! )\p{Zs}|\p{Noncharacter_Code_Point}/u;
+// Matches control characters, halves of surrogate pairs, and the two overrides, which show letters in another order than they have.
+const NOT_IN_PROSE = /[\p{Cc}\p{Cs}\u202d\u202e]/u;
 
 export const ACTOR_KINDS = ['person', 'key', 'workload', 'system'] as const;
 export type ActorKind = (typeof ACTOR_KINDS)[number];
@@ -98,14 +100,41 @@ export function baseUrlError(text: string): NameViolation {
 
 /** Checks a short text that is shown in lists, such as the name of a key or an owner. */
 export function labelError(text: string, charsMax: number): NameViolation {
-  if (text.length > 2 * charsMax || codePointCount(text) > charsMax) return `it may have at most ${charsMax} characters`;
   const bad = UNPRINTABLE.exec(text);
-  return bad === null ? null : `it may only have printable characters; ${codePointName(bad[0])} at position ${bad.index + 1} is not`;
+  return (
+    lengthError(text, charsMax) ??
+    (bad === null ? null : `it may only have printable characters; ${codePointName(bad[0])} at position ${bad.index + 1} is not`)
+  );
 }
 
-/** Checks a longer text, which may contain line breaks and tabs. */
+/** Checks a text for a program, such as a query. It may have line breaks and tabs, but nothing that its author cannot see. */
+export function codeError(text: string, charsMax: number): NameViolation {
+  return labelError(onOneLine(text), charsMax);
+}
+
+/** Checks prose in any script, such as a message or a description. It may have line breaks and tabs. */
 export function textError(text: string, charsMax: number): NameViolation {
-  return labelError(text.replaceAll(/\r\n|[\n\t]/g, ' '), charsMax);
+  const line = onOneLine(text);
+  const bad = NOT_IN_PROSE.exec(line);
+  return (
+    lengthError(line, charsMax) ??
+    (bad === null
+      ? null
+      : `it may not have control characters or bidirectional overrides: remove ${codePointName(bad[0])} at position ${bad.index + 1}`)
+  );
+}
+
+/** Checks prose that is required, such as a reason. Spaces, joiners and direction marks alone say nothing. */
+export function filledTextError(text: string, charsMax: number): NameViolation {
+  return /[^\s\p{Cf}]/u.test(text) ? textError(text, charsMax) : 'it may not be empty';
+}
+
+function onOneLine(text: string): string {
+  return text.replaceAll(/\r\n|[\n\t]/g, ' ');
+}
+
+function lengthError(text: string, charsMax: number): NameViolation {
+  return text.length > 2 * charsMax || codePointCount(text) > charsMax ? `it may have at most ${charsMax} characters` : null;
 }
 
 export function isNamespace(name: string): boolean {

@@ -1,3 +1,4 @@
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type ImportFormat, parseDocument, writeDocument } from './documents.ts';
 import type { ParsedEntry } from './entry.ts';
@@ -66,4 +67,36 @@ test('an annotation that cannot be read gets a note', async () => {
     'note 3',
   ]);
   expect(await read('yaml', 'a: 1\n# confman: {"type":"string"}\nb: 1\n')).toEqual(['a:number=1', 'b:number=1', 'note 2']);
+});
+
+test.each(['env', 'properties'] as const)('a comment of %s in any script becomes a description, or gets a note', async (format) => {
+  const prose = '決済\u3000障害, 30\u00a0s, 🧑\u200d💻, می\u200cخواهم';
+  expect(await read(format, `# ${prose}\nA=1\n`)).toEqual([`A:text=1 ${prose}`]);
+  for (const comment of ['a \u202e b', 'a \u001b[0m', 'a'.repeat(2001), 'was postgres://app:hunter2secret@db/shop'])
+    expect(await read(format, `B=2\n# ${comment}\nA=1\n`)).toEqual(['B:text=2', 'A:text=1', 'note 3']);
+});
+
+test.each(['env', 'properties', 'yaml', 'json'] as const)('an export as %s keeps every description', async (format) => {
+  const part = fc.constantFrom(
+    'a',
+    '決',
+    'B=1',
+    '#',
+    ' ',
+    '\n',
+    '\t',
+    '\u3000',
+    '\u00a0',
+    '\u200d',
+    '\u200f',
+    '\u2028',
+    '\u2029',
+    '\ufeff',
+  );
+  for (const description of fc.sample(fc.string({ unit: part, minLength: 1, maxLength: 5 }), { seed: 7, numRuns: 300 })) {
+    const text = writeDocument(format, 'a', [{ key: 'A', type: 'text', value: 'x', description }]);
+    expect(await parseDocument(format, text), text).toMatchObject({ entries: [{ key: 'A', value: 'x', description }] });
+    // For dotenv, these end a comment.
+    if (format === 'env') expect(text).not.toMatch(/[\u2028\u2029]/);
+  }
 });

@@ -13,6 +13,8 @@ export const WARNING_PREFIX = '# The next value is read otherwise by ';
 const DESCRIPTION_CHARS_MAX = 2000;
 /** Matches a commented-out assignment or a shebang. */
 const CODE = /^(?:export\s+)?[\w./-]+\s*=|^!/;
+/** Matches what ends a comment for some programs, which would then read the rest as an assignment. */
+const OTHER_LINE_END = /[\r\u0085\u2028\u2029]/;
 
 const ANY_ANNOTATION = /^\s*(?:#|;|\/\/) confman: (?=\{)/;
 const INVALID_NOTE = `this annotation is ignored: it must be a JSON object, and its type one of ${ENTRY_TYPES.join(', ')}`;
@@ -45,7 +47,7 @@ export function writeComments(
   fields: Annotation,
 ): string {
   const lines = description.split('\n').map((line) => `# ${line}`);
-  const isPlain = isSecret !== true && !description.includes('\r') && readComments(lines).description === description;
+  const isPlain = isSecret !== true && !OTHER_LINE_END.test(description) && readComments(lines).description === description;
   const content = isPlain || description === '' ? fields : { ...fields, description };
   const annotation = Object.keys(content).length === 0 ? [] : [ANNOTATION_PREFIX + escapeNonAscii(JSON.stringify({ key, ...content }))];
   return [...(isPlain ? lines : []), ...annotation].map((line) => `${line}\n`).join('');
@@ -81,10 +83,14 @@ export function readComments(lines: readonly string[], nextLine?: NextLine): Com
     else if (/[\p{L}\p{N}]/u.test(text) && !line.startsWith(WARNING_PREFIX)) prose.push(text);
   }
   const description = prose.join('\n');
+  if (description === '' || annotation.description !== undefined) return annotation;
   // Descriptions are never masked, so a comment with a credential must not become one.
-  const isUsable =
-    description !== '' && textError(description, DESCRIPTION_CHARS_MAX) === null && !isSecretKey({ secret: [] }, '', description);
-  return annotation.description === undefined && isUsable ? { ...annotation, description, isCommented: true } : annotation;
+  const error =
+    textError(description, DESCRIPTION_CHARS_MAX) ??
+    (isSecretKey({ secret: [] }, '', description) ? 'it seems to contain a credential' : null);
+  if (error === null) return { ...annotation, description, isCommented: true };
+  nextLine?.onNote?.({ line: nextLine.line, text: `the comment above this line does not become a description: ${error}` });
+  return annotation;
 }
 
 /** Applies the types that annotations state, in formats whose parsers skip comments. */

@@ -1,7 +1,7 @@
 /** Schemas of change requests: proposed changes to one namespace, which are reviewed and then published at once. */
 import * as z from 'zod';
 import { COMMENT_CHARS_MAX, PUBLISH_MODES, REQUEST_ORIGINS, REQUEST_STATES, STEP_KINDS, TITLE_CHARS_MAX } from '../change-requests.ts';
-import { ACTOR_KINDS, textError } from '../names.ts';
+import { ACTOR_KINDS, filledTextError, textError } from '../names.ts';
 import {
   EntryDescription,
   EntryType,
@@ -26,7 +26,7 @@ import { FileTypeOrigin, IfDescription, putConditions } from './entries.ts';
 import { BATCH_OPERATIONS_MAX } from '../batch-limits.ts';
 
 function filledText(maxLength: number, description: string): z.ZodString {
-  return validated((text) => (text.trim() === '' ? 'it may not be empty' : textError(text, maxLength)), {
+  return validated((text) => filledTextError(text, maxLength), {
     description,
     minLength: 1,
     maxLength,

@@ -3,8 +3,8 @@ import * as z from 'zod';
 import { REQUEST_STATES } from '../change-requests.ts';
 import { AUDIT_ACTIONS } from '../audit-actions.ts';
 import { TIMELINE_EXTRAS } from '../timeline.ts';
-import { KeyName, LIST_LIMIT_DEFAULT, LIST_LIMIT_MAX, NamespaceName } from './common.ts';
-import { scopeError } from '../names.ts';
+import { KeyName, LIST_LIMIT_DEFAULT, LIST_LIMIT_MAX, NamespaceName, validated } from './common.ts';
+import { filledTextError, scopeError } from '../names.ts';
 import { CHANGE_ID } from '../change-key.ts';
 
 const LIMIT = /^[1-9][0-9]{0,3}$/;
@@ -190,7 +190,11 @@ export const PolicyQuery = DryRunQuery.extend({
       '`true` saves a review rule although too few users could approve. The name of the namespace also lets it lose many inherited keys',
   }),
   emergency: orNull(
-    z.string().trim().min(1).max(200).meta({ description: 'Reason for a change of `inherits` that alters values without review' }),
+    validated((text) => filledTextError(text.trim(), 200), {
+      description: 'Reason for a change of `inherits` that alters values without review',
+      minLength: 1,
+      maxLength: 200,
+    }).trim(),
   ),
   unlink: flag(false, '`true` removes the links of consumers with which the namespace is no longer shared'),
 });

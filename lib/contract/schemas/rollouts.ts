@@ -2,7 +2,7 @@
 import * as z from 'zod';
 import { UNAVAILABLE_STATES } from '../restarts.ts';
 import { FAILURE_SOURCES, SIGNAL_NAME } from '../instances.ts';
-import { textError } from '../names.ts';
+import { codeError, filledTextError } from '../names.ts';
 import {
   FINAL_STATUSES,
   LIVE_STATUSES,
@@ -33,7 +33,7 @@ export const InstanceFailure = z
 const Metric = z
   .strictObject({
     name: z.string().regex(/^[\w.-]{1,40}$/, 'a name has 1 to 40 letters, digits and characters of "_.-"'),
-    query: validated((text) => (text.trim() === '' ? 'it may not be empty' : textError(text, 2000)), {
+    query: validated((text) => (text.trim() === '' ? 'it may not be empty' : codeError(text, 2000)), {
       description:
         'PromQL. In its strings, `$instances` matches the instances of one service with the candidate, and `$others` its other ones',
       minLength: 1,
@@ -126,7 +126,7 @@ export const RolloutControl = z
   .strictObject({
     id: RolloutId,
     action: z.enum([...ROLLOUT_ACTIONS, 'publish']),
-    emergency: validated((text) => (text.trim() === '' ? 'it may not be empty' : textError(text, MESSAGE_CHARS_MAX)), {
+    emergency: validated((text) => filledTextError(text, MESSAGE_CHARS_MAX), {
       description: 'Reason for ending the timed bake of a required plan, or its wait for metrics; for administrators',
       minLength: 1,
       maxLength: MESSAGE_CHARS_MAX,
