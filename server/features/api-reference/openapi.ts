@@ -3,11 +3,12 @@ import * as z from 'zod';
 import { PROBLEMS } from '../../../lib/contract/problems.ts';
 import { Problem } from '../../../lib/contract/schemas/problem.ts';
 import { type AnyRoute, type RouteKind, parametersOf } from '../../http/route.ts';
+import { type JsonSchema, componentName, mergeSchemas } from './merge-schemas.ts';
 
 type Json = Record<string, unknown>;
 
 const READ_HEADERS = {
-  'X-Confman-Min-Version': 'Version token: do not respond from an older state',
+  'X-Confman-Min-Version': 'The `X-Confman-Token` of an earlier response: do not respond from an older state',
   'X-Confman-Consistency': 'eventual, read-your-writes or linearizable',
   'X-Confman-On-Timeout': 'fail, redirect or forward',
   'X-Confman-Restricted': 'omit: leave restricted values out, and mark them with `restricted: true`',
@@ -33,7 +34,7 @@ const HEADERS_BY_KIND: Readonly<Record<RouteKind, Readonly<Record<string, string
 
 const RESPONSE_HEADERS = {
   'X-Confman-Version': 'Token of the change, or of the state that was read',
-  'X-Confman-Token': 'The same with its history: send this one back',
+  'X-Confman-Token': 'The same with its history. Send it in `X-Confman-Min-Version` to read nothing older',
   'X-Confman-Replica': 'Which replica responded, and how fresh it is (RFC 9651)',
   'X-Confman-Change': 'On a write: the id of its change',
   'X-Confman-Warning': 'On a direct write: what keeps it from instances',
@@ -58,6 +59,17 @@ class Components {
     } = z.toJSONSchema(schema, { io, target: 'draft-2020-12', unrepresentable: 'any' }) as Json & { $defs?: Record<string, Json> };
     for (const [name, definition] of Object.entries($defs ?? {})) this.schemas[name] ??= toComponent(definition, io);
     return toComponent(rest, io);
+  }
+
+  /** A reference to one type for all these named ones. They stay in the document, and say which fields come together. */
+  merged(alternatives: readonly JsonSchema[]): Json {
+    const names = alternatives.map(componentName);
+    const name = names.join('Or');
+    this.schemas[name] ??= {
+      ...alternatives.reduce((a, b) => mergeSchemas(a, b, this.schemas)),
+      description: `Has the fields of ${names.join(', or those of ')}`,
+    };
+    return { $ref: `#/components/schemas/${name}` };
   }
 }
 
@@ -119,9 +131,18 @@ function responsesFor(route: AnyRoute, components: Components): Json {
       : Object.fromEntries(
           Object.entries(RESPONSE_HEADERS).map(([name, description]) => [name, { description, schema: { type: 'string' } }]),
         );
-  for (const [status, { description, schema, media }] of Object.entries(route.responses)) {
+  const declared = Object.entries(route.responses).map(([status, response]) => {
+    const body: JsonSchema | null = response.schema === undefined ? null : components.schema(response.schema, 'output');
+    return { ...response, status, body };
+  });
+  // A method of a generated client has one return type, whatever the status and the query.
+  const alternatives = declared.find(({ body }) => body?.anyOf !== undefined)?.body?.anyOf ?? [];
+  for (const { status, description: text, body, media } of declared) {
+    const isAlternative = body?.$ref !== undefined && alternatives.some(({ $ref }) => $ref === body.$ref);
+    const description = isAlternative ? `${text}; always a ${componentName(body)}` : text;
     const content: Json = {};
-    if (schema !== undefined) content['application/json'] = { schema: components.schema(schema, 'output') };
+    if (body !== null)
+      content['application/json'] = { schema: isAlternative || body.anyOf !== undefined ? components.merged(alternatives) : body };
     for (const type of media ?? []) content[type] = { schema: { type: 'string' } };
     responses[status] = { description, headers, ...(Object.keys(content).length === 0 ? {} : { content }) };
   }
