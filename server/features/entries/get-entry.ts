@@ -1,4 +1,5 @@
 /** Reads one entry or one of its revisions. This is the hot path of the whole API. */
+import { namespacePath } from '../../../lib/contract/api-paths.ts';
 import type { Revision } from '../../../lib/contract/model.ts';
 import type { EntryRow } from '../../state/types.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
@@ -6,6 +7,7 @@ import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { toRevision } from '../../services/rows.ts';
+import { throughLink } from '../../services/rules/links.ts';
 import { markSecrets } from '../../services/rules/past-secrets.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 import type { EntryName } from '../../../lib/contract/paths.ts';
@@ -17,13 +19,37 @@ export function getEntry(services: Services, call: Call, { namespace, key }: Ent
   requireNamespace(call.principal, 'read', namespace);
   const query = { type: 'entry', namespace, key } as const;
   const immediate = services.reads.readNow(namespace, query, call);
-  if (immediate !== null) return requireFound(immediate, key, namespace);
-  return services.reads.read(namespace, query, call).then((read) => requireFound(read, key, namespace));
+  if (immediate !== null) return requireFound(services, call, immediate, query);
+  return services.reads.read(namespace, query, call).then((read) => requireFound(services, call, read, query));
 }
 
-function requireFound(read: ReadResult<EntryRow | null>, key: string, namespace: string): EntryRead {
+function requireFound(services: Services, call: Call, read: ReadResult<EntryRow | null>, name: EntryName): EntryRead {
   if (read.data !== null) return read as EntryRead;
-  throw new ServiceError('entry-not-found', `there is no entry ${key} in ${namespace}`, {}, { read });
+  const detail = `there is no entry ${name.key} in ${name.namespace}${inheritanceHint(services, call, name)}`;
+  throw new ServiceError('entry-not-found', detail, {}, { read });
+}
+
+/** Names the route that has an inherited key. Whoever may read a namespace may read its sources. A hint never waits for one of them. */
+function inheritanceHint(services: Services, call: Call, { namespace, key }: EntryName): string {
+  const route = `GET ${namespacePath(namespace)}/resolved includes inherited values`;
+  for (const source of services.rules.sources(namespace).toReversed()) {
+    const found = hasKeyNow(services, throughLink(services, call, namespace, source), { namespace: source, key });
+    if (found === null) return ` itself, but it may inherit the key: ${route}`;
+    if (found) return ` itself, but it inherits the key from ${source}: ${route}`;
+  }
+  return '';
+}
+
+/** Null if this node cannot tell at once. */
+function hasKeyNow({ reads }: Services, call: Call, { namespace, key }: EntryName): boolean | null {
+  try {
+    const read = reads.readNow(namespace, { type: 'entry', namespace, key }, withRestricted(call, 'omit'));
+    return read === null ? null : read.data !== null;
+  } catch (error) {
+    // The state of a source's group must not change the response for the namespace's own entries.
+    if (error instanceof ServiceError) return null;
+    throw error;
+  }
 }
 
 export async function getRevision(
