@@ -2,7 +2,7 @@
  * Reads the consistency parameters of a request, from headers or from the query. An ambiguous value is an error, and the message names the
  * valid ones. Nothing is guessed.
  */
-import { MAX_WAIT_MS_MAX, ON_TIMEOUT, type OnTimeout } from '../../lib/contract/headers.ts';
+import { HEADERS, MAX_WAIT_MS_MAX, ON_TIMEOUT, type OnTimeout } from '../../lib/contract/headers.ts';
 import { CONSISTENCY_MODES, type ConsistencyMode } from '../../lib/contract/model.ts';
 import { nodeIdError } from '../../lib/contract/names.ts';
 import { EMPTY_TOKEN, type Token, TokenError, formatToken, mergeTokens, parseToken } from '../../lib/contract/token.ts';
@@ -23,6 +23,9 @@ export interface ConsistencyRequest {
 /** The five parameters as they were received; undefined if absent. Repeated headers are joined by commas, as HTTP joins them. */
 export interface RawConsistency {
   readonly minVersion: string | undefined;
+  /** Tokens that are sent back in the headers in which they came. They add to `minVersion`. */
+  readonly token?: string | undefined;
+  readonly version?: string | undefined;
   readonly mode: string | undefined;
   readonly maxWait: string | undefined;
   readonly onTimeout: string | undefined;
@@ -53,20 +56,21 @@ const DEFAULTS: ConsistencyRequest = { token: EMPTY_TOKEN, mode: null, maxWaitMs
  */
 export function parseConsistency(headers: RawConsistency, query: RawConsistency): ConsistencyRequest {
   if (isAbsent(headers) && isAbsent(query)) return DEFAULTS;
-  const token = parseHeaderOrQuery(
-    'X-Confman-Min-Version',
+  const minVersion = parseHeaderOrQuery(
+    HEADERS.minVersion,
     headers.minVersion,
     'minVersion',
     query.minVersion,
     parseMinVersion,
     formatToken,
   );
+  const token = mergeHeader(mergeHeader(minVersion ?? EMPTY_TOKEN, HEADERS.token, headers.token), HEADERS.version, headers.version);
   const mode = parseHeaderOrQuery('X-Confman-Consistency', headers.mode, 'consistency', query.mode, parseMode, String);
   const maxWaitMs = parseHeaderOrQuery('X-Confman-Max-Wait', headers.maxWait, 'maxWait', query.maxWait, parseMaxWait, String);
   const onTimeout = parseHeaderOrQuery('X-Confman-On-Timeout', headers.onTimeout, 'onTimeout', query.onTimeout, parseOnTimeout, String);
   const node = parseHeaderOrQuery('X-Confman-Node', headers.node, 'node', query.node, parseNode, String);
   return {
-    token: token ?? EMPTY_TOKEN,
+    token,
     mode: mode ?? null,
     maxWaitMs: maxWaitMs ?? null,
     onTimeout: onTimeout ?? 'fail',
@@ -89,6 +93,8 @@ export function checkWait(mode: ConsistencyMode, maxWaitMs: number): void {
 function isAbsent(raw: RawConsistency): boolean {
   return (
     raw.minVersion === undefined &&
+    raw.token === undefined &&
+    raw.version === undefined &&
     raw.mode === undefined &&
     raw.maxWait === undefined &&
     raw.onTimeout === undefined &&
@@ -121,11 +127,14 @@ function nonEmpty(text: string, name: string): string {
   return text;
 }
 
-function parseMinVersion(text: string, name: string): Token {
+function mergeHeader(token: Token, name: string, text: string | undefined): Token {
+  return text === undefined ? token : parseMinVersion(nonEmpty(text, name), name, token);
+}
+
+function parseMinVersion(text: string, name: string, earlier: Token = EMPTY_TOKEN): Token {
   try {
-    const token = parseToken(text);
-    const constraining = token.filter((element) => element.index !== 0n);
-    return constraining.length < 2 ? constraining : mergeTokens(constraining);
+    const constraining = parseToken(text).filter((element) => element.index !== 0n);
+    return constraining.length < 2 && earlier.length === 0 ? constraining : mergeTokens(earlier, constraining);
   } catch (error) {
     if (error instanceof TokenError) throw new ParameterFault(name, error.message, error);
     throw error;

@@ -2,6 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import type { FastifyInstance } from 'fastify';
 import { MAX_WAIT_MS_DEFAULT } from '../../lib/contract/headers.ts';
+import { formatToken } from '../../lib/contract/token.ts';
 import { decodePrincipal, encodePrincipal } from '../auth/principal.ts';
 import type { RelayResponse, RelayRequest } from '../engine/types.ts';
 import type { Call } from '../services/call.ts';
@@ -29,7 +30,6 @@ const FORWARDED_HEADERS = [
   'idempotency-key',
   'traceparent',
   'tracestate',
-  'x-confman-min-version',
   'x-confman-consistency',
   'x-confman-forward',
   'x-confman-clock',
@@ -115,6 +115,8 @@ async function exchange(
     const value = request.headers[name];
     if (typeof value === 'string') headers[name] = value;
   }
+  // The token may have come in several headers and the query.
+  if (call.consistency.token.length > 0) headers['x-confman-min-version'] = formatToken(call.consistency.token);
   // With an idempotency key, the caller can retry if the outcome stays unknown.
   if (isWrite(request)) headers['idempotency-key'] ??= Buffer.from(api.services.sources.randomBytes(16)).toString('hex');
   const onTimeout = waited ? 'fail' : call.consistency.onTimeout;
@@ -148,14 +150,14 @@ function outcomeUnknown(node: string, idempotencyKey: string): ServiceError {
   return writeOutcomeUnknown(`${node} was asked, but no answer came back`, advice, { node, idempotencyKey });
 }
 
-/** The request's address without the parameters that only this node has to obey. */
+/** The request's address without the parameters that only this node has to obey, or that are relayed as headers. */
 function withoutRelayParameters(url: string): string {
   const start = url.indexOf('?');
   if (start === -1) return url;
   const remaining = url
     .slice(start + 1)
     .split('&')
-    .filter((pair) => !/^(?:node|onTimeout|maxWait)(?:=|$)/.test(pair));
+    .filter((pair) => !/^(?:node|onTimeout|maxWait|minVersion)(?:=|$)/.test(pair));
   return remaining.length === 0 ? url.slice(0, start) : `${url.slice(0, start)}?${remaining.join('&')}`;
 }
 

@@ -4,12 +4,14 @@ import type { IncomingMessage } from 'node:http';
 import type * as z from 'zod';
 import { IDEMPOTENCY_KEY_CHARS_MAX, REQUEST_ID_CHARS_MAX } from '../../lib/contract/schemas/common.ts';
 import { RuleName } from '../../lib/contract/schemas/people.ts';
-import { isGroupId } from '../../lib/contract/token.ts';
+import { type Token, isGroupId } from '../../lib/contract/token.ts';
+import { HEADERS } from '../../lib/contract/headers.ts';
 import { keyError, namespaceError } from '../../lib/contract/names.ts';
 import type { LogPosition } from '../../lib/contract/model.ts';
 import type { Principal } from '../auth/principal.ts';
 import { type ClockValue, parseClock } from '../clock/hlc.ts';
-import { type ConsistencyRequest, ParameterFault, parseConsistency } from '../consistency/request.ts';
+import { type ConsistencyRequest, ParameterFault, type RawConsistency, parseConsistency } from '../consistency/request.ts';
+import { misspeltTokenHeader } from '../consistency/token-headers.ts';
 import type { Call, WriteCall } from '../services/call.ts';
 import { ServiceError } from '../services/errors.ts';
 import type { ApiReply, ApiRequest } from './exchange.ts';
@@ -52,24 +54,42 @@ function singleValue(query: RawQuery, name: string): string | undefined {
   return value;
 }
 
+function consistencyHeaders({ headers }: IncomingMessage): RawConsistency {
+  const misspelt = misspeltTokenHeader(headers);
+  if (misspelt !== null) throw new ParameterFault(misspelt, `this header is not known: send a version token in ${HEADERS.minVersion}`);
+  return {
+    minVersion: headers['x-confman-min-version'] as string | undefined,
+    token: headers['x-confman-token'] as string | undefined,
+    version: headers['x-confman-version'] as string | undefined,
+    mode: headers['x-confman-consistency'] as string | undefined,
+    maxWait: headers['x-confman-max-wait'] as string | undefined,
+    onTimeout: headers['x-confman-on-timeout'] as string | undefined,
+    node: headers['x-confman-node'] as string | undefined,
+  };
+}
+
+const NO_CONSISTENCY: RawConsistency = {
+  minVersion: undefined,
+  mode: undefined,
+  maxWait: undefined,
+  onTimeout: undefined,
+  node: undefined,
+};
+
+/** The version token alone, for a protocol that has its own parameters for the rest. */
+export function tokenOf(request: IncomingMessage): Token {
+  const { minVersion, token, version } = consistencyHeaders(request);
+  return parseConsistency({ ...NO_CONSISTENCY, minVersion, token, version }, NO_CONSISTENCY).token;
+}
+
 export function consistencyOf(request: IncomingMessage, query: RawQuery): ConsistencyRequest {
-  const { headers } = request;
-  return parseConsistency(
-    {
-      minVersion: headers['x-confman-min-version'] as string | undefined,
-      mode: headers['x-confman-consistency'] as string | undefined,
-      maxWait: headers['x-confman-max-wait'] as string | undefined,
-      onTimeout: headers['x-confman-on-timeout'] as string | undefined,
-      node: headers['x-confman-node'] as string | undefined,
-    },
-    {
-      minVersion: singleValue(query, 'minVersion'),
-      mode: singleValue(query, 'consistency'),
-      maxWait: singleValue(query, 'maxWait'),
-      onTimeout: singleValue(query, 'onTimeout'),
-      node: singleValue(query, 'node'),
-    },
-  );
+  return parseConsistency(consistencyHeaders(request), {
+    minVersion: singleValue(query, 'minVersion'),
+    mode: singleValue(query, 'consistency'),
+    maxWait: singleValue(query, 'maxWait'),
+    onTimeout: singleValue(query, 'onTimeout'),
+    node: singleValue(query, 'node'),
+  });
 }
 
 export function restrictedOf(request: IncomingMessage): 'omit' | undefined {

@@ -4,6 +4,7 @@ import { TLSSocket } from 'node:tls';
 import type { LogPosition } from '../../lib/contract/model.ts';
 import { HEADERS, WARNING_COMMANDS_BYTES_MAX, formatWarnings } from '../../lib/contract/headers.ts';
 import { type Sentence, commandsField, textOf } from '../../lib/contract/sentence.ts';
+import { TOKEN_HEADERS } from '../consistency/token-headers.ts';
 import type { Call } from '../services/call.ts';
 import { CLUSTER_GROUP } from '../services/routing/placement.ts';
 import type { ApiReply, ApiRequest } from './exchange.ts';
@@ -15,7 +16,7 @@ import type { ApiRuntime } from './runtime.ts';
 import { type ResponseFacts, type HeaderList, commonHeaders } from './version-headers.ts';
 
 const REPLAYED_HEADER = HEADERS.idempotentReplayed.toLowerCase();
-const VARY = 'Accept, Authorization, X-Api-Key, Cookie, X-Confman-Min-Version, X-Confman-Consistency';
+const VARY = ['Accept', 'Authorization', HEADERS.apiKey, 'Cookie', ...TOKEN_HEADERS, HEADERS.consistency].join(', ');
 const NO_STORE = 'private, no-store';
 const COPIED_BYTES_MAX = 64 * 1024;
 

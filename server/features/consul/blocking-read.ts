@@ -70,6 +70,8 @@ export function tokenOfState({ group, applied, also = [] }: ReadFacts): Token {
   return parseToken([{ group, applied }, ...also].map((part) => formatVersion(part.group, part.applied)).join(','));
 }
 
-export function withMode<C extends Call>(call: C, mode: ConsistencyMode): C {
+/** `?stale` asks for no quorum, and does not waive a version token. */
+export function withMode<C extends Call>(call: C, requested: ConsistencyMode): C {
+  const mode = requested === 'eventual' && call.consistency.token.length > 0 ? 'read-your-writes' : requested;
   return { ...call, consistency: { ...call.consistency, mode } };
 }

@@ -19,7 +19,7 @@ import { BATCH_BODY_BYTES_MAX } from '../../http/limits.ts';
 import { lagHandlingOf, errorOrForward } from '../../http/lagging.ts';
 import { relayTo } from '../../http/relay.ts';
 import { abandonmentCheck } from '../../http/closed-connection.ts';
-import { disconnectSignal } from '../../http/request-context.ts';
+import { disconnectSignal, tokenOf } from '../../http/request-context.ts';
 import { readerName } from '../watch/reader-routes.ts';
 import { type ConsulResponse, type IndexFacts, sendConsul, sendConsulFailure } from './response.ts';
 import { ConsulError, type ReadParameters, readParameters, writeParameters } from './parameters.ts';
@@ -128,7 +128,7 @@ function callOf(api: ApiRuntime, request: ApiRequest, reply: ApiReply, body: Buf
   return {
     principal: caller.principal,
     requestId: request.id,
-    consistency: { token: [], mode: null, maxWaitMs: null, onTimeout: 'fail', node: null, failsFast: true },
+    consistency: { token: tokenOf(request.raw), mode: null, maxWaitMs: null, onTimeout: 'fail', node: null, failsFast: true },
     disconnectSignal: disconnectSignal(reply),
     isAbandoned: request.method === 'GET' ? undefined : abandonmentCheck(request, reply),
     relayed: caller.relayed,

@@ -15,6 +15,7 @@ import { type TestAgent, startAgent } from './testing/test-agent.ts';
 
 const ENTRY = '/api/v1/namespaces/shop%2Fprod/config/v';
 const RESOLVED = '/api/v1/namespaces/shop%2Fprod/resolved?format=json&plain=true';
+const KV = '/v1/kv/shop/prod/v?raw';
 const agents: TestAgent[] = [];
 let apis: TestApis;
 let workspace: TestWorkspace;
@@ -69,20 +70,25 @@ async function rollOut(changes: Record<string, string>, rollout: RolloutPlan = {
 }
 
 test('a token gets the new value or a 503 while the node lags, and never the old value', async () => {
-  const { get } = await start();
+  const { get, waiting } = await start();
   apis.cluster.engine('n2').pauseApply(true);
-  const demand = { 'x-confman-min-version': await put('v', 'new'), accept: 'text/plain' };
+  const token = await put('v', 'new');
+  const demand = { 'x-confman-min-version': token, accept: 'text/plain' };
   expect(await get(ENTRY, { accept: 'text/plain' })).toMatchObject({ status: 200, body: 'good' });
   for (const [headers, code] of [
     [demand, 'version-not-reached'],
+    [{ 'x-confman-token': token }, 'version-not-reached'],
+    [{ 'x-confman-version': token }, 'version-not-reached'],
     [{ 'x-confman-consistency': 'linearizable' }, 'read-index-timeout'],
   ] as const) {
     const refused = await get(ENTRY, { ...headers, 'x-confman-max-wait': '100ms' });
     expect([refused.status, JSON.parse(refused.body)]).toMatchObject([503, { code, retryable: true }]);
   }
-  const waiting = [get(ENTRY, { ...demand, 'x-confman-max-wait': '30s' }), get('/v1/kv/shop/prod/v?raw&consistent')];
+  for (const path of [ENTRY, KV]) expect(await get(path, { 'x-confman-minversion': token })).toMatchObject({ status: 400 });
+  const reads = [get(ENTRY, { ...demand, 'x-confman-max-wait': '30s' }), get(`${KV}&consistent`), get(KV, demand)];
+  await waiting(reads.length);
   apis.cluster.engine('n2').pauseApply(false);
-  expect((await Promise.all(waiting)).map(({ body }) => body)).toEqual(['new', 'new']);
+  expect((await Promise.all(reads)).map(({ body }) => body)).toEqual(['new', 'new', 'new']);
 });
 
 test('values that wait for their switch are marked stale, and delay no token', async () => {

@@ -2,11 +2,13 @@
 import type { Snapshot } from '../../../../../lib/client/view/state.ts';
 import { MAX_WAIT_MS_DEFAULT } from '../../../../../lib/contract/headers.ts';
 import { pathOf, rangeWithin } from '../../../../../lib/contract/paths.ts';
+import type { Token } from '../../../../../lib/contract/token.ts';
 import { CATALOG, CATALOG_INDEX } from '../../../../features/consul/catalog.ts';
 import { type KvRead, kvRead, kvResponse } from '../../../../features/consul/kv-read.ts';
 import { ConsulError, DATACENTER, type ReadParameters, readParameters } from '../../../../features/consul/parameters.ts';
 import { CONSUL_PREFIX } from '../../../../features/consul/target.ts';
 import type { PathEntry } from '../../../../features/consul/value.ts';
+import { tokenOf } from '../../../../http/request-context.ts';
 import { ServiceError } from '../../../../services/errors.ts';
 import { type AgentRequest, type Reply, jsonReply, stateHeaders } from './reply.ts';
 import type { ServedStates, State } from './served.ts';
@@ -128,13 +130,19 @@ export class Consul {
       if (entry !== undefined) this.#replyCache.set(entry, encoded);
       return { status: encoded.status, headers: headers.concat(encoded.headers), body: encoded.body };
     };
-    if (parameters.index === null && !isConsistent && served.snapshots.length > 0) return reply();
-    const namespacesToConfirm = isConsistent ? ranges.map(({ namespace }) => namespace) : [];
-    return this.#wait(read, namespacesToConfirm, incoming.disconnectSignal()).then(reply);
+    const token = tokenOf(incoming.request);
+    if (parameters.index === null && !isConsistent && token.length === 0 && served.snapshots.length > 0) return reply();
+    const disconnected = incoming.disconnectSignal();
+    const meetDemands = async ({ namespace }: { readonly namespace: string }): Promise<void> => {
+      if (token.length > 0) await this.#reach(namespace, token, disconnected);
+      if (isConsistent) await this.#confirm(namespace, disconnected);
+    };
+    return this.#wait(read, disconnected)
+      .then(async () => Promise.all(ranges.map(meetDemands)))
+      .then(reply);
   }
 
-  /** @param namespacesToConfirm namespaces whose served state the cluster has to confirm */
-  async #wait(read: KvRead, namespacesToConfirm: readonly string[], disconnected: AbortSignal): Promise<void> {
+  async #wait(read: KvRead, disconnected: AbortSignal): Promise<void> {
     const served = this.#served;
     const { index, waitMs } = read.parameters;
     const sinceMs = served.waits.monotonicMs();
@@ -142,7 +150,16 @@ export class Consul {
     if (index !== null) this.#paths.advancePast(index);
     const hasChanged = (): boolean => index === null || index >= CALLER_INDEX_MAX || this.#paths.find(read).index > index;
     while (!hasChanged() && (await served.waitInLongPoll(sinceMs, sinceMs + waitMs, disconnected)));
-    await Promise.all(namespacesToConfirm.map(async (namespace) => this.#confirm(namespace, disconnected)));
+  }
+
+  /** Only the served state has indexes, so a read with a token waits until that state is the one that satisfies it. */
+  async #reach(namespace: string, token: Token, disconnected: AbortSignal): Promise<void> {
+    const served = this.#served;
+    const deadlineMs = served.waits.monotonicMs() + MAX_WAIT_MS_DEFAULT;
+    const consistency = { token, mode: null, maxWaitMs: null, onTimeout: 'fail', node: null } as const;
+    while ((await served.read(namespace, consistency, () => disconnected)).snapshot !== served.currentState(namespace)?.snapshot)
+      if (!(await served.waitForSwitch(deadlineMs, disconnected)))
+        throw new ServiceError('version-not-reached', `the agent has not switched to that version of ${namespace}: see its log`);
   }
 
   /** Only the served state has indexes, so a confirmed read waits until that is the latest one. */
