@@ -52,7 +52,9 @@ export class CliCommand extends Command {
   /** Looks up an unknown command, or a known one with the wrong number of arguments. */
   #guess(message: string): string | null {
     const path = this.#path();
-    if (message.startsWith('error: unknown command')) return guessHint([...path, ...this.args], path.length + 1);
+    // The name of a group may mean something else in another tool, unless the next word resembles one of its commands.
+    const wordsMin = path.length === 0 || message.includes('Did you mean') ? path.length + 1 : path.length;
+    if (message.startsWith('error: unknown command')) return guessHint([...path, ...this.args], wordsMin);
     return /^error: (?:missing required argument|too many arguments)/.test(message) ? guessHint(path, path.length) : null;
   }
 

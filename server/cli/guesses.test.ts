@@ -25,7 +25,7 @@ function commandOf(hint: string): string {
 }
 
 test('every hint is a valid command line, and every guess has one row', () => {
-  for (const [, ...hints] of GUESSES) for (const hint of hints) commandOf(hint);
+  for (const [, ...hints] of GUESSES) for (const hint of hints.flat()) commandOf(hint);
   const guesses = GUESSES.flatMap(([row]) => row.split(', '));
   expect(guesses).toEqual([...new Set(guesses)]);
 });
@@ -99,7 +99,7 @@ describe('on a terminal', () => {
       'server -dev': 'up',
       // Doppler
       secrets: 'ls',
-      'secrets set A=hunter2': 'set',
+      'secrets set A=hunter2': 'policy set',
       'secrets get A --plain': 'get',
       'secrets download --no-file': 'export',
       'put A=hunter2 B=hunter2': 'set',
@@ -117,6 +117,56 @@ describe('on a terminal', () => {
       expect(stderr, line).not.toContain('hunter2');
       expect([cli.stored(), existsSync(cli.path('shop'))], line).toEqual([BEFORE, false]);
     }
+  });
+
+  /** Runs the first alternative of a hint, or the second, with these words for its placeholders. */
+  async function follow(line: string, alternative: number, words: Readonly<Record<string, string>> = {}): Promise<string> {
+    const { stderr } = await cli.confman(line);
+    const steps = [...(stderr.split(/^(?:Try| or):/m)[alternative] ?? '').matchAll(/^(?: +then:)? \S*confman (.*)/gm)];
+    const all: Readonly<Record<string, string>> = { NAMESPACE: 'shop/prod', KEY: 'A', FROM: 'shop/staging', TO: 'shop/qa', ...words };
+    let printed = '';
+    for (const [, step = ''] of steps) {
+      const argv = step.split(' ').map((word) => all[word] ?? word);
+      const ended = await cli.run(argv, { terminal: true, typed: ['y', 'y'], env: { EDITOR: 'echo edited >' } });
+      expect(ended.code, `${step}: ${ended.stderr}`).toBe(0);
+      printed += ended.stdout;
+    }
+    return printed;
+  }
+
+  test.each(['log shop/prod', 'log shop', 'blame shop/prod'])('the hint for %s shows who changed what', async (line) => {
+    expect(await follow(line, 1)).toMatch(/tester +shop\/prod +.*A/);
+  });
+
+  test('a mistyped command of log is not taken for a namespace', async () => {
+    expect((await cli.confman('log craete')).stderr).toContain('Did you mean create?');
+  });
+
+  test.each(['environments create qa', 'configs clone shop/staging', 'copy shop/staging shop/qa'])(
+    'the hint for %s makes a copy',
+    async (line) => {
+      expect((await cli.confman(line)).stderr).toContain('promote FROM TO --create\n');
+      await follow(line, 1);
+      expect(cli.stored()).toContain('shop/qa A=new');
+    },
+  );
+
+  test('the hints for apply -f and for edit without a key write the values', async () => {
+    cli.write({ 'app.env': 'A=file', 'tree/shop/prod/A': 'folder' });
+    await follow('apply -f app.env', 1, { FILE: 'app.env' });
+    expect(cli.stored()).toContain('shop/prod A=file');
+    await follow('apply -f tree', 2, { PATH: 'tree' });
+    expect(cli.stored()).toContain('shop/prod A=folder');
+    await follow('edit shop/prod', 1);
+    expect(cli.stored()).toContain('shop/prod A=edited');
+    expect(await follow('edit shop/prod', 2, { FILE: 'prod.json' })).toMatch(/1 unchanged|no changes/i);
+  });
+
+  test.each(['secrets set B=hunter2', 'secrets upload app.env'])('the hint for %s stores a restricted value', async (line) => {
+    cli.write({ 'app.env': 'B=hunter2' });
+    await follow(line, 1, { 'restricted=KEY,...': 'restricted=B', 'KEY=VALUE...': 'B=hunter2', FILE: 'app.env' });
+    expect(cli.stored()).toContain('shop/prod B=hunter2');
+    expect((await cli.confman('ls shop/prod --values --reveal')).stdout).toMatch(/^B .*restricted/m);
   });
 
   test('diff keeps the meaning of a key that is named like a namespace, also of a deleted one', async () => {

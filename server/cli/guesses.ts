@@ -7,29 +7,38 @@ import { hint } from './hints.ts';
 
 const ROLLBACKS = 'rollback, rollout undo, kv rollback';
 const REQUEST_REVERT = 'requests revert';
+const RESTRICT = 'policy set NAMESPACE restricted=KEY,...';
 
 /**
- * Each row has guesses, separated by commas, and then command lines. The first words of a guess may be a command or a group, and the last
- * may be an option that this command lacks.
+ * Each row has guesses, separated by commas, and then alternatives: a command line, or several that run one after the other. The first
+ * words of a guess may be a command or a group, and the last may be an option that this command lacks.
  */
-export const GUESSES: readonly (readonly [guesses: string, ...commands: string[]])[] = [
+export const GUESSES: readonly (readonly [guesses: string, ...alternatives: (string | readonly string[])[]])[] = [
   ['read, cat, show, kv get, secrets get, config get', 'get NAMESPACE KEY', 'ls NAMESPACE --values'],
   ['get, secrets, describe, inspect', 'ls NAMESPACE --values', 'get NAMESPACE KEY'],
-  ['put, write, create, add, update, patch, kv put, kv patch, secrets set, config set', 'set NAMESPACE KEY=VALUE...'],
+  ['put, write, create, add, update, patch, kv put, kv patch, config set', 'set NAMESPACE KEY=VALUE...'],
+  ['secrets set', [RESTRICT, 'set NAMESPACE KEY=VALUE...']],
+  ['edit', 'edit NAMESPACE KEY', ['export FILE --namespace NAMESPACE --format json', 'apply FILE --namespace NAMESPACE']],
   ['delete, del, remove, unset, kv delete, secrets delete', 'rm NAMESPACE KEY'],
   ['list, namespaces, projects, configs, environments, kv list, secrets list, config list', 'ls', 'ls NAMESPACE'],
   ['kv', 'get NAMESPACE KEY', 'set NAMESPACE KEY=VALUE...', 'ls NAMESPACE'],
   ['kv export, secrets download, download, dump, env', 'export --namespace NAMESPACE --format env'],
-  ['kv import, secrets upload, upload', 'import FILE --namespace NAMESPACE'],
+  ['kv import, upload', 'import FILE --namespace NAMESPACE'],
+  ['secrets upload', [RESTRICT, 'import FILE --namespace NAMESPACE']],
+  ['apply -f, apply --file, apply --filename', 'apply FILE --namespace NAMESPACE', 'apply PATH'],
+  ['plan -f, plan --file, plan --filename', 'plan FILE --namespace NAMESPACE', 'plan PATH'],
+  ['import -f, import --file, import --filename', 'import FILE --namespace NAMESPACE', 'import PATH'],
   [ROLLBACKS, 'revert NAMESPACE', 'revert NAMESPACE --only KEY'],
   ['kv undelete, undelete', 'deleted NAMESPACE', 'revert NAMESPACE --only KEY'],
-  ['logs, activity, rollout history, kv metadata', 'history NAMESPACE', 'audit NAMESPACE'],
+  ['log, logs, activity, rollout history, kv metadata', 'history NAMESPACE', 'audit NAMESPACE'],
+  ['blame', 'history NAMESPACE', 'history NAMESPACE KEY'],
   ['approve', 'requests approve NAMESPACE NUMBER'],
   ['reject', 'requests request-changes NAMESPACE NUMBER'],
   ['review, reviews', 'requests list --waiting'],
   ['publish, merge', 'requests publish NAMESPACE NUMBER'],
   ['compare', 'diff-env FROM TO'],
-  ['copy, cp', 'promote FROM TO'],
+  ['copy, cp, clone, configs clone', 'promote FROM TO --create'],
+  ['environments create, configs create, projects create, namespaces create', 'promote FROM TO --create', 'set NAMESPACE KEY=VALUE...'],
   ['exec', 'run --namespace NAMESPACE -- PROGRAM'],
   ['template', 'render --namespace NAMESPACE TEMPLATE:FILE'],
   ['validate', 'plan PATH'],
@@ -86,11 +95,14 @@ export function revertWords(namespace: string, word: string): string | null {
 export function guessHint(words: readonly string[], wordsMin: number): string | null {
   for (let count = words.length; count >= wordsMin; count -= 1) {
     const typed = words.slice(0, count).join(' ');
-    const [row, ...commands] = GUESSES.find(([guesses]) => guesses.split(', ').includes(typed)) ?? [];
+    const [row, ...alternatives] = GUESSES.find(([guesses]) => guesses.split(', ').includes(typed)) ?? [];
     const [namespace = '', word = '-'] = words.slice(count);
     const revert = (row === ROLLBACKS || row === REQUEST_REVERT) && !word.startsWith('-') ? revertWords(namespace, word) : null;
     if (revert !== null) return `Try: ${hint(revert)}`;
-    if (commands.length > 0) return commands.map((line, at) => `${at === 0 ? 'Try:' : ' or:'} ${hint(line)}`).join('\n');
+    const lines = alternatives.flatMap((steps, at) =>
+      [steps].flat().map((line, step) => `${step > 0 ? '     then:' : at === 0 ? 'Try:' : ' or:'} ${hint(line)}`),
+    );
+    if (lines.length > 0) return lines.join('\n');
   }
   return null;
 }

@@ -77,7 +77,7 @@ const IN_FILE: Readonly<Record<string, Samples>> = {
   'webhooks/webhooks.ts': { name: ['chat'] },
   'cli/connect.ts': { ownEndpoints: [[]], endpoint: ['URL'], context: ['staging', null] },
   'cli/find-change.ts': { change: [{ version: '1:3' }] },
-  'cli/guesses.ts': { revert: REVERTS, line: GUESSES.flatMap(([, ...lines]) => lines) },
+  'cli/guesses.ts': { revert: REVERTS, line: GUESSES.flatMap(([, ...lines]) => lines.flat()) },
   'plan/plan.ts': { source: [{ prefix: 'shop' }], format: ['json'] },
   'plan/secrets.ts': { assignment: ASSIGNMENTS },
   'target/refused-credential.ts': { user: [[], ['ann']], context: ['staging'], options: [['--context', 'staging']] },
