@@ -4,7 +4,7 @@
  */
 import type { WallMs } from '../clock/clock.ts';
 import type { ExpiringKeys } from './identity/read/expiring-keys.ts';
-import type { ApiKey, AuditEvent, LogPosition } from '../../lib/contract/model.ts';
+import type { ApiKey, AuditAction, AuditEvent, LogPosition } from '../../lib/contract/model.ts';
 import type { PublishBody, RequestQueries, RequestResult, StepBody } from './change-requests/types.ts';
 import type { IndexProgress } from './search-index/search-index.ts';
 import type { MemberInfo } from './member-info.ts';
@@ -254,6 +254,8 @@ export interface StateMachine {
 
 // ---------------------------------------------------------------- queries
 
+export type FoldedEvent = readonly [key: string | null, action: AuditAction, oldRevision: number | null, newRevision: number | null];
+
 /**
  * Queries as data, with the types of their parameters (`q`) and results (`a`). `rowsMax` limits every list, and `after` is the position of
  * the last row on the previous page. A list reads one state: later pages pass `asOf`, and rows that have changed since are read from
@@ -311,9 +313,21 @@ export interface Queries
       readonly before: { readonly hlc: string; readonly index: number; readonly ordinal: number } | null;
       readonly asOf: number | null;
       readonly rowsMax: number;
+      /**
+       * Whether a page may go on to the end of a large batch, with its entries in `folded`. Not with `key`, `action` or `search`. A node
+       * of 0.9.0 ignores it.
+       */
+      readonly fold?: boolean | undefined;
+      /** A finer `fromMs`: events below this stamp are left out, except by a node of 0.9.0. */
+      readonly fromHlc?: string | undefined;
     };
     readonly a: {
-      readonly rows: readonly (AuditEvent & { readonly index: number; readonly ordinal: number })[];
+      readonly rows: readonly (AuditEvent & {
+        readonly index: number;
+        readonly ordinal: number;
+        /** The events of entries that follow this one in its command and namespace, newest first. */
+        readonly folded?: readonly FoldedEvent[] | undefined;
+      })[];
       readonly more: boolean;
       readonly next: { readonly hlc: string; readonly index: number; readonly ordinal: number } | null;
       readonly oldestKeptMs: number | null;

@@ -83,7 +83,7 @@ export interface AuditSource {
   readonly where: SQL | undefined;
 }
 
-const OWN_EVENTS: AuditSource = { table: audit, fields: FIELDS, where: undefined };
+export const OWN_EVENTS: AuditSource = { table: audit, fields: FIELDS, where: undefined };
 
 function prepareStatements(db: BetterSQLite3Database, { table, fields, where }: AuditSource) {
   const equalsIfSet = (column: AuditFields['key' | 'action' | 'actorId'], name: string) =>
@@ -125,7 +125,7 @@ function prepareStatements(db: BetterSQLite3Database, { table, fields, where }: 
     scanEnd: db
       .select({ id: fields.id, hlc: fields.hlc })
       .from(table)
-      .where(and(where, sql`${fields.id} < ${p('below')}`))
+      .where(and(where, sql`${fields.id} < ${p('below')}`, sql`${fields.id} >= ${p('from')}`))
       .orderBy(desc(fields.id))
       .limit(1)
       .offset(p('skip'))
@@ -163,6 +163,8 @@ interface ScanPlan {
   readonly scanEnd: Pick<AuditRecord, 'id' | 'hlc'> | undefined;
   /** The index, if it knows the filter and has seen the events beyond the scan. */
   readonly usableIndex: DisposableIndex | null;
+  /** Whether it knows the filter, but has not seen those events. */
+  readonly isIndexBehind: boolean;
 }
 
 /**
@@ -171,27 +173,27 @@ interface ScanPlan {
  */
 export function prepareAudit(
   db: BetterSQLite3Database,
-  source: AuditSource = OWN_EVENTS,
-  searchIndex: DisposableIndex | null = null,
+  source: AuditSource,
+  searchIndex: DisposableIndex | null,
 ): (query: Query<'audit'>, group: string, point: Pick<ReadPoint, 'auditFloorIndex'>) => QueryResult<'audit'> {
   const statements = prepareStatements(db, source);
   const idsOf = prepareEntryIds(db);
 
   const pageOf = ({ change }: Query<'audit'>): typeof statements.page => (change === undefined ? statements.page : statements.pageOfChange);
 
-  function planScan(query: Query<'audit'>, of: string, below: number): ScanPlan {
+  function planScan(query: Query<'audit'>, of: string, from: number, below: number, scanRows: number): ScanPlan {
     // A change has an index in the state, so only its own events are read.
-    if (query.change !== undefined) return { scanEnd: undefined, usableIndex: null };
-    const scanEnd = statements.scanEnd.get({ of, below, skip: AUDIT_SCAN_ROWS - 1 });
-    const usableIndex = query.search === null && hasEventFilter(query) ? searchIndex : null;
-    if (usableIndex === null || scanEnd === undefined || scanEnd.id <= usableIndex.seenEvent) return { scanEnd, usableIndex };
-    return { scanEnd: statements.scanEnd.get({ of, below, skip: UNINDEXED_SCAN_ROWS - 1 }), usableIndex: null };
+    if (query.change !== undefined) return { scanEnd: undefined, usableIndex: null, isIndexBehind: false };
+    const scanEnd = statements.scanEnd.get({ of, from, below, skip: scanRows - 1 });
+    const index = scanRows === AUDIT_SCAN_ROWS && query.search === null && hasEventFilter(query) ? searchIndex : null;
+    const isIndexBehind = index !== null && scanEnd !== undefined && scanEnd.id > index.seenEvent;
+    return { scanEnd, usableIndex: isIndexBehind ? null : index, isIndexBehind };
   }
 
-  return (query, of, point) => {
+  function idBounds(query: Query<'audit'>, of: string): { readonly from: number; readonly below: number; readonly beforeId: number } {
     const firstIdAt = (hlc: string): number => statements.firstFrom.get({ of, hlc })?.id ?? Number.MAX_SAFE_INTEGER;
     const firstIdAtMs = (ms: number): number => firstIdAt(formatClock({ ms, counter: 0 }, ''));
-    const { before, rowsMax } = query;
+    const { before, fromHlc } = query;
     const archived = source === OWN_EVENTS ? null : of;
     // The cursor may be of another group, whose entries have more ids.
     const idAt = ({ index, ordinal }: NonNullable<typeof before>): number => {
@@ -203,16 +205,21 @@ export function prepareAudit(
     if (query.toMs !== null) below = Math.min(below, firstIdAtMs(query.toMs));
     // Everything at or above the next stamp is excluded. The page's own condition decides between equal stamps.
     if (before !== null) below = Math.min(below, firstIdAt(`${before.hlc}\0`));
-    const from = query.fromMs === null ? 0 : firstIdAtMs(query.fromMs);
+    const from = Math.max(query.fromMs === null ? 0 : firstIdAtMs(query.fromMs), fromHlc === undefined ? 0 : firstIdAt(fromHlc));
+    return { from, below, beforeId: before === null ? 0 : idAt(before) };
+  }
 
-    const { scanEnd, usableIndex } = planScan(query, of, below);
+  function scan(query: Query<'audit'>, of: string, point: Pick<ReadPoint, 'auditFloorIndex'>, scanRows: number): QueryResult<'audit'> {
+    const { before, rowsMax } = query;
+    const { from, below, beforeId } = idBounds(query, of);
+    const { scanEnd, usableIndex, isIndexBehind } = planScan(query, of, from, below, scanRows);
     const page = pageOf(query);
     const bounds = {
       of,
       change: query.change,
       from: Math.max(from, scanEnd?.id ?? 0),
       beforeHlc: before?.hlc ?? ABOVE_ALL_TEXT,
-      beforeId: before === null ? 0 : idAt(before),
+      beforeId,
       key: query.key,
       ...actorBounds(query),
       action: query.action,
@@ -225,6 +232,8 @@ export function prepareAudit(
     const records =
       indexedRecords ??
       (query.search === null ? page.all({ ...bounds, below, rows: rowsMax + 1 }) : findByText(query.search, bounds, below));
+    // To find the end of the long scan costs more than a page that the short one fills.
+    if (isIndexBehind && records.length <= rowsMax) return scan(query, of, point, UNINDEXED_SCAN_ROWS);
 
     /** Events that the index finds, after those that it has not seen yet; null if it cannot help with this query. */
     function findIndexed(index: DisposableIndex, rest: typeof bounds): readonly AuditRecord[] | null {
@@ -266,5 +275,7 @@ export function prepareAudit(
       return { rows, more: true, next: { hlc: scanEnd.hlc, ...auditPosition(scanEnd.id) }, oldestKeptMs };
     }
     return { rows, more: false, next: null, oldestKeptMs };
-  };
+  }
+
+  return (query, of, point) => scan(query, of, point, AUDIT_SCAN_ROWS);
 }

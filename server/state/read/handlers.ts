@@ -12,7 +12,8 @@ import { prepareCandidates } from '../search-index/candidate-entries.ts';
 import { lazily } from '../lazily.ts';
 import type { QueryResult, Query, QueryName } from '../types.ts';
 import { prepareArchive } from '../shards/read/archive.ts';
-import { prepareAudit } from './audit.ts';
+import { OWN_EVENTS } from './audit.ts';
+import { prepareFoldingAudit } from './audit-fold.ts';
 import { prepareChanges } from './changes.ts';
 import { prepareCompare } from '../entries/read/compare.ts';
 import { prepareDeleted } from '../entries/read/deleted.ts';
@@ -133,7 +134,7 @@ export function prepareHandlers({ connection, group, terms, ownedRanges, searchI
       return (query, point) => searchEntries(search, query, point);
     },
     audit: (): Handlers['audit'] => {
-      const audit = prepareAudit(db, undefined, searchIndex);
+      const audit = prepareFoldingAudit(db, OWN_EVENTS, searchIndex);
       return (query, point) => (query.of === undefined ? audit(query, group, point) : featureReads.archive.audit(query, query.of));
     },
     changes: (): Handlers['changes'] => {

@@ -77,17 +77,28 @@ async function withRequest(subject: Subject, write: Write): Promise<WriteV06> {
   return { ...write, message: title, label: part, head: await readRequest(subject, write.part) };
 }
 
-/** @param unrecorded newest first */
-export async function changesV06Of(subject: Subject, unrecorded: readonly Write[]): Promise<readonly Change[]> {
-  const changes: Joined[] = [];
-  for (const write of await mapConcurrently(unrecorded, 16, async (one) => withRequest(subject, one))) {
-    const joined = changes.slice(-BETWEEN_MAX - 1).findLast((change) => belongsTo(write, change));
-    const written = joined?.written ?? new Map<string, Set<string>>();
-    const shown = shownOf(write, written);
-    if (shown === null) continue;
-    if (joined === undefined) changes.push({ writes: [shown], written });
-    else joined.writes.push(shown);
-    for (const { key } of shown.part.keys) written.set(key, (written.get(key) ?? new Set<string>()).add(shown.part.namespace));
+export class ChangesV06 {
+  readonly #subject: Subject;
+  readonly #joined: Joined[] = [];
+
+  constructor(subject: Subject) {
+    this.#subject = subject;
   }
-  return changes.map(({ writes }) => ({ writes, message: messageOf(writes) }));
+
+  /** @param unrecorded newest first, and older than those that were added before */
+  async add(unrecorded: readonly Write[]): Promise<void> {
+    for (const write of await mapConcurrently(unrecorded, 16, async (one) => withRequest(this.#subject, one))) {
+      const joined = this.#joined.slice(-BETWEEN_MAX - 1).findLast((change) => belongsTo(write, change));
+      const written = joined?.written ?? new Map<string, Set<string>>();
+      const shown = shownOf(write, written);
+      if (shown === null) continue;
+      if (joined === undefined) this.#joined.push({ writes: [shown], written });
+      else joined.writes.push(shown);
+      for (const { key } of shown.part.keys) written.set(key, (written.get(key) ?? new Set<string>()).add(shown.part.namespace));
+    }
+  }
+
+  changes(): readonly Change[] {
+    return this.#joined.map(({ writes }) => ({ writes, message: messageOf(writes) }));
+  }
 }

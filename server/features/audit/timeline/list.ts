@@ -9,8 +9,8 @@ import { ServiceError } from '../../../services/errors.ts';
 import { decodeCursor, encodeVectorCursor, isText, withCursorVersion } from '../../../services/lists/cursor.ts';
 import { mergeReadFacts } from '../../../services/lists/fan-out.ts';
 import { timeOf } from '../../../services/rows.ts';
-import { type EventRow, oldestStates } from './events.ts';
-import { findWindow, pageOf, pinOf, pinnedChanges } from './page.ts';
+import { type EventRow, justAfter, oldestStates } from './events.ts';
+import { type LargeChanges, findWindow, pageOf, pinOf, pinnedChanges } from './page.ts';
 import { withPreviews } from './previews.ts';
 import { visiblePart } from './rollouts.ts';
 import { NOW, type Subject, authorise, describeHiddenSources, msOf, subjectOf } from './subject.ts';
@@ -18,8 +18,15 @@ import { readUnfinished } from './unfinished.ts';
 import type { Change } from './writes.ts';
 
 /** The position of a cursor. It sorts right after the stamp `end`. */
-function positionOf(end: string, pins: readonly string[]): string {
-  return [`${end}!`, ...pins].join(' ');
+function positionOf(end: string, pins: readonly string[], large: LargeChanges): string {
+  return [justAfter(end), ...pins, ...Array.from(large, (pair) => pair.join('|'))].join(' ');
+}
+
+function parsePosition(position: string): { readonly start: string; readonly pins: readonly string[]; readonly large: LargeChanges } {
+  const [start = NOW, ...words] = position.split(' ');
+  const pairs = words.map((word) => word.split('|'));
+  const large = new Map(pairs.flatMap(([pin = '', horizon]) => (horizon === undefined ? [] : [[pin, horizon] as const])));
+  return { start, pins: words.filter((word) => !word.includes('|')), large };
 }
 
 function tokenOf({ engine }: Services, states: readonly ReadResult<unknown>[]): Token {
@@ -47,13 +54,13 @@ export async function listTimeline(
   authorise(caller, input);
   const listKey = ['timeline', namespace, subtree, caller.principal.scope];
   const cursor = input.cursor === null ? null : decodeCursor(services.engine, listKey, input.cursor, isText);
-  const [start = NOW, ...earlierPins] = cursor?.position.split(' ') ?? [];
+  const earlier = parsePosition(cursor?.position ?? NOW);
   const call = withCursorVersion(caller, cursor);
 
   const links = await services.reads.readCluster({ type: 'linkChanges', path: namespace }, call);
   const subject = subjectOf(services, call, input, links.data);
   const unfinished = cursor === null ? await readUnfinished(subject) : [];
-  const window = await findWindow(subject, start, limit);
+  const window = await findWindow(subject, earlier.start, limit);
   const states = oldestStates([links, ...window.reads]);
   const read = mergeReadFacts(states);
   const keptMs = Math.max(...window.reads.map(({ data }) => data.oldestKeptMs ?? 0));
@@ -64,14 +71,14 @@ export async function listTimeline(
   const asOf = cursor?.asOf ?? tokenOf(services, states);
   const isListed = ({ group, index }: EventRow): boolean => index <= Number(asOf.find((one) => one.group === group)?.index ?? Infinity);
   const confirmed = atStates(subject, tokenOf(services, states));
-  const pinned = await pinnedChanges(confirmed, unfinished, isListed);
-  const pins = [...earlierPins, ...pinned.map(({ writes }) => pinOf(writes[0].event))];
-  const { changes, end } = await pageOf(confirmed, window, { limit, pins, isListed });
+  const pinned = await pinnedChanges(confirmed, window, unfinished, isListed);
+  const pins = [...earlier.pins, ...pinned.map(({ writes }) => pinOf(writes[0].event))];
+  const { changes, end, large } = await pageOf(confirmed, window, { limit, pins, large: earlier.large, isListed });
 
   const items = [...pinned, ...changes].map((change) => toItem(subject, change));
   const data = {
     items: include.includes('previews') ? await withPreviews(confirmed, items) : items,
-    nextCursor: end === '' ? null : encodeVectorCursor(services.engine, listKey, asOf, positionOf(end, pins)),
+    nextCursor: end === '' ? null : encodeVectorCursor(services.engine, listKey, asOf, positionOf(end, pins, large)),
     searchedTo: end === '' ? null : timeOf(msOf(end)),
     oldestKept: keptMs === 0 ? null : timeOf(keptMs),
     hiddenSources: await describeHiddenSources(subject),

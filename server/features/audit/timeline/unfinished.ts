@@ -8,7 +8,7 @@ import { withRestricted } from '../../../services/reveal-permission.ts';
 import type { RequestRow } from '../../../state/types.ts';
 import { automaticRequests, scanRequests, sortKeyOf } from '../../change-requests/read.ts';
 import { waitText } from '../../change-requests/waits.ts';
-import { type EventRow, readEvents } from './events.ts';
+import { EventReader, type EventRow } from './events.ts';
 import { CONCURRENCY, describeRollouts, isEditor, proposedKeys } from './rollouts.ts';
 import { NOW, type Subject, mayRead } from './subject.ts';
 import { type Write, newestFirst, writesOf } from './writes.ts';
@@ -19,7 +19,7 @@ const PINS_MAX = 100;
 
 async function eventsAt(subject: Subject, namespace: string, action: EventRow['action'], fromMs: number): Promise<readonly EventRow[]> {
   const range = { namespace, subtree: false, fromMs, end: NOW };
-  return (await readEvents(subject, [range], { action, toMs: fromMs + 1, rowsMax: PINS_MAX })).events;
+  return new EventReader(subject, [range], { action, toMs: fromMs + 1 }, NOW, PINS_MAX).next();
 }
 
 async function readRunning(subject: Subject, namespace: string): Promise<readonly Write[]> {

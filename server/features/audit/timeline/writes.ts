@@ -50,6 +50,19 @@ function requestIn(events: readonly EventRow[]): TimelinePart['request'] {
   return number > 0 ? { number, rollout: rollout !== undefined, emergency: emergency !== undefined } : null;
 }
 
+/** The keys that a command wrote, in its order. */
+function keysIn(events: readonly EventRow[]): TimelinePart['keys'] {
+  const keys: TimelinePart['keys'] = [];
+  for (const event of events) {
+    const own = [event.key, event.action, event.oldRevision, event.newRevision] as const;
+    for (const [key, eventAction, oldRevision, newRevision] of [...(event.folded ?? []), own]) {
+      const action = KEY_ACTIONS[eventAction];
+      if (key !== null && action !== undefined) keys.push({ key, action, oldRevision, newRevision });
+    }
+  }
+  return keys.toReversed();
+}
+
 /** @param events newest first, with all events of each command */
 export function writesOf({ links, isOwn, ranges }: Subject, events: readonly EventRow[]): readonly Write[] {
   const linksAt = new Map(links.map(({ consumer, hlc, before, after }) => [`${hlc} ${consumer}`, { before, after }]));
@@ -57,10 +70,7 @@ export function writesOf({ links, isOwn, ranges }: Subject, events: readonly Eve
   return [...groupBy(events, ({ version, hlc, namespace }) => `${version} ${hlc} ${namespace}`).values()].flatMap((all): Write | [] => {
     const event = all.findLast(({ action }) => action in KEY_ACTIONS) ?? all.find(({ action }) => action in KINDS) ?? all.find(linksOf);
     if (event === undefined) return [];
-    const keys = all.toReversed().flatMap(({ key, action: eventAction, oldRevision, newRevision }) => {
-      const action = KEY_ACTIONS[eventAction];
-      return key === null || action === undefined ? [] : { key, action, oldRevision, newRevision };
-    });
+    const keys = keysIn(all);
     const part: TimelinePart = {
       kind: keys.length > 0 ? 'entries' : (KINDS[event.action] ?? 'links'),
       namespace: event.namespace ?? ranges[0]?.namespace ?? '',

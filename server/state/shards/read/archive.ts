@@ -7,7 +7,8 @@ import { StateCorruptionError } from '../../errors.ts';
 import { archiveRecordOf } from '../move-rows.ts';
 import { archivedEvents, archives } from '../schema.ts';
 import type { QueryResult, Query } from '../../types.ts';
-import { type AuditFields, type AuditRecord, prepareAudit } from '../../read/audit.ts';
+import type { AuditFields, AuditRecord } from '../../read/audit.ts';
+import { prepareFoldingAudit } from '../../read/audit-fold.ts';
 import { ENTRY_ACTIONS, type EventRevision, prepareEventsAfter, readChanges } from '../../read/changes.ts';
 import type { HistoryReader } from '../../entries/read/history.ts';
 import type { ReadPoint } from '../../read/read-point.ts';
@@ -105,7 +106,7 @@ export function prepareArchive(db: BetterSQLite3Database, history: HistoryReader
   const idsOf = prepareEntryIds(db);
   // The columns are those of `audit`, in another table.
   const fields = EVENT_FIELDS as unknown as AuditFields;
-  const readAudit = prepareAudit(db, { table: archivedEvents, fields, where: eq(archivedEvents.groupId, p('of')) });
+  const readAudit = prepareFoldingAudit(db, { table: archivedEvents, fields, where: eq(archivedEvents.groupId, p('of')) }, null);
 
   /** An event of this group, in the form in which it is copied. */
   function toArchivedEvent({ namespace, key, newRevision, ...event }: AuditRecord): ArchivedEvent {
