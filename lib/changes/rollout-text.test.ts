@@ -39,7 +39,7 @@ test('gives a plan in instances and minutes, with a canary for each service', ()
   const service = (instances: number) => ({ name: 'web', instances, withoutHealthCheck: 0, disconnected: 0 });
   const usual = { stages: [1, 10, 50, 100], bake: '2m' };
   expect(planEffect(usual, preview({ services: [service(3)] }, { instances: 3 }))).toBe(
-    'Reaches 1, then 2, then all 3 instances. It takes at least 6 min.',
+    "Reaches 1, then 2, then all 3 instances. It takes at least 6 min, plus each stage's restarts and --min-uptime.",
   );
   expect(planEffect({ ...usual, bake: 'manual' }, preview({ services: [service(20), service(1)] }, { instances: 21 }))).toBe(
     'Reaches 2, then 3, then 11, then all 21 instances. You advance each stage by hand.',

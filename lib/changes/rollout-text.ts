@@ -96,11 +96,12 @@ export function plannedCounts({ stages }: TimedPlan, { coverage, instances }: Ro
   return [...new Set(stages.map((percent) => instancesReached(percent, listedSizes, instances)))];
 }
 
+/** Only the bake times are known: no instance reports how long it takes to start, or its `--min-uptime`. */
 export function planTime(plan: TimedPlan, preview: RolloutPreview): string {
   const bake = effectiveBake({ bake: plan.bake, metrics: plan.metrics ?? preview.plan.metrics });
   const seconds = (plannedCounts(plan, preview).length * planMs(bake)) / 1000;
   if (seconds === Infinity) return 'You advance each stage by hand.';
-  return `It takes at least ${seconds < 120 ? `${seconds} s` : `${Math.floor(seconds / 60)} min`}.`;
+  return `It takes at least ${seconds < 120 ? `${seconds} s` : `${Math.floor(seconds / 60)} min`}, plus each stage's restarts and --min-uptime.`;
 }
 
 /** A plan in instances and minutes. */

@@ -148,7 +148,7 @@ test('says before and after a rollout what it does not cover', async () => {
   expect([code, stdout, stderr]).toEqual([
     0,
     expect.stringMatching(gaps),
-    expect.stringContaining('  web: 1 instance, 1 without a health check\nReaches 1 instance. It takes at least 1 s.\n'),
+    expect.stringContaining('  web: 1 instance, 1 without a health check\nReaches 1 instance. It takes at least 1 s, plus'),
   ]);
 });
 
