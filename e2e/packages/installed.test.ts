@@ -36,7 +36,7 @@ afterAll(async () => {
 });
 
 describe('the installed product', () => {
-  test('does what the first screen of the README does', async () => {
+  test('writes at one node, and reads the value at another', async () => {
     const put = await directory.run(confman(), ['put', 'shop', 'greeting', 'hello'], { cwd: 'project' });
     expect(put).toMatchObject({ code: 0, err: 'confman: created the namespace shop\n' });
     expect(put.out).toContain('shop greeting: created, revision 1');
