@@ -1,3 +1,4 @@
+import { append } from '../../lib/kernel/append.ts';
 import { type ImportRow, planImport } from '../../lib/changes/plan-import.ts';
 import type { Entry } from '../../lib/contract/model.ts';
 import { decodeText } from '../../lib/values/decode-text.ts';
@@ -26,7 +27,7 @@ export async function fileEntries(files: readonly TextFile[], onNote?: OnNote): 
   const entries: ParsedEntry[] = [];
   for (const { path, text, fault, archive } of files) {
     if (archive !== undefined) {
-      entries.push(...(await archiveEntries(path, archive, onNote)));
+      append(entries, await archiveEntries(path, archive, onNote));
       continue;
     }
     const manifestEntry = manifest?.files.get(path);

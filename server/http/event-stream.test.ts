@@ -138,7 +138,7 @@ test.each([false, true])('a small event does not overtake a large one on a real 
     response,
     async (sink) => {
       for (const event of events) {
-        sink.write(framesOf(event));
+        sink.write(framesOf([event]));
         await sink.flushed();
       }
       await nextTurn();
@@ -166,7 +166,7 @@ describe('encoding', () => {
     await sendEvents(
       asResponse(response),
       async (sink) => {
-        for await (const event of two()) sink.write(framesOf(event));
+        for await (const event of two()) sink.write(framesOf([event]));
         await sink.flushed();
       },
       new AbortController().signal,

@@ -16,6 +16,7 @@ import { pointerReason } from '../../../lib/values/unreadable-file.ts';
 import { CONFLICT, conflictLine } from '../../../lib/values/whole-file.ts';
 import { flagOption, listOption } from '../arguments.ts';
 import { CommandError } from '../exit.ts';
+import { append } from '../../../lib/kernel/append.ts';
 import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
 import { Coverage } from './coverage.ts';
 import { withEarlierTypes } from './earlier-types.ts';
@@ -173,12 +174,12 @@ export async function makePlan(connection: Connection, readSource: SourceReader,
     const surplus = deleted.map(deletionOf);
     const accounted = new Set([...desired.keys(), ...deleted.map(({ key }) => key)]);
     spared.push({ namespace, keys: [...current.keys()].filter((key) => !accounted.has(key)) });
-    plan.notes.push(...notes);
-    plan.refused.push(...refused, ...enclosedDeletions([...desired.values()], deleted));
+    append(plan.notes, notes);
+    append(plan.refused, [...refused, ...enclosedDeletions([...desired.values()], deleted)]);
     if (deletes === 'prefix' || covered.has(namespace)) {
       for (const change of surplus) plan.changes.push(change);
       if (options.isPreview) for (const entry of unreadable) mayDelete.push(entry);
-      plan.notes.push(...pruner.unreadableNotes(namespace, unreadable));
+      append(plan.notes, pruner.unreadableNotes(namespace, unreadable));
     } else if (surplus.length + unreadable.length > 0)
       plan.notes.push({
         path: namespace,
@@ -192,7 +193,7 @@ export async function makePlan(connection: Connection, readSource: SourceReader,
   }
   if (deletes !== 'none') for (const note of pruner.unmatchedNotes()) plan.notes.push(note);
   if (deletes !== 'none' && options.isPreview)
-    plan.notes.push(...(await outOfScopeNotes(connection, covered, deletes === 'prefix' ? source.prefix : null)));
+    append(plan.notes, await outOfScopeNotes(connection, covered, deletes === 'prefix' ? source.prefix : null));
   for (const list of [plan.changes, mayDelete]) list.sort((a, b) => Number(a.namespace > b.namespace) - Number(a.namespace < b.namespace));
   const files = [...covered].map((namespace) => ({ namespace, keys: entriesByNamespace.get(namespace)?.map(({ key }) => key) ?? [] }));
   const saved = { files, prunes: deletes !== 'none', prefix: deletes === 'prefix' ? source.prefix : null, spared };

@@ -127,5 +127,5 @@ function entryOf(owner: string, row: PathRow): PathEntry {
  */
 function combinedIndex(results: readonly GroupResult[], isSum: boolean): number {
   const indexes = results.flatMap(({ result }) => result.indexes.map(({ index }) => index));
-  return isSum ? indexes.reduce((sum, index) => sum + index, 0) : Math.max(0, ...indexes);
+  return indexes.reduce((combined, index) => (isSum ? combined + index : Math.max(combined, index)), 0);
 }

@@ -34,6 +34,7 @@ import { type RelinkResult, createEmptyLayer, planRelink, requireConsent } from 
 import { type LinkRemoval, removeLinks, describeLinkRemovals, planLinkRemovals } from '../inheritance/unshare.ts';
 import type { RolloutServices } from '../rollouts/runtime.ts';
 import { requireMayChange } from '../restricted/policy.ts';
+import { append } from '../../../lib/kernel/append.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import { jsonData } from '../../../lib/values/json-data.ts';
 import { weakenedHeadline } from '../../../lib/contract/text-v06.ts';
@@ -210,7 +211,7 @@ export async function putPolicy(services: RolloutServices, call: WriteCall, inpu
     for (const namespace of relinked.absent ?? []) await createEmptyLayer(services, call, namespace);
     const released = await releasedRequests(services, call, edit);
     await cancelAutoPublish(services, call, path, released);
-    stoppedRequests.push(...released);
+    append(stoppedRequests, released);
     const content = body === null ? null : JSON.stringify(edit.after);
     const isEmergency = relinked.links?.emergency === true;
     const weakenings =

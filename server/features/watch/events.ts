@@ -181,7 +181,7 @@ class ConsoleStream {
   async #send(events: readonly StreamEvent[]): Promise<void> {
     for (const event of events) {
       if (this.#callerOrClose() === null) return;
-      this.#sink.write(framesOf(event));
+      this.#sink.write(framesOf([event]));
       await this.#sink.flushed();
     }
   }

@@ -43,7 +43,7 @@ export class Bookmarks {
     const isLate = sinceMs !== null && waits.monotonicMs() - sinceMs >= BOOKMARK_MS;
     const stale = isLate || groups.some((group) => (remote.isHere(group) ? engine.view(group).stale : this.#staleRemotes.has(group)));
     if (this.#lastBookmark?.position !== position || this.#lastBookmark.stale !== stale)
-      this.#lastBookmark = { position, stale, frames: framesOf(bookmarkEvent(position, stale)) };
+      this.#lastBookmark = { position, stale, frames: framesOf([bookmarkEvent(position, stale)]) };
     return this.#lastBookmark;
   }
 }

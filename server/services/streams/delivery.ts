@@ -93,7 +93,7 @@ export class Delivery {
     const passed = this.#passGate(unseen, call);
     return passed === null
       ? null
-      : framesOf(...passed.flatMap(({ group, command, after }) => commandEvents(this.#routing.rules, group, command, after)));
+      : framesOf(passed.flatMap(({ group, command, after }) => commandEvents(this.#routing.rules, group, command, after)));
   }
 
   /** Returns the same list if it has no restricted value. */
@@ -117,7 +117,7 @@ export class Delivery {
 
   #encode(shown: readonly VisibleCommand[]): Frames {
     const parts = shown.map(({ group, command, after }) => {
-      const frames = this.#framesByCommand.get(command) ?? framesOf(...commandEvents(this.#routing.rules, group, command, after));
+      const frames = this.#framesByCommand.get(command) ?? framesOf(commandEvents(this.#routing.rules, group, command, after));
       this.#framesByCommand.set(command, frames);
       return frames;
     });

@@ -21,7 +21,7 @@ export interface Frames {
   readonly id: string | undefined;
 }
 
-export function framesOf(...events: readonly StreamEvent[]): Frames {
+export function framesOf(events: readonly StreamEvent[]): Frames {
   return { bytes: Buffer.from(events.map(encodeEvent).join('')), id: events.findLast(({ id }) => id !== undefined)?.id };
 }
 

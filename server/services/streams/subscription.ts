@@ -121,7 +121,7 @@ export class Subscription implements Member {
   async send(event: StreamEvent): Promise<void> {
     if (event.event !== 'compacted') this.#requireCurrent();
     this.#authorize();
-    this.#write(framesOf(event));
+    this.#write(framesOf([event]));
     if (this.#sink.isBusy) await this.#sink.flushed();
   }
 

@@ -14,7 +14,7 @@ export function undoesRecentChange(context: ApplyContext, head: RequestHead): bo
   return statements.requests.changes(head).every(({ key, undoes }) => {
     const undone = JSON.parse(undoes ?? '[]') as number[];
     if (undone.length === 0) return true;
-    const revision = Math.min(...undone);
+    const revision = undone.reduce((a, b) => Math.min(a, b));
     const publishedMs = statements.revision.get({ namespace, key, revision })?.timeMs ?? 0;
     const undos = statements.stops.undosOfKey.all({ namespace, key });
     // A row of level 12 does not name the revision that its undo wrote.

@@ -81,7 +81,7 @@ export function stopRevisions(
   if (undone.length === 0) return;
   const { statements, progress } = context;
   const isOfKey = isAtKeyStopsLevel(context);
-  for (const revision of isOfKey ? [Math.min(...undone)] : undone) {
+  for (const revision of isOfKey ? [undone.reduce((a, b) => Math.min(a, b))] : undone) {
     const row = statements.revision.get({ namespace, key, revision });
     if (row === undefined && !isOfKey) continue;
     const id = row?.origin === null ? entryIdsAtLevel(row.positionIndex, progress.level).first : null;

@@ -14,6 +14,7 @@ import { CommandError, ConsentError, EXIT, UsageError } from '../../exit.ts';
 import { confirm } from '../../confirm.ts';
 import { type AppliedPlan, type ApplyMode, applyPlan, operationsOf, warnOfNewNamespaces } from './apply-plan.ts';
 import { checkPlan } from './check-plan.ts';
+import { append } from '../../../../lib/kernel/append.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { openSource } from './open-source.ts';
 import type { SourceReader } from '../../plan/source.ts';
@@ -99,7 +100,8 @@ async function makeValidatedPlan(
   const requests = await readOpenRequests(run, connection, [...listedRequests, ...knownRequests], draft.coverage);
   const open = requests.filter(({ request }) => request.state === 'open');
   const published = requests.filter(({ request, isReplaced }) => isReplaced && request.state === 'published');
-  if (saved !== null) plan.refused.push(...requests.flatMap((one) => newerRunConflicts(saved, one)), ...resolutionConflicts(saved, draft));
+  if (saved !== null)
+    append(plan.refused, [...requests.flatMap((one) => newerRunConflicts(saved, one)), ...resolutionConflicts(saved, draft)]);
   const stops = await stopsOfPlan(run, connection, { ...draft, ...plan }, saved === null ? undefined : (saved.stops ?? []));
   const notes = [
     ...plan.notes,
@@ -192,20 +194,28 @@ async function prepare(
     const { plan, open, published, stops } = await makeValidatedPlan(run, connection, planner, isProposing(run), knownRequests);
     let overtaken = saved === null ? published[0]?.request : undefined;
     if (overtaken === undefined) {
-      if (saved !== null) plan.refused.push(...published.flatMap((one) => publishedConflicts(saved, one)));
+      if (saved !== null)
+        append(
+          plan.refused,
+          published.flatMap((one) => publishedConflicts(saved, one)),
+        );
       await failOnErrors(run, plan, 'nothing was applied');
       const batches = await batchesOf(run, connection, isProposing(run) ? operationsOf(plan) : []);
       await confirmPlan(run, connection, plan, saved === null && !flagOption(run, 'yes'), open);
       const { skipped } = stops;
       const result = await supersede(run, connection, open, { batches, plan, skipped: skipped.namespaces });
-      superseded.push(...result.superseded);
+      append(superseded, result.superseded);
       ({ overtaken } = result);
       if (overtaken === undefined) {
         // Until the requests of earlier commits are closed, the stops hold them back.
         await agree(run, connection, stops);
         return { plan, skipped, superseded, kept: result.kept };
       }
-      if (saved !== null) knownRequests.push(...open.map(({ request }) => request));
+      if (saved !== null)
+        append(
+          knownRequests,
+          open.map(({ request }) => request),
+        );
     }
     await run.io.stderr.write(`confman: ${nameOf(overtaken)} was just published or edited: planning again\n`);
   }

@@ -3,6 +3,7 @@ import { editId, storedContentOf } from '../../../../lib/changes/edit.ts';
 import { type Precedence, writeOrder } from '../../../../lib/changes/write-order.ts';
 import type { ConfmanError } from '../../../../lib/client/errors.ts';
 import { isRestrictedKey } from '../../../../lib/contract/policy.ts';
+import { append } from '../../../../lib/kernel/append.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { joinTruncated } from '../../../../lib/kernel/truncate.ts';
 import { maskedHints } from '../../../../lib/values/masked-hints.ts';
@@ -117,7 +118,7 @@ export async function checkPlan(
     return validation === 'none' ? checkedDraft : validatePlan(run, connection, checkedDraft, validation === 'propose', isMoving);
   };
   const plan = withWriteOrder(await validate(), linked);
-  plan.notes.push(...(await splitNotes(connection, operationsOf(plan))));
+  append(plan.notes, await splitNotes(connection, operationsOf(plan)));
   return withPreview(plan, linked);
 }
 

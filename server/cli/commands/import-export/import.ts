@@ -1,5 +1,6 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { append } from '../../../../lib/kernel/append.ts';
 import { flagOption, refuseOptions, textOption } from '../../arguments.ts';
 import { CommandError, ConsentError, EXIT } from '../../exit.ts';
 import { confirm } from '../../confirm.ts';
@@ -44,7 +45,7 @@ export async function importPath(run: Run, [path = '']: readonly string[]): Prom
   });
   await warnOfNewNamespaces(run, connection, draft);
   const stops = await stopsOfPlan(run, connection, draft);
-  if (dryRun) draft.notes.push(...stopNotes(stops.skipped));
+  if (dryRun) append(draft.notes, stopNotes(stops.skipped));
   if (dryRun && (await connection.client.signIn.whoAmI({ ...connection.read, session: false })).data.role === 'viewer') {
     draft.notes.push({ path, text: 'you may not write, so the changes were validated only against the policies' });
     return report(run, connection, await checkPlan(run, connection, draft, 'local'));
@@ -167,7 +168,7 @@ async function report(run: Run, { client, print }: Connection, plan: Plan | Appl
     const lines = plan.changes
       .filter(({ now, operation }) => dryRun || (now !== null && operation.op === 'put' && operation.type !== now.type))
       .map(changeLine);
-    if (dryRun) lines.push(...resolvedBlocks(plan.resolved ?? []).flat());
+    if (dryRun) append(lines, resolvedBlocks(plan.resolved ?? []).flat());
     for (const note of notes) lines.push(`note     ${locationOf(note)}: ${note.text}`);
     for (const one of refused) lines.push(`refused  ${locationOf(one)}: ${one.reason}`);
     lines.push(`${countsText(plan)} (${dryRun ? 'would be imported' : 'imported'}), ${refused.length} refused`);

@@ -14,6 +14,7 @@ import { historyOfToken } from '../../state-file.ts';
 import { operationsOf } from './apply-plan.ts';
 import { STALE_REASON } from './plan-errors.ts';
 import { SavedSource, type Secrets, operationToApply, operationToSave } from './saved-secrets.ts';
+import { append } from '../../../../lib/kernel/append.ts';
 import { mapConcurrently } from '../../../../lib/kernel/concurrently.ts';
 import { Coverage, SavedCoverage } from '../../plan/coverage.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
@@ -228,7 +229,10 @@ export async function resumePlan(connection: Connection, saved: SavedPlan, secre
     const deletedNow = await deletedRevisions(connection, namespace, operations);
     const deletedThen = new Map(deleted ?? deletedNow);
     if (deleted === undefined)
-      plan.notes.push(...Array.from(deletedNow.keys(), (key) => ({ path: `${namespace} ${key}`, text: MAYBE_STALE_NOTE })));
+      append(
+        plan.notes,
+        Array.from(deletedNow.keys(), (key) => ({ path: `${namespace} ${key}`, text: MAYBE_STALE_NOTE })),
+      );
     for (const operation of operations) {
       const [path, now] = [`${namespace} ${operation.key}`, current.get(operation.key) ?? null];
       const wasDeleted = deletedNow.has(operation.key) && deletedNow.get(operation.key) !== deletedThen.get(operation.key);
