@@ -5,7 +5,6 @@ import type { Connection } from './connect.ts';
 import type { Run } from './declaration.ts';
 import { CommandError, ConsentError } from './exit.ts';
 import { unusedOptions } from './help/global-options.ts';
-import { printable } from './text-table.ts';
 import { withClient } from './with-client.ts';
 
 /** Time limit for asking a cluster its name. */
@@ -37,7 +36,7 @@ async function clusterText({ client, endpoints, read, target }: Connection): Pro
   const context = target.context === null ? '' : `, context ${target.context}`;
   try {
     const { data, meta } = await client.cluster.status({ signal: read.signal, session: false, timeoutMs: NAME_MS });
-    return printable(`On the cluster ${data.cluster.name} (${data.cluster.id}) at ${meta.endpoint ?? endpoints.join(', ')}${context}`);
+    return `On the cluster ${data.cluster.name} (${data.cluster.id}) at ${meta.endpoint ?? endpoints.join(', ')}${context}`;
   } catch (error) {
     if (!isConfmanError(error) || error.code === 'aborted') throw error;
     return `On the cluster at ${endpoints.join(', ')}${context}`;

@@ -27,7 +27,6 @@ import type { Run } from './declaration.ts';
 import type { CommandKind } from './help/global-options.ts';
 import type { Io } from './io.ts';
 import { followFile } from '../../lib/client/node/followed-file.ts';
-import { printable } from './text-table.ts';
 import { FIRST_KEY_HEADER } from '../../lib/contract/instances.ts';
 import { INSTANCE_HEADER } from '../../lib/contract/rollouts.ts';
 import { hint, nodeText } from './hints.ts';
@@ -229,7 +228,7 @@ function recordingHistories(fetch: Fetch, endpoints: readonly string[], historie
 async function report(notice: Notice, io: Io, kind: CommandKind): Promise<void> {
   if (notice.type === 'version-dropped' || notice.type === 'version-conflict' || notice.type === 'stale-replica')
     await io.stderr.write(`confman: ${notice.message}\n`);
-  if (notice.type === 'warning') await io.stderr.write(`confman: warning: ${printable(nodeText(notice.message, notice.commands))}\n`);
+  if (notice.type === 'warning') await io.stderr.write(`confman: warning: ${nodeText(notice.message, notice.commands)}\n`);
   if (notice.type !== 'retry' || notice.attempt !== 2) return;
   // A watch never gives up, so its outage would look like a time without changes.
   if (kind === 'watch') await io.stderr.write(`confman: no connection, still trying: ${notice.message ?? notice.code}\n`);

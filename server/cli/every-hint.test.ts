@@ -85,7 +85,7 @@ describe('with another context in use', () => {
     const argv = wordsOf(line).map((word) => new Map(Object.entries(placeholders)).get(word) ?? word);
     const { code, stdout, stderr } = await cli.workspace.run(
       argv,
-      line.startsWith('login') ? { stdin: apiKey } : { terminal: true, typed: ['y'] },
+      line.startsWith('login') ? { stdin: apiKey } : { terminal: true, typed: ['y'], env: { EDITOR: 'true' } },
     );
     expect([EXIT.usage, NOT_STARTED], stderr).not.toContain(code);
     expect(stdout + stderr).not.toMatch(/Usage: |has no effect/);

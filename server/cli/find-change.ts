@@ -3,7 +3,6 @@ import { isConfmanError } from '../../lib/client/errors.ts';
 import type { TimelineChange } from '../../lib/contract/schemas/timeline.ts';
 import type { Connection } from './connect.ts';
 import { CommandError, EXIT } from './exit.ts';
-import { printable } from './text-table.ts';
 import { givenOptions, hint } from './hints.ts';
 
 /** @param keys only a change of one of these counts */
@@ -63,7 +62,7 @@ export async function changeOfToken(
     if (!change.parts.some(({ version }) => versions.includes(version))) continue;
     if (change.author === name) {
       if (foreign === null) return change;
-      const both = `your change ${change.version}, and the later ${foreign.version} by ${printable(foreign.author)}`;
+      const both = `your change ${change.version}, and the later ${foreign.version} by ${foreign.author}`;
       throw new CommandError(
         `nothing was written: the token covers ${both}. Name one: ${hint('revert', path, change.version, ...givenOptions('revert'))}`,
         EXIT.conflict,
@@ -74,7 +73,7 @@ export async function changeOfToken(
   }
   if (foreign === null) return null;
   const change = foreign;
-  const named = `the token names a write by ${printable(change.author)}, and none of yours: its command may have changed nothing`;
+  const named = `the token names a write by ${change.author}, and none of yours: its command may have changed nothing`;
   const command = hint('revert', path, change.version, ...givenOptions('revert'));
   throw new CommandError(`nothing was written: ${named}. To revert that write: ${command}`, EXIT.conflict);
 }

@@ -48,7 +48,8 @@ test('a diff has the colours of the CLI, and none of a value', async () => {
 
 test('a message is made visible in a log too, and ordinary writing stays as it is', async () => {
   const { io, ended } = captureIo('.', {});
-  const writing = '🧑‍💻 ❤️‍🔥 می\u200Cخواهم שלום\u200F 決済\u3000障害\ta\u00A0b\n';
+  const writing =
+    '\u{1F3F4}\u{E0067}\u{E0062}\u{E0073}\u{E0063}\u{E0074}\u{E007F} 🧑‍💻 ❤️‍🔥 می\u200Cخواهم שלום\u200F 決済\u3000障害\ta\u00A0b\n';
   await io.stderr.write(`${HOSTILE} a\u200Db ${writing}`);
   expect(ended(0).stderr).toBe(`${SHOWN} a·b ${writing}`);
 });

@@ -33,9 +33,10 @@ const ERASE_LINE = '\r\u001B[K';
 
 /**
  * Characters that act on a terminal, or that cannot be seen, apart from the line feed and the tab. A joiner or a mark of direction after a
- * character outside ASCII is part of ordinary writing, as in Persian and in emoji.
+ * character outside ASCII is part of ordinary writing, as in Persian and in emoji. So are the tags of a flag.
  */
-const CONTROL = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}](?<![\n\t]|[^\p{ASCII}\p{C}][\u200C-\u200F\u061C])/gu;
+const CONTROL =
+  /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}](?<![\n\t]|[^\p{ASCII}\p{C}][\u200C-\u200F\u061C]|\u{1F3F4}[\u{E0061}-\u{E007A}]{1,5}\u{E007F}?)/gu;
 
 /** Replaces each control character by a dot. */
 export function visible(text: string): string {

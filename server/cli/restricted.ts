@@ -2,7 +2,6 @@
 import type { ReadOptions } from '../../lib/client/types.ts';
 import { flagOption } from './arguments.ts';
 import type { Run } from './declaration.ts';
-import { printable } from './text-table.ts';
 
 /** Shown in a table in place of a restricted value. */
 export const RESTRICTED = '(restricted)';
@@ -14,5 +13,5 @@ export function skipRestricted(run: Run): Pick<ReadOptions, 'restricted'> {
 
 /** Names the entries that an export has left out. */
 export function skippedLines(skipped: readonly { readonly namespace: string; readonly key: string }[]): string {
-  return skipped.map(({ namespace, key }) => `${printable(`skipped  ${namespace}  ${key}: its value is restricted`)}\n`).join('');
+  return skipped.map(({ namespace, key }) => `skipped  ${namespace}  ${key}: its value is restricted\n`).join('');
 }

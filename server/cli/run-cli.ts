@@ -12,7 +12,6 @@ import type { Io } from './io.ts';
 import { optionWords } from './given-options.ts';
 import { type Invocation, repeatedWith, withHints } from './hints.ts';
 import { pathOf } from './option-hint.ts';
-import { printable } from './text-table.ts';
 
 /** @param argv arguments without the program and the script */
 export async function runCli(argv: readonly string[], io: Io): Promise<number> {
@@ -81,7 +80,7 @@ async function reportFailure(error: unknown, argv: readonly string[], io: Io, { 
         await io.stderr.write('  to leave out restricted values, add --skip-restricted\n');
       if (error instanceof ConsentError && command !== undefined) {
         const name = pathOf(command).split(' ').slice(1).join(' ');
-        await io.stderr.write(`  to go on: ${printable(repeatedWith(name, command.args.map(unescapeValue), '--yes'))}\n`);
+        await io.stderr.write(`  to go on: ${repeatedWith(name, command.args.map(unescapeValue), '--yes')}\n`);
       }
       if (command?.options.some(({ long }) => long === '--allow-stale') === true) {
         const { staleAdvice } = await import('./current-reads.ts');

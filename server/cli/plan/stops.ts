@@ -85,7 +85,7 @@ export async function agree({ io }: Run, { client, write, capabilities }: Connec
       if (!isConfmanError(error, 'forbidden')) throw error;
     }
     const text = `${namespace}: this run agrees with ${joinTruncated([...ended], NAMED_MAX)}, so the stop has ended`;
-    if (ended.size > 0) await io.stderr.write(`confman: ${printable(text)}\n`);
+    if (ended.size > 0) await io.stderr.write(`confman: ${text}\n`);
   }
 }
 

@@ -3,7 +3,6 @@ import { describeOrigin } from '../../libraries/config/sources.ts';
 import { type Flags, resolveClientSettings } from '../connect.ts';
 import { hint } from '../hints.ts';
 import type { Io } from '../io.ts';
-import { printable } from '../text-table.ts';
 import { chooseTarget, credentialOrigin, givenCredential } from './choose-target.ts';
 import { surroundingsOf } from './surroundings.ts';
 
@@ -15,7 +14,7 @@ export async function credentialAdvice(flags: Flags, io: Io): Promise<string> {
     return context === null ? source : `${source}, which replaces the credential of the context ${context}: remove it to use that one`;
   }
   if (context !== null) {
-    const login = (...user: string[]): string => printable(hint('login', ...user, '--context', context));
+    const login = (...user: string[]): string => hint('login', ...user, '--context', context);
     if (credential === null)
       return `the context ${context} is signed out; sign in with an API key by ${login()}, or with a password by ${login('USERNAME')}`;
     if (credential.kind === 'token-file') return `the token is from ${credential.value}, the file of the context ${context}`;

@@ -10,7 +10,6 @@ import type { Connection } from '../../connect.ts';
 import { CommandError, EXIT, UsageError, exitCodeOf, explain } from '../../exit.ts';
 import { requireConsent } from '../../confirm.ts';
 import type { Run } from '../../declaration.ts';
-import { printable } from '../../text-table.ts';
 import { type Change, readNamespace } from '../../plan/plan.ts';
 import { planText, readSecrecy } from '../../plan/show-plan.ts';
 import { iterationOf, readRequest } from '../../read-request.ts';
@@ -58,7 +57,7 @@ async function revealChanges(
     if (!isConfmanError(cause, 'reveal-required')) throw cause;
     const { key, currentRevision } = hidden;
     const remedy = hint('requests edit', request.namespace, request.number, ...keyedWords([key, 'VALUE'], ['--revision', currentRevision]));
-    throw new CommandError(`${explain(cause)}\nwithout it, give the value again: ${printable(remedy)}`, exitCodeOf(cause), { cause });
+    throw new CommandError(`${explain(cause)}\nwithout it, give the value again: ${remedy}`, exitCodeOf(cause), { cause });
   }
 }
 

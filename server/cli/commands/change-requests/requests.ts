@@ -117,7 +117,7 @@ export function review(verdict: RequestReview['verdict']): Action {
     if (verdict === 'request-changes' && isUnderWay(request)) await sayStopped(run, connection, { requests: [name] });
     if (verdict !== 'approve') return;
     const obstacle = obstacleOf(request);
-    if (obstacle !== null) return void (await run.io.stderr.write(`confman: warning: ${nameOf(request)} ${printable(obstacle)}\n`));
+    if (obstacle !== null) return void (await run.io.stderr.write(`confman: warning: ${nameOf(request)} ${obstacle}\n`));
     // The approval is stored, so a failure of this read must not fail the command.
     const lines = await readRequest(connection, name).then(nextLines, () => []);
     for (const line of lines) await run.io.stderr.write(`${printable(line)}\n`);

@@ -8,7 +8,7 @@ import { flagOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import type { Io } from '../../io.ts';
 import type { Run } from '../../declaration.ts';
-import { printable, textTable } from '../../text-table.ts';
+import { textTable } from '../../text-table.ts';
 
 const POLL_MS = 500;
 
@@ -18,7 +18,7 @@ function progressText({ phase, rowsLeft, waitingFor, commands, nodes }: Encrypti
     `Phase: ${phase}${rowsLeft > 0 ? `, at most ${rowsLeft} rows left` : ''}${behind.map(({ id, scrub }) => `, ${id} ${scrub}`).join('')}`,
     ...waitingFor.map((what) => `Waiting: ${nodeText(what, commands)}`),
   ];
-  return `${lines.map(printable).join('\n')}\n`;
+  return `${lines.join('\n')}\n`;
 }
 
 function textOf(state: EncryptionStatus): string {
@@ -35,7 +35,7 @@ function textOf(state: EncryptionStatus): string {
     `Encryption: ${state.activeKeyId === null ? 'off' : `on, with the key ${state.activeKeyId}`}\n${progressText(state)}`,
     ...(keys.length === 0 ? [] : [textTable(['KEY', 'STATE', 'MISSING ON'], keys)]),
     textTable(['NODE', 'REACHABLE', 'SCRUB', 'KEYS'], nodes),
-    ...encryptionWarnings(state).map((warning) => `Warning: ${printable(warning)}\n`),
+    ...encryptionWarnings(state).map((warning) => `Warning: ${warning}\n`),
     ...(unscrubbedFileRows.length === 0 ? [] : [textTable(['NODE', 'SET ASIDE BY A RECOVERY, NOT SCRUBBED'], unscrubbedFileRows)]),
   ].join('\n');
 }

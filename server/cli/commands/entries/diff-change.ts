@@ -75,7 +75,7 @@ async function readSides(connection: Connection, part: TimelinePart): Promise<re
 }
 
 function diffOf(before: Masked<Side>, after: Masked<Side>): string {
-  const name = printable(`${before.namespace} ${before.key}`);
+  const name = `${before.namespace} ${before.key}`;
   const header = `--- ${name} (${before.label})\n+++ ${name} (${after.label})\n`;
   const masked = (sign: string, side: Masked<Side>): string =>
     side.masked === true || typeof side.value === 'string' ? `${sign}${MASK}\n` : '';

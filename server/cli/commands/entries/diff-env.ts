@@ -27,7 +27,6 @@ import type { Connection } from '../../connect.ts';
 import { CommandError, EXIT, UsageError, withHint } from '../../exit.ts';
 import { confirm } from '../../confirm.ts';
 import type { Run } from '../../declaration.ts';
-import { printable } from '../../text-table.ts';
 import { awaitDryRun, isProposing, propose } from '../change-requests/propose.ts';
 import { readPolicies } from '../../read-policies.ts';
 import { givenOptions, hint, keyedWords } from '../../hints.ts';
@@ -67,13 +66,13 @@ export async function promote(run: Run, args: readonly string[]): Promise<void> 
   const { connection, to, rows, isNew } = comparison;
   if (isNew) await checkNewNamespaces(run, connection, [to], false);
   for (const [reason, what] of hasKeys ? [] : Object.entries(NAMED_ONLY)) {
-    const skipped = rows.filter((row) => skipReason(row) === reason).map(({ key }) => printable(key));
+    const skipped = rows.filter((row) => skipReason(row) === reason).map(({ key }) => key);
     if (skipped.length > 0) await run.io.stderr.write(`confman: ${what} promoted only when named; skipped: ${skipped.join(', ')}\n`);
   }
   const unpromotable = hasKeys ? rows.find((row) => row.state !== 'same' && !isPromotable(row)) : undefined;
   if (unpromotable !== undefined)
     throw new CommandError(
-      `${to} inherits ${printable(unpromotable.key)} from ${unpromotable.right?.origin}, so it can be deleted only there; nothing was changed`,
+      `${to} inherits ${unpromotable.key} from ${unpromotable.right?.origin}, so it can be deleted only there; nothing was changed`,
     );
   if (hasKeys) return promoteRows(run, { ...comparison, rows: rows.filter(({ state }) => state !== 'same') }, null);
   const wanted = { ...comparison, rows: rows.filter((row) => skipReason(row) === null || hasDiverged(row)) };
@@ -187,7 +186,7 @@ async function revealRow({ client, read }: Connection, from: string, row: Compar
       ? (await client.config.getRevision(from, key, left.revision)).data
       : await resolvedEntry(client, from, key, read);
   if (entry?.version !== left.version && left.origin !== undefined)
-    throw new CommandError(`${printable(key)} has changed since the comparison: run the command again`, EXIT.conflict);
+    throw new CommandError(`${key} has changed since the comparison: run the command again`, EXIT.conflict);
   return typeof entry?.value === 'string' ? { ...row, left: { ...left, value: entry.value, restricted: false } } : row;
 }
 
@@ -210,11 +209,11 @@ async function promoteRows(run: Run, { connection, from, to, rows, isNew }: Comp
   const secrets = new Set(rows.flatMap(({ key, secret }) => (secret ? key : [])));
   const written = operations.map((one) => ({ ...one, secret: secrets.has(one.key) || undefined }));
   const resolved = await readPreview(client, read, await readPolicies(client, read), { namespace: to, operations: written });
-  const refusals = (await hazardsOf(run, resolved.linked, edits)).flatMap(({ isAllowed, reason }) => (isAllowed ? [] : printable(reason)));
+  const refusals = (await hazardsOf(run, resolved.linked, edits)).flatMap(({ isAllowed, reason }) => (isAllowed ? [] : reason));
   if (refusals.length > 0) throw new CommandError(['nothing was changed', ...refusals].join('\n'));
   const text = revealed.map(hintLine).join('') + previewText(resolved);
   if (flagOption(run, 'dryRun')) {
-    for (const note of stops === null ? [] : stopNotes(stops.skipped)) await run.io.stderr.write(`confman: ${printable(note.text)}\n`);
+    for (const note of stops === null ? [] : stopNotes(stops.skipped)) await run.io.stderr.write(`confman: ${note.text}\n`);
     await print(rows.map(rowJson), () => tableOf(from, to, rows));
     await ((output ?? 'table') === 'table' ? run.io.stdout : run.io.stderr).write(text);
     await awaitDryRun(run, client.config.dryRunBatch(to, body, options));
@@ -222,10 +221,7 @@ async function promoteRows(run: Run, { connection, from, to, rows, isNew }: Comp
   }
   const list =
     rows
-      .map(
-        ({ key, left, right }) =>
-          `  ${left === null ? '-' : right === null ? '+' : '~'} ${printable(key)}${left === null ? ' (deleted)' : ''}\n`,
-      )
+      .map(({ key, left, right }) => `  ${left === null ? '-' : right === null ? '+' : '~'} ${key}${left === null ? ' (deleted)' : ''}\n`)
       .join('') + text;
   const question = isNew ? `Create the namespace ${to} with these keys?` : `Change these keys of ${to}?`;
   const stopped = stops && skippedError(stops.skipped);
@@ -264,7 +260,7 @@ async function promoteRows(run: Run, { connection, from, to, rows, isNew }: Comp
 function hintLine({ key, secret, left, right }: ComparedRow): string {
   if (!secret || left === null) return '';
   const hints = [...(right === null || right.type === left.type ? [] : [`${right.type} -> ${left.type}`]), ...maskedHints(left)];
-  return hints.length === 0 ? '' : `${printable(key)}: ${hints.join(', ')}\n`;
+  return hints.length === 0 ? '' : `${key}: ${hints.join(', ')}\n`;
 }
 
 function rowJson({ key, state, own, diverged, left, right, renamed }: ComparedRow): unknown {

@@ -9,7 +9,6 @@ import type { Run } from '../../declaration.ts';
 import { CommandError, EXIT } from '../../exit.ts';
 import { givenOptions, hint, keyedWords } from '../../hints.ts';
 import { listAssignment } from '../../list-assignment.ts';
-import { printable } from '../../text-table.ts';
 import { tableText } from './compared-table.ts';
 
 interface Promotion {
@@ -29,7 +28,7 @@ function divergedText({ from, to, rows }: Promotion): string {
 
 /** The running command, confirmed. Without keys it names none. */
 export function promoteHint(from: string, to: string, keys: readonly string[]): string {
-  return printable(hint('promote', from, to, ...keyedWords(keys, [...givenOptions('promote', 'yes'), '--yes'])));
+  return hint('promote', from, to, ...keyedWords(keys, [...givenOptions('promote', 'yes'), '--yes']));
 }
 
 /** `own=` replaces a policy's list, so the command repeats the existing patterns. No pattern may begin with "!". */
@@ -37,7 +36,7 @@ function ownLines({ to, rows, policyOf }: Promotion): readonly string[] {
   const patterns = [...(policyOf(to)?.own ?? []), ...rows.filter(hasDiverged).map(({ key }) => key.replace(/^!/, '*!'))];
   if (patterns.length > PATTERNS_MAX) return [];
   const assignment = listAssignment('own', patterns);
-  return [printable(`to keep them in every promotion, as an administrator: ${hint(`policy set ${to} ${shellWord(assignment)}`)}`)];
+  return [`to keep them in every promotion, as an administrator: ${hint(`policy set ${to} ${shellWord(assignment)}`)}`];
 }
 
 export function divergedError(promotion: Promotion): CommandError {

@@ -8,7 +8,6 @@ import { joinTruncated } from '../../../../lib/kernel/truncate.ts';
 import { flagOption, textOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
-import { printable } from '../../text-table.ts';
 import { requestHint } from '../../hints.ts';
 
 const NAMED_MAX = 5;
@@ -43,9 +42,7 @@ export async function mayStayUnchanged(run: Run, connection: Connection, namespa
     const { number } = request;
     const shared = joinTruncated(request.keys?.filter((key) => keys.has(key)) ?? [], NAMED_MAX);
     const command = requestHint(rollsOut(request) ? 'rollout rollback' : 'requests close', { namespace, number });
-    await run.io.stderr.write(
-      `confman: warning: ${printable(`${namespace} #${number} is going to change ${shared}. To end it: ${command}`)}\n`,
-    );
+    await run.io.stderr.write(`confman: warning: ${namespace} #${number} is going to change ${shared}. To end it: ${command}\n`);
   }
   return true;
 }

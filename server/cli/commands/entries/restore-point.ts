@@ -1,7 +1,6 @@
 /** Parses `--to`: a version or token, a duration, or a time with its zone. */
 import { parseToken } from '../../../../lib/contract/token.ts';
 import { UsageError } from '../../exit.ts';
-import { printable } from '../../text-table.ts';
 
 export const POINT_FORMS = 'a version (5:42), a duration (10m, 1h30m), or a time with its zone (14:10Z, "2026-03-01 14:10 +01:00")';
 
@@ -69,5 +68,5 @@ export function parseRestorePoint(given: string, wallMs: number): string {
   const ms = parseMs(text, wallMs);
   if (ms >= 0) return new Date(ms).toISOString();
   const fault = parseMs(`${text} Z`, wallMs) >= 0 ? 'has no time zone' : 'is not understood';
-  throw new UsageError(`--to ${printable(text)} ${fault}: it takes ${POINT_FORMS}`);
+  throw new UsageError(`--to ${text} ${fault}: it takes ${POINT_FORMS}`);
 }

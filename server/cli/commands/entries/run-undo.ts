@@ -178,7 +178,7 @@ function commandLine(run: Run, { command, path, message }: Undo): string {
     ...(message === undefined ? [] : [`--message=${shellWord(message)}`]),
     ...['allowUnrestricted', 'allowEncrypted', 'dryRun', 'yes'].filter((name) => flagOption(run, name)).map(flagOf),
   ];
-  return printable(hint([command ?? `revert ${path} VERSION`, ...options].join(' ')));
+  return hint([command ?? `revert ${path} VERSION`, ...options].join(' '));
 }
 
 const isEmergency = (run: Run): boolean => textOption(run, 'emergency') !== undefined;

@@ -15,7 +15,7 @@ import { joinTruncated } from '../../../../lib/kernel/truncate.ts';
 import type { Run } from '../../declaration.ts';
 import { UsageError } from '../../exit.ts';
 import { printList } from '../../print-list.ts';
-import { preview, printable } from '../../text-table.ts';
+import { preview } from '../../text-table.ts';
 import { hint } from '../../hints.ts';
 
 const CHANGED_CHARS_MAX = 120;
@@ -27,9 +27,7 @@ export function versionsIn(text: string): readonly string[] {
   } catch {
     if (text === '' || text === 'null')
       throw new UsageError(`"${text}" names no change: a command that has changed nothing has no change id`);
-    throw new UsageError(
-      `${printable(text)} is not a version, such as 5:42, nor a change id: ${hint('history NAMESPACE')} lists the versions`,
-    );
+    throw new UsageError(`${text} is not a version, such as 5:42, nor a change id: ${hint('history NAMESPACE')} lists the versions`);
   }
 }
 
@@ -56,7 +54,7 @@ function rowOf(change: TimelineChange): readonly string[] {
     request === null ? [] : `#${request.number}${request.emergency ? ' emergency' : request.rollout ? ' rollout' : ''}`,
   );
   // The version of a restored backup belongs to the last change in it.
-  if (!hasVersion(change, version)) return ['-', time, author, namespaces, changed, requests, printable(message)];
+  if (!hasVersion(change, version)) return ['-', time, author, namespaces, changed, requests, message];
   return [version, time, author, namespaces, changed, requests, preview(message, 60)];
 }
 
@@ -90,5 +88,5 @@ export async function timeline(run: Run, namespace: string): Promise<undefined> 
   }
   const header = ['VERSION', 'TIME', 'BY', 'NAMESPACE', 'KEYS', 'REQUEST', 'MESSAGE'];
   await printList(run, output, { open, header, row: rowOf, onTerminal: 20 });
-  for (const note of notes) await run.io.stderr.write(`confman: ${printable(note)}\n`);
+  for (const note of notes) await run.io.stderr.write(`confman: ${note}\n`);
 }

@@ -14,7 +14,7 @@ import type { Run } from '../../declaration.ts';
 import { CommandError, EXIT, UsageError, withHint } from '../../exit.ts';
 import { revertWords } from '../../guesses.ts';
 import { readRequest } from '../../read-request.ts';
-import { preview, printable } from '../../text-table.ts';
+import { preview } from '../../text-table.ts';
 import { changeOfToken, changeOfVersion, idOfFormerVersion, latestChange } from '../../find-change.ts';
 import { restore as restoreKey } from './history.ts';
 import { POINT_FORMS, parseRestorePoint } from './restore-point.ts';
@@ -108,7 +108,7 @@ async function undoOfLatest(run: Run, connection: Connection, path: string): Pro
   const rollout = await undoOfRollout(run, connection, path);
   if (rollout !== null) return rollout;
   const change = await latestChange(connection, path, keysOf(run));
-  if (change === null) throw notFound(path, keysOf(run) === undefined ? 'to revert' : `of ${printable(keysOf(run)?.join(' or ') ?? '')}`);
+  if (change === null) throw notFound(path, keysOf(run) === undefined ? 'to revert' : `of ${keysOf(run)?.join(' or ') ?? ''}`);
   return undoOfChange(run, connection, path, change, false);
 }
 
@@ -147,9 +147,7 @@ async function revertChange(run: Run, [namespaceText, wanted]: readonly string[]
     refuseOptions(run, ['request'], 'names the change instead of a version: give only one of them');
     const meant = revertWords(path, wanted);
     if (meant !== null && meant !== `revert ${path} ${wanted}`)
-      throw new UsageError(
-        `${printable(wanted)} is not a version, such as 5:42, nor a change id.\nTry: ${printable(hint(meant, ...givenOptions('revert')))}`,
-      );
+      throw new UsageError(`${wanted} is not a version, such as 5:42, nor a change id.\nTry: ${hint(meant, ...givenOptions('revert'))}`);
   }
   if (wanted === undefined && request === undefined && !flagOption(run, 'dryRun'))
     refuseOptions(

@@ -9,7 +9,6 @@ import { inheritedOrigins } from '../../inherited.ts';
 import { askOrWarn } from '../../likely-mistake.ts';
 import { reportCreated } from '../../new-namespace.ts';
 import { dryRunPreview } from '../../plan/dry-run.ts';
-import { printable } from '../../text-table.ts';
 import { isPair } from './pair-as-key.ts';
 import { warnOfAmbiguity } from './warn-of-ambiguity.ts';
 
@@ -27,7 +26,7 @@ export async function checkFileReference({ run, namespace }: Destination, key: s
   const name = isPair(key) ? 'KEY' : key;
   const command = hint('put', namespace, ...keyedWords([name], ['--file', file, ...givenOptions('put', 'file')]));
   await askOrWarn(run, {
-    warning: printable(`${name} gets the text "@" and the name of a file, not that file's content. To store the content: ${command}`),
+    warning: `${name} gets the text "@" and the name of a file, not that file's content. To store the content: ${command}`,
     question: 'Store the text?',
   });
 }

@@ -4,7 +4,6 @@ import type { Run } from '../../declaration.ts';
 import { withHint } from '../../exit.ts';
 import { hint } from '../../hints.ts';
 import type { Target } from '../../target/choose-target.ts';
-import { printable } from '../../text-table.ts';
 import { withClient } from '../../with-client.ts';
 import type { Link } from './login-input.ts';
 
@@ -31,6 +30,6 @@ export function afterSignIn(link: Link | null, { endpoints, ca }: Target, steps:
     if (link === null) throw error;
     const { username } = link;
     const command = hint('login', endpoints.join(','), username, '--context', 'NAME', ...(ca === null ? [] : ['--ca', ca]));
-    throw withHint(error, printable(`the invitation is used, and the password of ${username} is set; sign in with: ${command}`));
+    throw withHint(error, `the invitation is used, and the password of ${username} is set; sign in with: ${command}`);
   }
 }

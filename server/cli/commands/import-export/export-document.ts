@@ -12,7 +12,6 @@ import { resolvedEntries } from '../../../../lib/changes/resolved-entries.ts';
 import { readLayers } from '../../inherited.ts';
 import { noteInherited } from './left-out.ts';
 import { type MarkedEntry, readMarked, readOwnEntries } from './marked-entries.ts';
-import { printable } from '../../text-table.ts';
 import { readSecretTest, warnOfSecretFiles } from './secret-files.ts';
 import { shapeOption } from './shape-options.ts';
 import { writeWholeFile } from './write-file.ts';
@@ -115,13 +114,13 @@ function writerOf(run: Run, format: ImportFormat, namespace: string, path: strin
       if (!(error instanceof Error)) throw error;
       const advice =
         format === 'ini' ? 'choose another --dialect, --separator or --format' : 'change the entry, or choose another --format';
-      throw new CommandError(`${printable(error.message)}: ${advice}; nothing was written`);
+      throw new CommandError(`${error.message}: ${advice}; nothing was written`);
     }
     const parsed = await parseDocument(format, text, shape);
     const rows = await planImport(parsed.kind === 'error' ? [] : parsed.entries, entries);
     const equal = new Set(rows.filter(({ kind }) => kind === 'equal').map(({ key }) => key));
     const changed = entries.map(({ key }) => key).filter((key) => !equal.has(key));
-    const keys = printable([...changed.slice(0, KEYS_SHOWN_MAX), ...(changed.length > KEYS_SHOWN_MAX ? ['…'] : [])].join(', '));
+    const keys = [...changed.slice(0, KEYS_SHOWN_MAX), ...(changed.length > KEYS_SHOWN_MAX ? ['…'] : [])].join(', ');
     if (changed.length > 0)
       await run.io.stderr.write(
         `warning: importing this document would change the type, layout or keys of ${changed.length} of its entries: ${keys}\n`,

@@ -9,7 +9,6 @@ import { listOption, textOption } from '../../arguments.ts';
 import type { Run } from '../../declaration.ts';
 import { CommandError, EXIT, UsageError } from '../../exit.ts';
 import { type SourceEntry, type SourceReader, locationOf, readValue } from '../../plan/source.ts';
-import { printable } from '../../text-table.ts';
 import { openSource } from './open-source.ts';
 
 /** The argument and the planning options of `plan`. */
@@ -34,18 +33,16 @@ export async function readSecrets(run: Run, { path, options }: SavedSource, list
   if (!isPathRepeated(run, path) || saved.length !== given.length || !saved.every((pattern) => given.includes(pattern))) {
     const flags = saved.map((pattern) => `--secrets ${shellWord(pattern)}`);
     if (path !== '-' || saved.length === 0) flags.push(`--secrets-from ${shellWord(path)}`);
-    throw new UsageError(
-      printable(`the plan holds no secrets, and reads them again from "${path}": if you expect that, repeat ${flags.join(' ')}`),
-    );
+    throw new UsageError(`the plan holds no secrets, and reads them again from "${path}": if you expect that, repeat ${flags.join(' ')}`);
   }
   const source = await openSource({ ...run, options, explicit: (name) => name in options }, path)(listExisting);
   const [refused] = source.refused;
-  if (refused !== undefined) throw new CommandError(printable(`${locationOf(refused)}: ${refused.reason}`));
+  if (refused !== undefined) throw new CommandError(`${locationOf(refused)}: ${refused.reason}`);
   const secrets = source.entries.filter(({ isSecret }) => isSecret === true);
   return new Map(
     secrets.map((entry) => {
       const value = readValue(entry, options['trimNewline'] === true);
-      if (typeof value !== 'string') throw new CommandError(printable(`${locationOf(entry)}: ${value.message}`));
+      if (typeof value !== 'string') throw new CommandError(`${locationOf(entry)}: ${value.message}`);
       return [editId(entry), { ...entry, value }];
     }),
   );

@@ -8,7 +8,6 @@ import { joinTruncated } from '../../../../lib/kernel/truncate.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
 import { readPolicies } from '../../read-policies.ts';
-import { printable } from '../../text-table.ts';
 
 /** If the policies cannot be read, every value counts as a secret. */
 export async function readSecretTest({ client, read }: Connection): Promise<(entry: ComparedEntry) => boolean> {
@@ -22,7 +21,7 @@ function isInWorkTree(path: string): boolean {
 }
 
 export async function warnOfSecretFiles({ io }: Run, files: readonly string[]): Promise<void> {
-  const exposed = files.filter((file) => isInWorkTree(realpathSync(file))).map(printable);
+  const exposed = files.filter((file) => isInWorkTree(realpathSync(file)));
   if (exposed.length > 0)
     await io.stderr.write(`warning: secrets in a git work tree; remove or encrypt them before you commit: ${joinTruncated(exposed, 5)}\n`);
 }

@@ -8,7 +8,6 @@ import type { Run } from '../../declaration.ts';
 import { CommandError, EXIT } from '../../exit.ts';
 import { givenOptions, hint } from '../../hints.ts';
 import { listAssignment } from '../../list-assignment.ts';
-import { printable } from '../../text-table.ts';
 import { effectText } from './change-text.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;
@@ -50,7 +49,7 @@ export async function requireNestedRestrictions(run: Run, { client, write }: Con
   if (refused.length === 0) return;
   const corrected = patterns.flatMap((pattern) => (refused.includes(pattern) ? nestedForms(pattern) : pattern));
   const lines = [...refused.map(shallowReason), `nothing was saved; run: ${commandWith(edit, new Map([['restricted', corrected]]))}`];
-  throw new CommandError(lines.map(printable).join('\n  '), EXIT.usage);
+  throw new CommandError(lines.join('\n  '), EXIT.usage);
 }
 
 /** An assignment replaces a whole list. Returns both the old and the new items of those to which the user may only have meant to add. */
@@ -68,7 +67,7 @@ function mergedLists({ assignments, before, after }: PolicyEdit): ReadonlyMap<st
 async function requireYes(run: Run, text: string, question: string, refusal: string, advice: string): Promise<void> {
   const { stdin, stderr } = run.io;
   if (await confirm(run, `${text}${question}`)) return;
-  throw new CommandError(stdin.isTerminal && stderr.isTerminal ? refusal : `${text}${refusal}; ${printable(advice)}`);
+  throw new CommandError(stdin.isTerminal && stderr.isTerminal ? refusal : `${text}${refusal}; ${advice}`);
 }
 
 /** Requires consent to a change that weakens a policy, or takes inherited values away. @returns whether it has shown the effect */
@@ -78,7 +77,7 @@ export async function confirmWeaker(run: Run, edit: PolicyEdit, change: PolicyCh
   const isFile = textOption(run, 'file') !== undefined;
   const consequence = isWeaker ? (isFile ? 'weakens it' : 'weakens the policy') : 'takes inherited values away';
   const merged = mergedLists(edit);
-  const keeping = merged.size === 0 ? '' : `to add to the list instead of replacing it: ${printable(commandWith(edit, merged))}\n`;
+  const keeping = merged.size === 0 ? '' : `to add to the list instead of replacing it: ${commandWith(edit, merged)}\n`;
   const text = `${isFile ? 'the file replaces the whole policy, and' : 'this'} ${consequence}:\n${effectText(change)}${keeping}`;
   await requireYes(run, text, 'Save it?', 'nothing was saved', `to save it anyway: ${commandWith(edit, new Map(), '--yes')}`);
   return true;

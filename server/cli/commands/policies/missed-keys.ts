@@ -3,7 +3,6 @@ import { findingLine } from '../../../../lib/contract/policy-findings.ts';
 import { isShallow } from '../../../../lib/contract/shallow-patterns.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
-import { printable } from '../../text-table.ts';
 
 /**
  * Warns administrators of the stored restrictions that miss nested keys.
@@ -25,5 +24,5 @@ export async function warnOfMissedKeys(
       return [`could not check whether the restrictions miss nested keys (${error.code})`];
     },
   );
-  for (const warning of warnings) await run.io.stderr.write(`confman: warning: ${printable(warning)}\n`);
+  for (const warning of warnings) await run.io.stderr.write(`confman: warning: ${warning}\n`);
 }

@@ -7,7 +7,6 @@ import { resolveClientSettings } from '../../../connect.ts';
 import { explain, UsageError } from '../../../exit.ts';
 import { streamClient } from '../../../named-node.ts';
 import { print } from '../../../print.ts';
-import { printable } from '../../../text-table.ts';
 import { Progress } from '../../../progress.ts';
 import { partialPath, PENDING_NAME, prune, removeAbandoned, scheduledName } from './retention.ts';
 import { withClient } from '../../../with-client.ts';
@@ -112,9 +111,9 @@ async function backupToStdout({ io, ...run }: Run): Promise<undefined> {
 /** The backup is saved by now, so a failed confirmation is only a warning. */
 async function confirmAndWarn(io: Io, { keysAtRisk, confirmSaved }: BackupDownload): Promise<void> {
   await confirmSaved?.().catch(async (error: unknown) =>
-    io.stderr.write(`confman: WARNING: the backup is complete, but the cluster's metrics may not count it: ${printable(explain(error))}\n`),
+    io.stderr.write(`confman: WARNING: the backup is complete, but the cluster's metrics may not count it: ${explain(error)}\n`),
   );
-  if (keysAtRisk.length > 0) await io.stderr.write(`confman: WARNING: ${printable(keysAtRiskText(keysAtRisk))}\n`);
+  if (keysAtRisk.length > 0) await io.stderr.write(`confman: WARNING: ${keysAtRiskText(keysAtRisk)}\n`);
 }
 
 /** An `eventual` backup takes what the node has, even if earlier commands have seen more: that may be lost with the other nodes. */

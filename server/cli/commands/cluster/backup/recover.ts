@@ -3,7 +3,6 @@ import { resolve } from 'node:path';
 import { textOption } from '../../../arguments.ts';
 import { UsageError } from '../../../exit.ts';
 import { requireConsent } from '../../../confirm.ts';
-import { printable } from '../../../text-table.ts';
 import type { Findings, GroupFindings } from '../../../../main/offline/recovery.ts';
 import type { Run } from '../../../declaration.ts';
 
@@ -23,10 +22,10 @@ export async function recover(run: Run): Promise<undefined> {
   try {
     const findings = recovery.findings();
     await run.io.stderr.write(warning(dir, findings));
-    const question = `Give up the other members and make this the only node of ${printable(findings.clusterName)} (${findings.clusterId})?`;
+    const question = `Give up the other members and make this the only node of ${findings.clusterName} (${findings.clusterId})?`;
     await requireConsent(run, question, 'nothing was changed', 'this');
     const { lineageId, groups, keptIn, warnings } = await recovery.run(textOption(run, 'recreateEmpty')?.split(','));
-    for (const text of warnings) await run.io.stderr.write(`confman: WARNING: ${printable(text)}\n`);
+    for (const text of warnings) await run.io.stderr.write(`confman: WARNING: ${text}\n`);
     const forks = groups.map(({ group, fork }) => `${group} at ${fork.term}:${fork.index}`).join(', ');
     await run.io.stdout.write(
       [

@@ -46,7 +46,7 @@ export async function runRestoreBackup([file, ...argv]: readonly string[], io: I
     },
   });
   await (progress as Progress | null)?.end();
-  for (const text of warnings) await io.stderr.write(`confman: WARNING: ${printable(text)}\n`);
+  for (const text of warnings) await io.stderr.write(`confman: WARNING: ${text}\n`);
   const versions = versionsOf(header);
   const keyFlag = settings.encryptionKeyFile === null ? '' : ` --encryption-key-file ${pathArgument(settings.encryptionKeyFile)}`;
   if (keyFlag !== '' && header.keyIds === undefined)
