@@ -4,6 +4,7 @@ import { multilineAssignment, statementsOf } from './python.ts';
 
 const SECTION = /^\[([^\]]+)\]\s*(?:[#;].*)?$/;
 const QUOTED = /^(?:"((?:[^"\\]|\\.)*)"|'([^']*)')\s*(?:[#;].*)?$/;
+const COMMENT_NOTE = 'the end of its line is read as a comment: quote the value, or use --dialect python, to keep it';
 
 function read(text: string): readonly Setting[] {
   let section: readonly string[] = [];
@@ -20,19 +21,42 @@ function read(text: string): readonly Setting[] {
     const path = [...section, end < 0 ? head : head.slice(0, end).trimEnd()];
     const first = valueOf(end < 0 ? '' : head.slice(end + 1));
     if (rest.length === 0) return [{ path, line, ...first }];
-    const value = [first.value, ...rest].join('\n').replace(/^\n+/, '');
-    return [{ path, line, value, note: 'the indented lines below it are part of its value' }];
+    const parts = [first, ...rest.map(continuationOf)];
+    const value = parts
+      .map((part) => part.value)
+      .join('\n')
+      .replace(/^\n+/, '');
+    const notes = new Set(['the indented lines below it are part of its value', ...parts.flatMap(({ note }) => note ?? [])]);
+    return [{ path, line, value, note: [...notes].join('; ') }];
   });
 }
 
-function valueOf(rest: string): { readonly value: string; readonly note?: string | undefined } {
+interface LineValue {
+  readonly value: string;
+  readonly note?: string | undefined;
+}
+
+/** Reads a line that continues a value, after any empty lines. It keeps its quotes, which may be those of an item in a list. */
+function continuationOf(text: string): LineValue {
+  const content = text.trimStart();
+  const [, double, single] = QUOTED.exec(content) ?? [];
+  const quoted = double ?? single;
+  const kept = quoted === undefined ? '' : content.slice(0, quoted.length + 2);
+  const { value, note } =
+    quoted === undefined ? unquotedValueOf(content) : { value: kept, note: kept === content ? undefined : COMMENT_NOTE };
+  return { value: text.slice(0, text.length - content.length) + value, note };
+}
+
+function valueOf(rest: string): LineValue {
   const [, double, single] = QUOTED.exec(rest.trim()) ?? [];
   const quoted = double?.replaceAll(/\\([\\"])/g, '$1') ?? single;
-  if (quoted !== undefined) return { value: quoted };
+  return quoted === undefined ? unquotedValueOf(rest) : { value: quoted };
+}
+
+function unquotedValueOf(rest: string): LineValue {
   // `colour = #fff` has no comment.
   const comment = rest.search(/\s(?:;|#(?:\s|$))/);
-  if (comment >= 0)
-    return { value: rest.slice(0, comment).trim(), note: 'the end of its line is read as a comment: quote the value to keep it' };
+  if (comment >= 0) return { value: rest.slice(0, comment).trim(), note: COMMENT_NOTE };
   const value = rest.trim();
   if (/\s#/.test(value)) return { value, note: 'the # in it is part of the value: a comment needs a space after the #' };
   return {

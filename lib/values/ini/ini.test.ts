@@ -1,3 +1,4 @@
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { readIni, writeIni } from './ini.ts';
 import type { IniDialect } from '../shape.ts';
@@ -12,6 +13,8 @@ test.each<[string, readonly string[]]>([
   ['[b]\ntext = one\n\n  two\n\nport = 1\n', ['b/text=one\n\ntwo!', 'b/port=1']],
   ['[b]\ndir = "C:\\\\dir"\n', ['b/dir=C:\\dir!']],
   ['[b]\na_b = one \\\ntwo\n', ['b/a_b=one \\!', 'b/two=!']],
+  ['hosts = h1 ; first\n  h2 ; second\n\n  h3 # third\n', ['hosts=h1\nh2\n\nh3!']],
+  ['list = [\n  "a ; b" ; why\n  #fff\n  ]\n', ['list=[\n"a ; b"\n]!']],
   ['port = 3306 #default\n', ['port=3306 #default!']],
   ['  [a]\n  x = 1\n  [b]\n  y = /var/lib\n', ['a/x=1', 'b/y=/var/lib']],
 ])('without a dialect, %j is read with notes where programs differ', (text, expected) => {
@@ -44,4 +47,13 @@ test.each<[string, IniDialect | undefined, string]>([
   const noteWith = (one: string): string => readIni(text, { dialect, separator: one })[0]?.note ?? '';
   expect(noteWith(separator)).toContain('another --separator');
   expect(noteWith('__')).not.toContain('another --separator');
+});
+
+test('a comment on any line of a value is left out, with a note', () => {
+  const line = fc.tuple(fc.constantFrom('h1', 'a b', 'a;b', 'x#y'), fc.constantFrom('', ' ; c', '\t;c', ' # c'));
+  for (const lines of fc.sample(fc.array(line, { minLength: 1, maxLength: 4 }), { seed: 7, numRuns: 100 })) {
+    const [entry] = readIni(`[s]\nk = ${lines.map((parts) => parts.join('')).join('\n  ')}\n`, {});
+    expect(entry?.value).toBe(lines.map(([value]) => value).join('\n'));
+    expect((entry?.note ?? '').includes('read as a comment')).toBe(lines.some(([, comment]) => comment !== ''));
+  }
 });
