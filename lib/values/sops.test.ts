@@ -110,3 +110,15 @@ test.each(modelSeeds(3, 10))('an outline has the keys of the decrypted document,
     expect(await sopsOutline(format, plain, shape), plain).toBeNull();
   }
 });
+
+test.each<[ImportFormat, (value: string) => string]>([
+  ['yaml', (value) => `password: "${value}"\nhost: x\nsops:\n    mac: ${enc('str')}\n    encrypted_regex: ^password$\n`],
+  ['json', (value) => JSON.stringify({ password: value || null, host: 'x', sops: { mac: enc('str'), encrypted_regex: '^password$' } })],
+  ['env', (value) => `password=${value}\nhost=x\nsops_mac=${enc('str')}\nsops_encrypted_regex=^password$\n`],
+  ['ini', (value) => `password = ${value}\nhost = x\n[sops]\nmac = ${enc('str')}\nencrypted_regex = ^password$\n`],
+])('a rule that has encrypted nothing in %s is refused, and empty values are named as a cause', async (format, file) => {
+  expect(await sopsOutline(format, file(''), {})).toEqual({
+    fault: expect.stringMatching(/git: host\. .*never encrypts an empty one: password\. /) as string,
+  });
+  expect(await sopsOutline(format, file('p'), {})).toEqual({ fault: expect.stringContaining('no value: correct that') as string });
+});

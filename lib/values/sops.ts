@@ -33,8 +33,8 @@ const COMMENTS_NOTE = 'its comments are encrypted, so this plan does not follow 
 const CRLF_FAULT = 'its lines end in CRLF, so SOPS cannot decrypt it: convert them to LF';
 const WHOLE_FILE_FAULT = 'SOPS has encrypted it as a whole, with its keys: use a file whose name ends in .env, .yaml, .json or .ini';
 const STRAY_FAULT = 'SOPS cannot decrypt such a file: remove that, and add a new value with sops edit';
-const RULE_FAULT =
-  'Its rule, such as encrypted_regex, has encrypted no value: correct that in .sops.yaml, decrypt and encrypt the file, and rotate what was committed';
+const RULE_ADVICE = 'in .sops.yaml, decrypt and encrypt the file, and rotate what was committed';
+const RULE_FAULT = `Its rule, such as encrypted_regex, has encrypted no value: correct that ${RULE_ADVICE}`;
 const NAMES_FAULT = 'its keys depend on values that SOPS has encrypted: write it as a plain map of keys to values';
 
 /** Returns null unless the document itself is encrypted. One that only holds an encrypted file as a value is not. */
@@ -55,14 +55,14 @@ export async function sopsOutline(format: ImportFormat, source: string, { spring
       fault: `the comment in line ${line} is encrypted, and could rename the key below it: put it after the value, as in A='1' # why`,
     };
   const outline = content.replaceAll(CIPHERTEXT, PLACEHOLDER);
-  const readable = await readableNames(format, outline);
+  const { readable, empty } = await unencryptedNames(format, outline);
   const suffix = SUFFIX_RULE.exec(text)?.[1] ?? DEFAULT_SUFFIX;
   const stray = readable.filter((name) => !`${name}/`.includes(`${suffix}/`));
   // Regular expressions of SOPS have the syntax of Go, so they are not evaluated.
   const hasRule = OTHER_RULE.test(text);
   if (stray.length > 0 && !hasRule) return { fault: `${readableText(stray)}. ${STRAY_FAULT}` };
   if (readable.length > 0 && (hasRule || suffix !== DEFAULT_SUFFIX) && !ENCRYPTED_VALUE.test(content))
-    return { fault: `${readableText(readable)}. ${RULE_FAULT}` };
+    return { fault: `${readableText(readable)}. ${empty.length === 0 ? RULE_FAULT : emptyFault(empty)}` };
   const notes = [...(content.includes(',type:comment]') ? [COMMENTS_NOTE] : []), ...(readable.length > 0 ? [readableText(readable)] : [])];
   return { text: outline, notes };
 }
@@ -76,12 +76,28 @@ function readableText(names: readonly string[]): string {
   return `not encrypted, and readable in git: ${joinTruncated(names, NAMES_MAX)}`;
 }
 
-/** Returns the paths of the readable values at any depth. In dotenv, SOPS takes the rest of a line as the value, with its quotes. */
-async function readableNames(format: ImportFormat, outline: string): Promise<readonly string[]> {
-  if (format === 'env')
-    return [...outline.matchAll(/^([^#=\n]+)=(.+)/gm)].flatMap(([, name = '', value]) => (value === PLACEHOLDER ? [] : name));
+function emptyFault(names: readonly string[]): string {
+  return (
+    `Its rule has encrypted no value, and SOPS never encrypts an empty one: ${joinTruncated(names, NAMES_MAX)}. ` +
+    `If the rule is meant for that, fill it in with sops edit. Otherwise correct the rule ${RULE_ADVICE}`
+  );
+}
+
+/** Returns the paths of the readable and the empty values at any depth. In dotenv, SOPS takes the rest of a line, with its quotes. */
+async function unencryptedNames(format: ImportFormat, outline: string): Promise<Record<'readable' | 'empty', readonly string[]>> {
+  if (format === 'env') {
+    const lines = [...outline.matchAll(/^([^#=\n]+)=(.*)/gm)];
+    return {
+      readable: lines.flatMap(([, name = '', value]) => (value === PLACEHOLDER || value === '' ? [] : name)),
+      empty: lines.flatMap(([, name = '', value]) => (value === '' ? name : [])),
+    };
+  }
   const parsed = await parseDocument(format, outline, { separator: '/', lists: 'index' });
-  return parsed.kind === 'error' ? [] : parsed.entries.filter(({ value }) => isReadable(value)).map(({ key }) => key);
+  const entries = parsed.kind === 'error' ? [] : parsed.entries;
+  return {
+    readable: entries.filter(({ value }) => isReadable(value)).map(({ key }) => key),
+    empty: entries.filter(({ value }) => EMPTY.test(value)).map(({ key }) => key),
+  };
 }
 
 /** Returns the line of the first encrypted comment that may be an annotation; null if there is none. */
