@@ -125,7 +125,7 @@ async function changeOf(
   }
   const { value, ifRestricted = base.ifRestricted, ifChanged = base.ifChanged } = operation;
   const put = { key, value, type: operation.type ?? base.type ?? 'text', ifRestricted, ifChanged };
-  await validatePut(services, call, namespace, put, `/operations/${at}/value`, false);
+  await validatePut(services, call, namespace, { ...put, undoes }, `/operations/${at}/value`, false);
   const typeOrigin = operation.typeOrigin ?? (put.type === base.type ? base.typeOrigin : undefined);
   return { op, ...put, revision, typeOrigin, description: operation.description ?? null, undoes };
 }

@@ -38,7 +38,8 @@ export async function validatePut(
     return { op: 'put', ...input, validFor };
   };
   if (type !== null) {
-    await checkValue(services, type, input, pointer);
+    // A verified undo restores what was valid when it was stored, even if the rules have become stricter since.
+    if (input.undoes === undefined) await checkValue(services, type, input, pointer);
     return put([type]);
   }
   const assumedType = mayGuess && services.types.isText(namespace) ? 'text' : localType(services, namespace, key);
