@@ -55,6 +55,7 @@ const yamlScalar = fc.oneof(
   maybeQuoted(some(oneOf('a', ' ', '#', ' #', ':', "''", '\\n', '\\x41', '\n    ', '\n\n    ', '-', 'é', '\u2028', '\u0085'), 4)),
   joined(oneOf('|', '|-', '|+', '>', '>-'), some(oneOf('\n    a', '\n      b', '\n', '\n    # c '), 4)),
   oneOf('!!str 1', '*x', '[1, a]', '{b: 1}', '{}', '{<<: *m, p: 3}', '{<<: [*m, {p: 4, r: 5}]}'),
+  oneOf('{<<: *m, <<: {p: 4}}', '!!float 1', '!!bool yes', '!!int "7"', '!!int 1_0', '!!timestamp 2026-03-01'),
 );
 const YAML = joined(oneOf('x: &x 1\nm: &m {p: 1, q: 2}\na: '), yamlScalar, oneOf('\nb:\n  c: ', '\nb:\n  - '), yamlScalar, oneOf('\n'));
 

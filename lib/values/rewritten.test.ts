@@ -4,10 +4,11 @@ import { parse } from 'yaml';
 import { modelSeeds } from '../../testing/harness/seeds.ts';
 import { Random } from '../../testing/sim/random.ts';
 import { parseDocument } from './documents.ts';
-import { yamlData } from './yaml-entries.ts';
+import { yamlViolation } from './yaml.ts';
 import { instancesOf } from './schema/instances.ts';
 import type { Shape } from './shape.ts';
 import { jsonOf } from './structured/json.ts';
+import { writeStructured } from './structured/structured.ts';
 
 const SHAPES: readonly Shape[] = [{}, { separator: '/' }, { separator: '/', lists: 'index' }, { springProfiles: ['prod'] }];
 
@@ -51,10 +52,12 @@ test.each(modelSeeds(3, 10))('merge keys give the data of the library, with or w
 test.each([
   ['d: &d {a: 1}\ndb: {!<tag:yaml.org,2002:merge> <<: *d}', 'd: {a: 1}\ndb: {a: 1}'],
   ['%YAML 1.1\n---\nd: &d {a: 1}\ndb: {<<: *d}', 'd: {a: 1}\ndb: {a: 1}'],
-  ['db: {!!merge <<: {a: 1}, !!merge <<: {b: 2}}', 'db: {a: 1, b: 2}'],
   ['db: {!!str <<: {a: 1}}', 'db: {"<<": {a: 1}}'],
   ['db: !!map {a: !!seq [1]}', 'db: {a: [1]}'],
   ['a: !!int "5"\nb: !!float 1.5\nc: !!bool "true"\nd: !!null null', 'a: 5\nb: 1.5\nc: true\nd: null'],
+  ['a: !!float 1\nb: !!float "-2"\nc: !!float 1e3\nd: !!bool yes\ne: !!bool "Off"', 'a: 1\nb: -2\nc: 1e3\nd: true\ne: false'],
+  ['a: !!int 1_000\nb: !!float 1:30.5\nc: !!int 0644\nd: !!timestamp 2026-01-01', 'a: 1_000\nb: 1:30.5\nc: 0644\nd: 2026-01-01'],
+  ['a: ! 12\nb: !!null ""\nc: !!str', 'a: "12"\nb:\nc: ""'],
 ])('%j is flattened as %j', async (one, other) => {
   const [found, expected] = await Promise.all(
     [one, other].map(async (text) =>
@@ -70,8 +73,27 @@ test('a stored value with tagged merge keys is validated and exported with the m
   expect(jsonOf({ kind: 'entry', entry: { key: 'db', type: 'yaml', value } })).toBe('{"a":1,"b":2}');
 });
 
-test('a merge of something other than a map does not fail a document that resembles a manifest', async () => {
-  expect((await entriesOf('apiVersion: v1\n!!merge <<: 1\n', {})).map(({ key }) => key)).toEqual(['apiVersion']);
+test.each(['!!int abc', '!!int 1.5', '!!float yes', '!!bool 1', '!!null x', '!!map x', '!!seq {a: 1}', '!!str [a]'])(
+  '%s is refused, because it contradicts its tag',
+  async (value) => {
+    expect(await entriesOf(`a: ${value}`, {})).toMatchObject([{ line: 1, fault: expect.stringContaining('its tag') as string }]);
+  },
+);
+
+test('standard tags within a value count for schemas and for JSON', () => {
+  const value = 'rate: !!float 1\nopen: !!bool yes\n';
+  expect(instancesOf('yaml', value)[0]?.data).toEqual({ rate: 1, open: true });
+  expect(jsonOf({ kind: 'entry', entry: { key: 'k', type: 'yaml', value } })).toBe('{"rate":1,"open":true}');
+});
+
+test('what loses its YAML type by becoming a key or a text gets one note', async () => {
+  const text = 'pages: {404: a, "500": b}\non: {x: 1, z: 2}\nday: 2026-01-01\nlogo: !!binary aGk=\n';
+  const noted = (await entriesOf(text, { separator: '/' })).filter(({ note }) => note !== undefined);
+  expect(noted.map(({ key }) => key)).toEqual(['pages/404', 'on/x', 'day', 'logo']);
+});
+
+test('keys that would name one entry are refused', async () => {
+  await expect(entriesOf('a:\n  1: x\n  "1": y\n', { separator: '/' })).rejects.toThrow('line 3, column 3: the key "1" occurs twice');
 });
 
 test('a no-break space after a colon, which turns a map into text, gets a note', async () => {
@@ -87,6 +109,53 @@ test('a manifest with an invalid merge is refused, and not read as a plain map',
   });
 });
 
-test('data with an invalid merge keeps its content', () => {
-  expect(yamlData('a: {<<: 5, b: 1}')).toEqual({ a: { '<<': 5, b: 1 } });
+const FAULTY_MERGES = [
+  ['{<<: *a, <<: *b}', 'as in <<: [*a, *b]', { x: 1 }],
+  ['{!!merge <<: *b, !!merge <<: *a}', 'occurs twice', { x: 2 }],
+  ['{<<: a}', 'write <<: *name', { '<<': 'a' }],
+  ['{<<: "*a"}', 'without quotes', { '<<': '*a' }],
+  ['{<<: }', 'needs a map', { '<<': null }],
+  ['{<<: [*a, 5]}', 'needs a map', { '<<': [{ x: 1 }, 5] }],
+  ['{<<: [[*a]]}', 'needs a map', { '<<': [[{ x: 1 }]] }],
+  ['{<<: !include common.yaml}', 'store the whole file as text', { '<<': 'common.yaml' }],
+  ['{<<: !include {file: f}}', 'cannot follow a tag', { '<<': { file: 'f' } }],
+] as const;
+const withMerge = (map: string): string => `a: &a {x: 1}\nb: &b {x: 2}\ndb: ${map}\n`;
+
+test.each([...FAULTY_MERGES, ['&c {d: {<<: *c}}', 'contains it', null] as const])(
+  'the merge %s is refused with its line, in a document and in a value',
+  async (map, advice) => {
+    for (const shape of SHAPES) {
+      await expect(entriesOf(withMerge(map), shape)).rejects.toThrow(/^line 3, /);
+      await expect(entriesOf(withMerge(map), shape)).rejects.toThrow(advice);
+    }
+    expect(yamlViolation(withMerge(map))).toMatchObject({ line: 3, detail: expect.stringContaining(advice) as string });
+  },
+);
+
+test.each(FAULTY_MERGES)('a stored value with the merge %s is still read and exported', (map, _, data) => {
+  const value = withMerge(map);
+  expect(instancesOf('yaml', value)[0]?.data).toHaveProperty('db', data);
+  expect(writeStructured('yaml', [{ key: 'k', type: 'yaml', value }], {})).toContain(`\n  db: ${map}\n`);
+});
+
+test.each(modelSeeds(3, 10))('a spoilt merge is refused wherever it is: seed %i', async (seed) => {
+  const random = new Random(seed, 'spoilt');
+  for (let round = 0; round < 8; round += 1) {
+    const lines = drawDocument(random)
+      .replaceAll('§', random.pick(['', '!!merge ']))
+      .split('\n');
+    const at = random.pick([...lines.keys()].filter((one) => /^[ -]*(?:!!merge )?<<:/.test(lines[one] ?? '')));
+    const line = lines[at] ?? '';
+    const isRepeated = random.chance(0.5);
+    lines[at] = isRepeated
+      ? `${line}\n${line.replace('- ', '  ')}`
+      : line.replace(/<<: .*/, `<<: ${random.pick(['m0', '"*m0"', '[1]', ''])}`);
+    await expect(entriesOf(lines.join('\n'), random.pick(SHAPES))).rejects.toThrow(`line ${at + (isRepeated ? 2 : 1)}, `);
+  }
+});
+
+test('merges of merges take no exponential time', async () => {
+  const lines = Array.from({ length: 60 }, (_, at) => `k${at + 1}: &k${at + 1} {<<: [*k${at}, *k${at}]}`);
+  expect(await entriesOf(['k0: &k0 {a: 1}', ...lines].join('\n'), { separator: '/' })).toHaveLength(61);
 });

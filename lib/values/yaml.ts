@@ -1,6 +1,20 @@
 /** Parses YAML 1.2 by its source, to check it and to keep scalars as they are written. */
-import { type CST, Composer, type Document, Lexer, type Node, Parser, isAlias, isNode, isScalar, visit } from 'yaml';
+import {
+  type CST,
+  Composer,
+  type Document,
+  Lexer,
+  type Node,
+  Parser,
+  type Scalar,
+  type YAMLMap,
+  isAlias,
+  isMap,
+  isScalar,
+  visit,
+} from 'yaml';
 import { type ValueViolation, violationAt, isViolation } from './violation.ts';
+import { type AliasTargets, CORE_TAG, checkMerges, isMergeKey } from './yaml-merges.ts';
 
 /** Deepest nesting that is accepted: far more than people write, and safe for the stack of every parser. */
 export const YAML_LEVELS_MAX = 100;
@@ -9,32 +23,56 @@ const COLLECTIONS: ReadonlySet<CST.Token['type']> = new Set(['block-map', 'block
 
 export type YamlDocument = Document.Parsed;
 
-/** Returns the first error in the documents of a text; null for valid YAML. */
-export function yamlViolation(text: string): ValueViolation | null {
-  const documents = composeYaml(text);
-  return isViolation(documents) ? documents : null;
+/** A text that has been parsed. */
+export interface ParsedYaml {
+  readonly text: string;
+  readonly documents: readonly YamlDocument[];
+  readonly targets: AliasTargets;
+  /** New input with an invalid or repeated merge key is refused, but stored values may have one. */
+  readonly mergeViolation: ValueViolation | null;
 }
 
-/** Returns the documents of a text, or the first error in them. Merge keys belong to YAML 1.1, but programs still read them. */
+/** Returns the first error in a new text; null for valid YAML. */
+export function yamlViolation(text: string): ValueViolation | null {
+  const parsed = readYamlInput(text);
+  return isViolation(parsed) ? parsed : null;
+}
+
+/** Parses a file or a new value. */
+export function readYamlInput(text: string): ParsedYaml | ValueViolation {
+  const parsed = readYaml(text);
+  return isViolation(parsed) ? parsed : (parsed.mergeViolation ?? parsed);
+}
+
+/** Returns the documents of a value that may be stored already, or the first error in them. */
 export function composeYaml(text: string): readonly YamlDocument[] | ValueViolation {
+  const parsed = readYaml(text);
+  return isViolation(parsed) ? parsed : parsed.documents;
+}
+
+/** Parses a value that may be stored already. Merge keys belong to YAML 1.1, but programs still read them. */
+export function readYaml(text: string): ParsedYaml | ValueViolation {
   const tokens = parseYaml(text);
   if (isViolation(tokens)) return tokens;
   const documents: YamlDocument[] = [];
-  // Equal keys are found in `contentViolation`, since the composer compares each key with every other.
+  const targets = new Map<Node, Node>();
+  const maps: YAMLMap[] = [];
+  // Equal keys are found in `repeatedKey`, since the composer compares each key with every other.
   const composer = new Composer({ uniqueKeys: false, prettyErrors: false, logLevel: 'silent', strict: true, merge: true });
   for (const document of composer.compose(tokens)) {
     const [error] = document.errors;
     if (error !== undefined) return violationAt(text, error.pos[0], withoutQuotedText(error.message) + hintAt(text, error.pos[0]));
-    const violation = contentViolation(document);
-    if (violation !== null) return violationAt(text, violation.offset, violation.detail);
+    const fault = resolveNodes(document, targets, maps);
+    if (fault !== null) return violationAt(text, fault.offset, fault.detail);
     documents.push(document);
   }
-  return documents;
+  const [fault] = maps.flatMap((map) => checkMerges(map, targets) ?? []);
+  return { text, documents, targets, mergeViolation: fault === undefined ? null : violationAt(text, fault.offset, fault.detail) };
 }
 
-/** Whether the library has resolved a node as a merge key, which it marks with a symbol. */
-export function isMergeKey(node: unknown): boolean {
-  return isScalar(node) && typeof node.value === 'symbol';
+/** Whether a document has no content, as after a final `---`. */
+export function isEmptyDocument({ contents: node }: YamlDocument): boolean {
+  return node === null || (isScalar(node) && node.source === '' && node.tag === undefined && node.type === 'PLAIN');
 }
 
 /** Matches text that the parser's errors quote. It may be a password: `>hunter2` begins a block for YAML, `!hunter2` is a tag. */
@@ -68,36 +106,50 @@ export function parseYaml(text: string): readonly CST.Token[] | ValueViolation {
   return tokens;
 }
 
-/** Finds keys that occur twice in a map, and aliases without an anchor before them. */
-function contentViolation(document: YamlDocument): { readonly offset: number; readonly detail: string } | null {
-  let violation: { offset: number; detail: string } | null = null;
-  const anchors = new Set<string>();
+interface Fault {
+  readonly offset: number;
+  readonly detail: string;
+}
+
+/** Resolves the aliases and standard tags of a document, and collects its maps. Stops at a repeated key, or an alias without an anchor. */
+function resolveNodes(document: YamlDocument, targets: Map<Node, Node>, maps: YAMLMap[]): Fault | null {
+  let fault: Fault | null = null;
+  const anchors = new Map<string, Node>();
   visit(document, {
     Node(_, node: Node) {
       if (isAlias(node)) {
-        if (anchors.has(node.source)) return undefined;
-        violation = { offset: node.range?.[0] ?? 0, detail: NO_ANCHOR };
-        return visit.BREAK;
+        const target = anchors.get(node.source);
+        if (target === undefined) fault = { offset: node.range?.[0] ?? 0, detail: NO_ANCHOR };
+        else targets.set(node, target);
+      } else if (node.anchor !== undefined) anchors.set(node.anchor, node);
+      if (isScalar(node)) resolveTag(node);
+      if (isMap(node)) {
+        maps.push(node);
+        fault = repeatedKey(node);
       }
-      if ('anchor' in node && node.anchor !== undefined) anchors.add(node.anchor);
-      return undefined;
-    },
-    Map(_, map) {
-      if (map.anchor !== undefined) anchors.add(map.anchor);
-      const seen = new Set<string>();
-      for (const { key } of map.items) {
-        if (!isScalar(key) || key.source === '<<') continue;
-        const name = `${typeof key.value} ${String(key.value)}`;
-        if (!seen.has(name)) {
-          seen.add(name);
-          continue;
-        }
-        const offset = isNode(key) ? (key.range?.[0] ?? 0) : 0;
-        violation = { offset, detail: `the key ${JSON.stringify(key.value)} occurs twice in this map` };
-        return visit.BREAK;
-      }
-      return undefined;
+      return fault === null ? undefined : visit.BREAK;
     },
   });
-  return violation;
+  return fault;
+}
+
+/** Resolves `!!float 1` and `!!bool yes`, which the library leaves as strings. */
+function resolveTag(node: Scalar): void {
+  const { tag, value } = node;
+  if (typeof value !== 'string') return;
+  if (tag === `${CORE_TAG}float` && /^[-+]?\d+$/.test(value)) node.value = Number(value);
+  if (tag === `${CORE_TAG}bool` && /^(?:y|yes|on|true)$/i.test(value)) node.value = true;
+  if (tag === `${CORE_TAG}bool` && /^(?:n|no|off|false)$/i.test(value)) node.value = false;
+}
+
+/** Leaves `<<` to `checkMerges`. */
+function repeatedKey(map: YAMLMap): Fault | null {
+  const seen = new Set<string>();
+  for (const { key } of map.items) {
+    if (!isScalar(key) || isMergeKey(key) || key.value === '<<') continue;
+    const name = `${typeof key.value} ${String(key.value)}`;
+    if (seen.has(name)) return { offset: key.range?.[0] ?? 0, detail: `the key ${JSON.stringify(key.value)} occurs twice in this map` };
+    seen.add(name);
+  }
+  return null;
 }

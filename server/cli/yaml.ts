@@ -13,14 +13,12 @@ const TEXT_TAG = 'tag:yaml.org,2002:str';
 const NEEDS_QUOTING = /^[^\n]*\t[^\n]*$|[\u0085\u2028\u2029\ufeff]|^=$|(?:^|\n)\n$/;
 
 /** Writes data so that parsers of every version of YAML read the same data. Texts that YAML 1.1 would read as another type are quoted. */
-export function stringify(data: unknown, tags: readonly ScalarTag[] = []): string {
+export function stringify(data: unknown): string {
   return stringifyYaml(data, {
     lineWidth: 0,
     compat: 'yaml-1.1',
-    customTags: (defaultTags): Tags => [
-      ...tags,
-      ...defaultTags.map((tag) => (typeof tag === 'object' && tag.tag === TEXT_TAG ? withSafeQuoting(tag as ScalarTag) : tag)),
-    ],
+    customTags: (tags): Tags =>
+      tags.map((tag) => (typeof tag === 'object' && tag.tag === TEXT_TAG ? withSafeQuoting(tag as ScalarTag) : tag)),
   });
 }
 

@@ -3,13 +3,14 @@ import { isNode, isScalar, visit } from 'yaml';
 import { isViolation } from '../violation.ts';
 import { formatJson } from '../format-json.ts';
 import { JSON_NUMBER } from '../plain-violation.ts';
-import { composeYaml, isMergeKey, YAML_LEVELS_MAX } from '../yaml.ts';
+import { composeYaml, YAML_LEVELS_MAX } from '../yaml.ts';
+import { isMergeKey } from '../yaml-merges.ts';
 import type { ParsedEntry } from '../entry.ts';
 import type { Members, Tree } from './tree.ts';
 
 /** Limit on the text of one entry, which aliases could make many times as long. */
 const CHARS_MAX = 16 * 1024 * 1024;
-const PLAIN_TAG = /^tag:yaml\.org,2002:(?:str|int|float|bool|null|map|seq)$/;
+const PLAIN_TAG = /^tag:yaml\.org,2002:(?:str|int|float|bool|null|timestamp|map|seq)$/;
 
 export function writeJson(members: Members): string {
   return formatJson(jsonOf({ kind: 'map', members })) ?? '';

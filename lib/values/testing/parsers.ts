@@ -71,6 +71,8 @@ for file in sys.argv[1:]:
 export const configparser = python('configparser', 'ini(text)');
 export const tomllib = python('tomllib', 'tomllib.loads(text)');
 export const pyYaml = python('yaml', 'yaml.safe_load(text)');
+/** Gives each member as Python prints it, which shows the types of keys and values. */
+export const typedPyYaml = python('pprint, yaml', '{name: pprint.pformat(data) for name, data in yaml.safe_load(text).items()}');
 
 const JAVA = String.raw`
 import java.nio.file.*;

@@ -1,11 +1,12 @@
 /** Closes the gaps through which Liquid turns a missing key into a wrong value in place of an error. */
 import { AssignTag, CaseTag, Context, type Liquid, Value } from 'liquidjs';
+import { WrittenText } from './data.ts';
 
 /** A context in which `.size` of an object is a member like any other. Liquid would count the members if there is none. */
 export class StrictContext extends Context {
   override readProperty(...[object, key]: Parameters<Context['readProperty']>): unknown {
     if (key === 'size' && isPlainObject(object) && !Object.hasOwn(object, key)) return undefined;
-    return super.readProperty(object, key);
+    return super.readProperty(object instanceof WrittenText ? (Object(object.valueOf()) as object) : object, key);
   }
 
   override spawn(scope?: object): Context {

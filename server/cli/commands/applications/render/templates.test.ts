@@ -47,7 +47,7 @@ describe('templates', () => {
     ["{{ config['absent'] | default: 'x' }}{% if config.absent %}no{% endif %}", 'x'],
     ['{% for entry in entries %}{{ entry.key }} {% endfor %}', 'db/pool logging name on port price '],
     ['{{ config.logging.other.a }}', '1'],
-    ['{{ config.logging | yaml: 2 }}', 'level: info\n  mode: 0644\n  zip: 01234\n  root:\n    a: 1\n  other:\n    a: 1\n    b: 2'],
+    ['{{ config.logging | yaml: 2 }}', 'level: info\n  mode: 0644\n  zip: 01234\n  root: &r {a: 1}\n  other: {<<: *r, b: 2}'],
   ])('renders %j', (template, expected) => {
     expect(render(template)).toBe(expected);
   });
@@ -169,12 +169,12 @@ describe('YAML', () => {
   };
 
   test.each([
-    ['a: 0x1F\nb: [+1, .5, -.5, 1., 0o17]\n', '{"a":31,"b":[1,0.5,-0.5,1,15]}', 'a: 0x1F\nb:\n  - +1\n  - .5\n  - -.5\n  - 1.\n  - 0o17'],
+    ['a: 0x1F\nb: [+1, .5, -.5, 1., 0o17]\n', '{"a":31,"b":[1,0.5,-0.5,1,15]}', 'a: 0x1F\nb: [+1, .5, -.5, 1., 0o17]'],
     ['mode: 0644\nmost: .inf\n', '{"mode":"0644","most":".inf"}', 'mode: 0644\nmost: .inf'],
-    ['1.10: a\n01: b\nnull: c\n', '{"1.10":"a","01":"b","null":"c"}', '"1.10": a\n"01": b\n"null": c'],
-    ['a: !!binary aGk=\nb: !!timestamp 2026-01-01\n', '{"a":"aGk=","b":"2026-01-01"}', 'a: aGk=\nb: "2026-01-01"'],
+    ['1.10: a\n01: b\nnull: c\n', '{"1.10":"a","01":"b","null":"c"}', '1.10: a\n01: b\nnull: c'],
+    ['a: !!binary aGk=\nb: !!timestamp 2026-01-01\n', '{"a":"aGk=","b":"2026-01-01"}', 'a: !!binary aGk=\nb: !!timestamp 2026-01-01'],
     ['---\na: 1\n---\n# nothing\n', '{"a":1}', 'a: 1'],
-    [`a: &a 1\nb: [${'*a, '.repeat(300)}]\n`, `{"a":1,"b":[${'1,'.repeat(299)}1]}`, `a: 1\nb:${'\n  - 1'.repeat(300)}`],
+    [`a: &a 1\nb: [${'*a, '.repeat(300)}]\n`, `{"a":1,"b":[${'1,'.repeat(299)}1]}`, `a: &a 1\nb: [${'*a, '.repeat(300)}]`],
   ])('is data with the text that was written: %j', (value, json, yaml) => {
     expect(inBoth(value)).toEqual([json, yaml]);
   });
@@ -191,7 +191,7 @@ describe('YAML', () => {
     ['two\nlines\n', '|\n  two\n  lines'],
     [' two\nlines', '" two\\nlines"'],
     ['two\n\n', '"two\\n\\n"'],
-    ['a\u00a0', 'a\u00a0'],
+    ['a\u00a0', '"a\u00a0"'],
   ])('has the text %j in a form that every parser reads, behind a key too', (text, expected) => {
     expect(toYaml(text)).toBe(expected);
     expect(parse(`k: ${toYaml(text)}\n\nl:\n  - ${toYaml({ m: text }, 4)}\n`)).toEqual({ k: text, l: [{ m: text }] });

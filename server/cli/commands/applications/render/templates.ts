@@ -8,7 +8,7 @@ import { type FS, Liquid, LiquidError, type Template } from 'liquidjs';
 import { readTextFile } from '../../../../libraries/config/text-file.ts';
 import { type Settings, mergeSettings } from '../subscription/settings.ts';
 import { operators, registerConditions } from './conditions.ts';
-import { dataOf, toJson, toYaml, WrittenNumber } from './data.ts';
+import { dataOf, toJson, toYaml, withSettings, WrittenNumber, WrittenText } from './data.ts';
 import { shellWord } from '../../../../../lib/kernel/shell-word.ts';
 import { type TemplateEnv, unnamedVariableText } from './template-env.ts';
 import { isPlainObject, registerStrictTags, StrictContext } from './strict-liquid.ts';
@@ -44,10 +44,13 @@ export function templateData(settings: Settings, readKeys: Set<string> = new Set
   };
   return {
     // Liquid tests whether a property is an own one before it reads it.
-    config: new Proxy(config, {
-      getOwnPropertyDescriptor: (target, key) => recordRead(key, Reflect.getOwnPropertyDescriptor(target, key)),
-      ownKeys: (target) => recordRead('*', Reflect.ownKeys(target)),
-    }),
+    config: withSettings(
+      new Proxy(config, {
+        getOwnPropertyDescriptor: (target, key) => recordRead(key, Reflect.getOwnPropertyDescriptor(target, key)),
+        ownKeys: (target) => recordRead('*', Reflect.ownKeys(target)),
+      }),
+      () => recordRead('*', sortedSettings),
+    ),
     entries: new Proxy(entries, { get: (target, key): unknown => recordRead<unknown>('*', Reflect.get(target, key)) }),
   };
 }
@@ -129,7 +132,8 @@ function withTemplate<T>(file: string, work: (liquid: Liquid, parsed: Template[]
   registerConditions(liquid);
   liquid.registerFilter('default', (value: unknown, fallback: unknown) => (isAbsent(value) ? fallback : value));
   liquid.registerFilter('json', (value: unknown, indent?: unknown) => toJson(value, indentWidth(indent)));
-  liquid.registerFilter('yaml', (value: unknown, indent?: unknown) => toYaml(value, indentWidth(indent)));
+  const anchors = new Set<string>();
+  liquid.registerFilter('yaml', (value: unknown, indent?: unknown) => toYaml(value, indentWidth(indent), anchors));
   liquid.registerFilter('sh', (value: unknown) => shellWord(plainText(value)));
   try {
     return work(liquid, liquid.parse(text, resolve(file)));
@@ -172,7 +176,7 @@ function withFileName(error: unknown, files: ReadonlyMap<string, string>): unkno
 /** Formats a value for output. Data is printed as JSON, because `[object Object]` would be useless. */
 function plainText(value: unknown): string {
   if (typeof value === 'string') return value;
-  if (value instanceof WrittenNumber) return value.text;
+  if (value instanceof WrittenNumber || value instanceof WrittenText) return value.valueOf();
   return value === null || value === undefined ? '' : toJson(value);
 }
 
