@@ -2,7 +2,7 @@
 import { expect, onTestFinished } from 'vitest';
 import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
-import { must } from '../../../lib/kernel/assert.ts';
+import { assert, must } from '../../../lib/kernel/assert.ts';
 import { isCutOff } from '../../../server/engine/staleness.ts';
 import { LOG_BEGINNING } from '../../../server/external-log/types.ts';
 import { encodeCommand } from '../../../server/state/codec.ts';
@@ -109,7 +109,7 @@ export class World {
   /** Whether a node is ready, confirms a linearizable read, and acknowledges a write. One that is not ready has to be stale. */
   async serves(through: LogSimNode): Promise<readonly boolean[]> {
     const isReady = (await through.node?.health())?.every(({ ok }) => ok) === true;
-    if (through.node !== null) expect(this.isStale(through), `${through.name} is stale`).toBe(!isReady);
+    assert(through.node === null || this.isStale(through) !== isReady, () => `readiness and the stale mark of ${through.name} disagree`);
     return [isReady, (await this.read(through)) === 'ok', (await this.write(through)) === 'applied'];
   }
 
