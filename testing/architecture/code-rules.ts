@@ -68,12 +68,65 @@ function* undocumentedModules({ tree, graph }: Subject): Iterable<Violation> {
   }
 }
 
+/** Names that dial, by module. A default or namespace import, `*`, has them too. */
+const DIALLERS: Readonly<Record<string, RegExp>> = {
+  net: /^(?:\*|connect|createConnection)$/,
+  tls: /^(?:\*|connect)$/,
+  http: /^(?:\*|request|get|Agent)$/,
+  https: /^(?:\*|request|get|Agent)$/,
+  http2: /^(?:\*|connect)$/,
+  undici: /^(?:\*|fetch|request|stream|pipeline|connect|upgrade|buildConnector|WebSocket|EventSource|\w*(?:Agent|Client|Pool))$/,
+  pg: /^(?:\*|Client|Pool|Connection)$/,
+};
+
+/** Files that may use those names, and why their connections are not dialled past `openSocket`. */
+const MAY_DIAL: Readonly<Record<string, string>> = {
+  'lib/client/node/open-socket.ts': 'is openSocket',
+  'lib/client/node/http-fetch.ts': 'gives its agents the connections',
+  'lib/client/node/undici-fetch.ts': 'gives its agents the connections',
+  'lib/client/node/stream-pool.ts': 'gives its clients the connections',
+  'lib/client/node/single-request.ts': 'gives its request the connection',
+  'server/libraries/outbound/dispatcher.ts': 'gives its agents the connections',
+  'server/libraries/outbound/fetch.ts': 'uses that dispatcher',
+  'server/external-log/etcd/grpc.ts': 'gives its session the connection',
+  'server/external-log/postgres/session.ts': 'gives the driver the connection',
+  'server/cli/commands/applications/agent/listen.ts': 'dials a Unix socket',
+  'server/main/web-proxy.ts': 'dials a Unix socket',
+  'server/peers/own-certificate.ts': 'makes a handshake in memory',
+  'lib/client/node/certificate-authorities.ts': 'reads only certificates',
+  'lib/client/node/server-identity.ts': 'checks only certificates',
+};
+
+function* ownConnections({ tree, graph }: Subject): Iterable<Violation> {
+  for (const { path, names } of graph.files.values()) {
+    if (!/^(?:server|lib\/client\/node)\//.test(path) || isTest(path) || path in MAY_DIAL) continue;
+    const text = tree.get(path) ?? '';
+    const at = (offset: number, what: string): Violation => ({ path, line: text.slice(0, offset).split('\n').length, what });
+    for (const { 1: clause = '', 2: module = '', index } of text.matchAll(/^import (?!type )([^;']+) from '(?:node:)?(\w+)'/gm)) {
+      const imported = [...(clause.startsWith('{') ? [] : ['*']), ...(clause.match(/(?<=[{,]\s*)\w+/g) ?? [])];
+      if (imported.some((name) => DIALLERS[module]?.test(name) === true)) yield at(index, `imports from ${module} what dials by itself.`);
+    }
+    for (const { index } of text.matchAll(/\bnew (?:Socket|WebSocket|EventSource)\(|\bglobalThis\.fetch\b/g))
+      yield at(index, 'dials by itself.');
+    // A `fetch` of the file's own is declared before it is called.
+    const line = names.find(({ name }) => name === 'fetch')?.line ?? 0;
+    if (/(?<![.\w]|function )fetch\(/.test(text.split('\n')[line - 1] ?? '')) yield { path, line, what: 'calls the global fetch.' };
+    if (/\bcreateClient\(/.test(text) && !/\bfetch\b/.test(text)) yield at(text.indexOf('createClient('), 'gives a client no fetch.');
+  }
+}
+
 /** Rules for the contents and names of code files. */
 export const CODE_RULES: readonly Rule[] = [
   {
     name: 'deterministic-modules',
     instead: 'Time is a number and chance is a function, both arguments; effects are returned, not awaited.',
     check: nondeterministicUses,
+  },
+  {
+    name: 'connections-use-open-socket',
+    instead:
+      'Use openSocket, or httpFetch, singleRequest or fetchWithCa on top of it: Node.js alone drops a slow address for an unusable one.',
+    check: ownConnections,
   },
   {
     name: 'named-exports',

@@ -143,6 +143,16 @@ const PLANTED: Record<string, readonly (readonly [where: string, files: Record<s
     ['server/consistency/a.ts:1', { 'server/consistency/a.ts': 'export const a = process.hrtime();\n' }],
     ['server/raft/a.ts:1', { 'server/raft/a.ts': "import { createHash } from 'node:crypto';\n" }],
   ],
+  'connections-use-open-socket': [
+    "import { isIP, connect as dial } from 'node:net';",
+    "import * as tls from 'node:tls';",
+    "import https, { type Server } from 'node:https';",
+    "import {\n  type Dispatcher,\n  ProxyAgent,\n} from 'undici';",
+    "import { Client } from 'pg';",
+    'new Socket().connect(80, host);',
+    'await fetch(url);',
+    'createClient({ endpoints });',
+  ].map((code) => ['server/jobs/a.ts:2', { 'server/jobs/a.ts': `import { type Socket, createServer } from 'node:net';\n${code}\n` }]),
   'named-exports': [
     ['server/log/a.ts:1', { 'server/log/a.ts': 'export default 1;\n' }],
     ['lib/client/a.ts:2', { 'lib/client/a.ts': 'const a = 1;\nexport { a as default };\n' }],

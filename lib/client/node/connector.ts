@@ -1,9 +1,8 @@
 /** Opens the sockets of an HTTP adapter, and resumes their TLS sessions. */
 import type { Socket } from 'node:net';
 import type { SecureContext } from 'node:tls';
-import { onAbort } from '../../kernel/on-abort.ts';
-import { systemEnvironment } from '../environment.ts';
-import { ConnectError, openSocket } from './open-socket.ts';
+import { type LinkedSignal, linkedSignal } from '../../kernel/on-abort.ts';
+import { ConnectError, connectSocket } from './open-socket.ts';
 
 /** Time for opening a connection unless a request names another, because some addresses drop all packets. */
 const CONNECT_MS = 5000;
@@ -21,7 +20,7 @@ export interface Destination {
 export class Connector {
   /** A resumed session is not verified again, so it is kept by the authorities, the address and the name. */
   readonly #sessions = new WeakMap<SecureContext, Map<string, Buffer>>();
-  readonly #pending = new Set<() => void>();
+  readonly #pending = new Set<LinkedSignal>();
   readonly #keepAliveMs: number;
 
   /** @param keepAliveMs idle time before TCP probes a connection */
@@ -40,30 +39,22 @@ export class Connector {
         : { secureContext: trust, ALPNProtocols: ['http/1.1'], session: sessions?.get(key), ...(servername ? { servername } : {}) };
     const limitMs = Math.round(connectMs * (1 + Math.random() / 5));
     const onSession = (session: Buffer): void => void sessions?.set(key, session);
-    return new Promise((resolve, reject) => {
-      const giveUp = openSocket({ host, port, tls, limitMs, timers: systemEnvironment, onSession }, (result) => {
-        release();
-        if (!(result instanceof ConnectError)) return resolve(result.setKeepAlive(true, this.#keepAliveMs));
-        sessions?.delete(key);
-        return reject(result);
-      });
-      const abort = (): void => {
-        release();
-        giveUp();
-        reject(new DOMException('the connection was aborted', 'AbortError'));
-      };
-      const stopListening = signal === undefined ? null : onAbort(signal, abort);
-      const release = (): void => {
-        this.#pending.delete(abort);
-        stopListening?.();
-      };
-      this.#pending.add(abort);
-    });
+    const attempt = linkedSignal(...(signal === undefined ? [] : [signal]));
+    this.#pending.add(attempt);
+    try {
+      return (await connectSocket({ host, port, tls, limitMs, onSession }, attempt.signal)).setKeepAlive(true, this.#keepAliveMs);
+    } catch (error) {
+      if (error instanceof ConnectError) sessions?.delete(key);
+      throw error;
+    } finally {
+      this.#pending.delete(attempt);
+      attempt.release();
+    }
   }
 
   /** Gives up the connections that are being opened. */
   abortAll(): void {
-    for (const abort of this.#pending) abort();
+    for (const attempt of this.#pending) attempt.abort();
   }
 
   #sessionsOf(trust: SecureContext): Map<string, Buffer> {

@@ -45,6 +45,7 @@ describe('a host with several addresses', () => {
     ['one that fails costs none', { '::1': -1, '127.0.0.1': 1 }, ['127.0.0.1', 12, ['127.0.0.1']]],
     ['each error is named', { '::1': -1, '127.0.0.1': -1 }, ['::1 is unreachable, 127.0.0.1 is unreachable', 12, []]],
     ['all have one time limit', { '::1': Infinity, '127.0.0.1': Infinity }, ['no connection within 5 s', 5000, []]],
+    ['it does not hide an error', { '::1': -1, '127.0.0.1': Infinity }, ['no connection within 5 s, ::1 is unreachable', 5000, []]],
   ])('%s', async (_name, times, expected) => {
     expect(await open(times)).toEqual(expected);
   });

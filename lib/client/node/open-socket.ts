@@ -1,10 +1,11 @@
-/** Opens the connections of the client, the command line and peers. */
+/** Opens every outgoing TCP connection: of the client, the command line and nodes. */
 import dns, { type LookupAddress } from 'node:dns';
 import net, { type Socket } from 'node:net';
 import tls, { type ConnectionOptions } from 'node:tls';
 import { latencyText } from '../../kernel/duration-text.ts';
+import { onAbort } from '../../kernel/on-abort.ts';
 import { connectionErrorText, markAfterHandshake, socketErrorOf } from '../connection-errors.ts';
-import { type Environment, afterRunning } from '../environment.ts';
+import { type Environment, afterRunning, systemEnvironment } from '../environment.ts';
 import { identityOptions } from './server-identity.ts';
 
 /** Head start of an address over the next one (RFC 8305). */
@@ -13,10 +14,12 @@ const HEAD_START_MS = 250;
 export interface SocketOptions {
   readonly host: string;
   readonly port: number;
+  /** The addresses of `host`, if the caller has resolved it. No other address is then dialled. */
+  readonly addresses?: readonly LookupAddress[] | undefined;
   /** Null for plain TCP. The certificate has to name `host`, or the `servername` of these options. */
   readonly tls: ConnectionOptions | null;
-  /** Time for the lookup, TCP and TLS together. */
-  readonly limitMs: number;
+  /** Time for the lookup, TCP and TLS together. Without it, the caller has to give up. */
+  readonly limitMs?: number | undefined;
   readonly timers: Pick<Environment, 'after'>;
   /** Gets the TLS sessions that a later connection may resume. */
   readonly onSession?: ((session: Buffer) => void) | undefined;
@@ -63,7 +66,8 @@ export function openSocket(options: SocketOptions, done: (result: Socket | Conne
     cancelTimer();
     done(socket);
   };
-  const stopConnecting = connectToAny(options, (result) => {
+  const errors: Error[] = [];
+  const stopConnecting = connectToAny(options, errors, (result) => {
     if (result instanceof Error) return fail(result);
     if (options.tls === null) return succeed(result);
     try {
@@ -77,21 +81,42 @@ export function openSocket(options: SocketOptions, done: (result: Socket | Conne
       fail(error as Error);
     }
   });
-  const cancelTimer = afterRunning(timers, limitMs, () =>
-    fail(Object.assign(new Error(`no connection within ${latencyText(limitMs)}`), { code: 'ETIMEDOUT' })),
-  );
+  const expire = (ms: number): void => {
+    const timeout = Object.assign(new Error(`no connection within ${latencyText(ms)}`), { code: 'ETIMEDOUT' });
+    fail(secured === null && errors.length > 0 ? new AggregateError([timeout, ...errors]) : timeout);
+  };
+  const cancelTimer = limitMs === undefined ? () => undefined : afterRunning(timers, limitMs, () => expire(limitMs));
   return giveUp;
+}
+
+/** `openSocket` as a promise. @throws ConnectError, or an `AbortError` */
+export async function connectSocket(options: Omit<SocketOptions, 'timers'>, signal: AbortSignal): Promise<Socket> {
+  signal.throwIfAborted();
+  return new Promise((resolve, reject) => {
+    const giveUp = openSocket({ ...options, timers: systemEnvironment }, (result) => {
+      stopListening();
+      return result instanceof ConnectError ? reject(result) : resolve(result);
+    });
+    const stopListening = onAbort(signal, () => {
+      giveUp();
+      reject(new DOMException('the connection was aborted', 'AbortError'));
+    });
+  });
 }
 
 /**
  * Connects to the first address of the host that responds. Node.js by itself cancels an address when it tries the next one, so it never
  * connects to a distant host whose last address is unusable.
  *
+ * @param errors gets the error of each address that fails
  * @returns a function that gives up without calling `done`
  */
-function connectToAny({ host, port, timers }: SocketOptions, done: (result: Socket | Error) => void): () => void {
+function connectToAny(
+  { host, addresses, port, timers }: SocketOptions,
+  errors: Error[],
+  done: (result: Socket | Error) => void,
+): () => void {
   const pending = new Set<Socket>();
-  const errors: Error[] = [];
   let isOver = false;
   let cancelHeadStart: (() => void) | null = null;
   const stop = (): void => {
@@ -119,12 +144,13 @@ function connectToAny({ host, port, timers }: SocketOptions, done: (result: Sock
       done(socket);
     });
   };
-  if (net.isIP(host) === 0)
-    dns.lookup(host, { all: true, hints: process.platform === 'win32' ? 0 : dns.ADDRCONFIG }, (error, addresses) => {
-      if (isOver) return;
-      if (error === null) tryNext(alternatingFamilies(addresses));
-      else done(error);
-    });
+  const onResolved = (error: Error | null, found: readonly LookupAddress[]): void => {
+    if (isOver) return;
+    if (error === null) tryNext(alternatingFamilies(found));
+    else done(error);
+  };
+  if (addresses !== undefined) queueMicrotask(() => onResolved(null, addresses));
+  else if (net.isIP(host) === 0) dns.lookup(host, { all: true, hints: process.platform === 'win32' ? 0 : dns.ADDRCONFIG }, onResolved);
   else tryNext([host]);
   return stop;
 }

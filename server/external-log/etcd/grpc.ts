@@ -1,8 +1,7 @@
 /** Calls etcd's API with gRPC over the HTTP/2 of Node.js. Each call is one request and one response. */
 import { type ClientHttp2Session, connect, constants, type IncomingHttpHeaders } from 'node:http2';
-import { connect as connectTcp, type Socket } from 'node:net';
-import { connect as connectTls } from 'node:tls';
-import { identityOptions } from '../../../lib/client/node/server-identity.ts';
+import type { Socket } from 'node:net';
+import { connectSocket } from '../../../lib/client/node/open-socket.ts';
 import { encodeMessage, type Fields, Message } from './protobuf.ts';
 import { tlsOptions } from './tls-files.ts';
 
@@ -20,6 +19,13 @@ export class RefusedCallError extends Error {
 /** No response came, so the call may have taken effect. */
 export class UnansweredCallError extends Error {
   override readonly name = 'UnansweredCallError';
+  /** Whether the call was sent, and the member has stayed silent for the whole timeout. */
+  readonly isTimeout: boolean;
+
+  constructor(message: string, options: ErrorOptions & { readonly isTimeout?: boolean } = {}) {
+    super(message, options);
+    this.isTimeout = options.isTimeout ?? false;
+  }
 }
 
 /** A response was cancelled, because it announced more bytes than the caller accepts. */
@@ -40,9 +46,7 @@ export interface CallLimits {
 }
 
 export const STATUS = {
-  cancelled: 1,
   invalidArgument: 3,
-  deadlineExceeded: 4,
   permissionDenied: 7,
   resourceExhausted: 8,
   unavailable: 14,
@@ -59,6 +63,8 @@ const TRANSFER_BYTES = 64 * 1024;
 export class GrpcEndpoint {
   readonly #url: URL;
   #session: ClientHttp2Session | null = null;
+  /** The connection that is being opened, for which all calls wait. */
+  #opening: { readonly session: Promise<ClientHttp2Session>; readonly stop: AbortController } | null = null;
   /** All open connections, including those that only finish their calls. */
   readonly #sockets = new Map<ClientHttp2Session, Socket>();
   /** Time at which the member last sent data. */
@@ -72,24 +78,31 @@ export class GrpcEndpoint {
   /** @throws RefusedCallError, UnansweredCallError, ResponseTooLargeError */
   async call(method: string, request: Fields, token: string | null, limits: CallLimits): Promise<Message> {
     try {
-      return new Message((await this.#exchange(method, request, token, limits)).subarray(FRAME_HEAD_BYTES));
+      const session = this.#openSession ?? (await this.#connect(limits.timeoutMs));
+      return new Message((await this.#exchange(session, method, request, token, limits)).subarray(FRAME_HEAD_BYTES));
     } catch (error) {
       if (error instanceof RefusedCallError || error instanceof ResponseTooLargeError) throw error;
       // Other errors count as no response: a session that is just ending, an unreadable certificate, an incomplete response.
       const hint = /self.signed|unable to (?:verify|get)/i.test(String(error)) ? '; name the CA with ca=FILE in the URL' : '';
       throw new UnansweredCallError(`${this.#url.host}: ${error instanceof Error ? error.message : String(error)}${hint}`, {
         cause: error,
+        isTimeout: error instanceof UnansweredCallError && error.isTimeout,
       });
     }
   }
 
-  #exchange(method: string, request: Fields, token: string | null, { timeoutMs, bytesMax = Infinity }: CallLimits): Promise<Buffer> {
+  #exchange(
+    session: ClientHttp2Session,
+    method: string,
+    request: Fields,
+    token: string | null,
+    { timeoutMs, bytesMax = Infinity }: CallLimits,
+  ): Promise<Buffer> {
     const message = encodeMessage(request);
     const frame = Buffer.alloc(FRAME_HEAD_BYTES + message.byteLength);
     frame.writeUInt32BE(message.byteLength, 1);
     frame.set(message, FRAME_HEAD_BYTES);
     return new Promise((resolve, reject) => {
-      const session = this.#ensureSession();
       const stream = session.request({
         ':method': 'POST',
         ':path': `/etcdserverpb.${method}`,
@@ -115,7 +128,7 @@ export class GrpcEndpoint {
         // The connection may be dead, so it is dropped as well.
         stream.close(constants.NGHTTP2_CANCEL);
         this.#drop(session);
-        reject(new UnansweredCallError(`no response within ${timeoutMs} ms`));
+        reject(new UnansweredCallError(`no response within ${timeoutMs} ms`, { isTimeout: true }));
       }, timeoutMs);
       stream.on('response', readStatus);
       stream.on('trailers', readStatus);
@@ -142,16 +155,28 @@ export class GrpcEndpoint {
     });
   }
 
-  #ensureSession(): ClientHttp2Session {
-    if (this.#session !== null && !this.#session.closed && !this.#session.destroyed) return this.#session;
+  get #openSession(): ClientHttp2Session | null {
+    return this.#session === null || this.#session.closed || this.#session.destroyed ? null : this.#session;
+  }
+
+  async #connect(limitMs: number): Promise<ClientHttp2Session> {
+    const stop = new AbortController();
+    const opening = (this.#opening ??= { session: this.#createSession(limitMs, stop.signal), stop });
+    try {
+      return await opening.session;
+    } finally {
+      if (this.#opening === opening) this.#opening = null;
+    }
+  }
+
+  async #createSession(limitMs: number, signal: AbortSignal): Promise<ClientHttp2Session> {
     const { protocol, host } = this.#url;
     const isSecure = protocol === 'etcds:';
     const origin = new URL(`${isSecure ? 'https' : 'http'}://${host}`);
     const defaultPort = isSecure ? 443 : 80;
     const address = { host: origin.hostname.replaceAll(/[[\]]/g, ''), port: origin.port === '' ? defaultPort : Number(origin.port) };
-    const socket = isSecure
-      ? connectTls({ ...address, ...identityOptions(address.host), ALPNProtocols: ['h2'], ...tlsOptions(this.#url) })
-      : connectTcp(address);
+    const tls = isSecure ? { ALPNProtocols: ['h2'], ...tlsOptions(this.#url) } : null;
+    const socket = await connectSocket({ ...address, tls, limitMs }, signal);
     const session = connect(origin, { createConnection: () => socket, settings: { initialWindowSize: WINDOW_BYTES } });
     this.#sockets.set(session, socket);
     // Running calls get the error themselves. The next call opens a new connection.
@@ -173,6 +198,8 @@ export class GrpcEndpoint {
   }
 
   close(): void {
+    this.#opening?.stop.abort();
+    this.#opening = null;
     for (const session of this.#sockets.keys()) this.#drop(session);
   }
 }

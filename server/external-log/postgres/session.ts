@@ -3,6 +3,7 @@ import { Socket } from 'node:net';
 import { userInfo } from 'node:os';
 import type { ConnectionOptions } from 'node:tls';
 import { Client, type ClientConfig } from 'pg';
+import { ConnectError, connectSocket } from '../../../lib/client/node/open-socket.ts';
 import type { PostgresTarget } from '../../libraries/config/postgres-url.ts';
 import { defaultPassword, type Environment, tlsAttempts, tlsOptions } from './credentials.ts';
 
@@ -30,6 +31,7 @@ export class Session {
   readonly #options: SessionOptions;
   #link: { readonly client: Client; readonly socket: Socket } | null = null;
   #endError: Error | null = null;
+  readonly #ended = new AbortController();
   /** Rejects the running call. A race against a promise that lives as long as the session would retain every result. */
   #interrupt: ((error: Error) => void) | null = null;
   #warnings: string[] = [];
@@ -79,7 +81,7 @@ export class Session {
     const requireBinding = (isBound: boolean): void => {
       if (target.channel_binding === 'require' && !isBound) throw new Error('channel_binding=require needs SCRAM authentication over TLS');
     };
-    const socket = new Socket();
+    const socket = await this.#run(async () => socketFor(target, this.#ended.signal));
     const client = new Client({
       ...driverOptions(target, this.#options),
       user,
@@ -141,6 +143,7 @@ export class Session {
   end(reason: string): void {
     if (this.#endError !== null) return;
     this.#endError = new Error(reason);
+    this.#ended.abort();
     // An idle session logs off, which keeps the server's log clean. A dead server would never close its side.
     if (this.#interrupt === null) this.#link?.client.end().catch(() => undefined);
     else this.#interrupt(this.#endError);
@@ -148,13 +151,20 @@ export class Session {
   }
 }
 
+/** The driver calls `connect` on its socket, and waits for the event of that name. It dials only a Unix socket itself. */
+async function socketFor({ hostaddr, host, port }: PostgresTarget, signal: AbortSignal): Promise<Socket> {
+  if ((hostaddr ?? host).startsWith('/')) return new Socket();
+  const socket = await connectSocket({ host: hostaddr ?? host, port: Number(port), tls: null }, signal);
+  return Object.assign(socket, { connect: () => process.nextTick(() => socket.emit('connect')) });
+}
+
 function isOutage(error: unknown): boolean {
-  if (error instanceof AggregateError) return true;
+  if (error instanceof ConnectError) return true;
   const code = codeOf(error);
   // PgBouncer uses this code both for a refused login and for a server that is down.
   if (code === '08P01') return !/auth|password|login rejected|no such|allowed|SSL|TLS|certificate/i.test(messageOf(error));
   if (code !== null) return /^(?:08|57)/.test(code);
-  return /^(?:connect|getaddrinfo|read|write) E(?!PROTO)|^Connection terminated|socket disconnected/.test(messageOf(error));
+  return /^(?:connect|read|write) E(?!PROTO)|^Connection terminated|socket disconnected/.test(messageOf(error));
 }
 
 function driverOptions(target: PostgresTarget, { applicationName }: SessionOptions): ClientConfig {
@@ -179,8 +189,6 @@ export function codeOf(error: unknown): string | null {
 }
 
 export function messageOf(error: unknown): string {
-  // A host with several addresses fails with one error for each, and no message.
-  if (error instanceof AggregateError) return error.errors.map(messageOf).join(', ');
   return error instanceof Error ? error.message : String(error);
 }
 

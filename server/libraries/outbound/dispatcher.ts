@@ -1,11 +1,15 @@
 /** Opens the connections of one request. */
-import { isIP } from 'node:net';
-import { Agent, type Dispatcher, ProxyAgent } from 'undici';
+import { isIP, type Socket } from 'node:net';
+import type { SecureContext } from 'node:tls';
+import { callbackify } from 'node:util';
+import { Agent, type buildConnector, type Dispatcher, Pool, ProxyAgent, Socks5ProxyAgent } from 'undici';
 import { secureContextFor } from '../../../lib/client/node/certificate-authorities.ts';
+import { connectSocket } from '../../../lib/client/node/open-socket.ts';
 import { checkServerIdentity } from '../../../lib/client/node/server-identity.ts';
 import { systemContext } from './trust.ts';
 
 const RESPONSE_BYTES_MAX = 1024 * 1024;
+const CONNECT_MS = 10_000;
 
 interface Route {
   readonly proxy: URL | null;
@@ -23,21 +27,46 @@ function credentialsOf({ username, password }: URL): { readonly token?: string }
   return credentials === ':' ? {} : { token: `Basic ${Buffer.from(credentials).toString('base64')}` };
 }
 
-export async function withDispatcher<T>({ proxy, ca, host, signal }: Route, work: (dispatcher: Dispatcher) => Promise<T>): Promise<T> {
-  signal?.throwIfAborted();
+/** Connects to a target or a proxy. `secureContext` applies to `https:`. */
+function connector(secureContext: SecureContext, signal: AbortSignal): buildConnector.connector {
+  const connect = async ({ hostname, port, protocol }: buildConnector.Options): Promise<Socket> => {
+    const isSecure = protocol === 'https:';
+    const address = { host: hostname.replaceAll(/[[\]]/g, ''), port: Number(port) || (isSecure ? 443 : 80) };
+    return connectSocket(
+      { ...address, tls: isSecure ? { secureContext, ALPNProtocols: ['http/1.1'] } : null, limitMs: CONNECT_MS },
+      signal,
+    );
+  };
+  // The types of `callbackify` lack the null that stands for no error.
+  return callbackify(connect) as unknown as buildConnector.connector;
+}
+
+function createDispatcher({ proxy, ca, host }: Route, ended: AbortSignal): Dispatcher {
   const secureContext = ca === undefined ? systemContext() : secureContextFor(ca);
-  const tls = { secureContext, checkServerIdentity, ...(host === undefined || isIP(host) !== 0 ? {} : { servername: host }) };
-  const proxyTls = proxy?.protocol === 'https:' ? { proxyTls: { secureContext: systemContext(), checkServerIdentity } } : {};
-  const dispatcher =
-    proxy === null
-      ? new Agent({ connect: tls, maxResponseSize: RESPONSE_BYTES_MAX })
-      : new ProxyAgent({ uri: proxy.href, ...credentialsOf(proxy), requestTls: tls, ...proxyTls, maxResponseSize: RESPONSE_BYTES_MAX });
-  const close = (): void => void dispatcher.destroy();
-  signal?.addEventListener('abort', close);
+  const limits = { maxResponseSize: RESPONSE_BYTES_MAX };
+  if (proxy === null) return new Agent({ ...limits, connect: connector(secureContext, ended) });
+  const connect = connector(systemContext(), ended);
+  const requestTls = { secureContext, checkServerIdentity, ...(host === undefined || isIP(host) !== 0 ? {} : { servername: host }) };
+  const options = { ...limits, requestTls };
+  // `ProxyAgent` would dial a SOCKS proxy by itself.
+  if (proxy.protocol.startsWith('socks')) return new Socks5ProxyAgent(proxy, { ...options, connect });
+  return new ProxyAgent({ ...options, uri: proxy.href, ...credentialsOf(proxy), clientFactory: (origin) => new Pool(origin, { connect }) });
+}
+
+export async function withDispatcher<T>(route: Route, work: (dispatcher: Dispatcher) => Promise<T>): Promise<T> {
+  const { signal } = route;
+  signal?.throwIfAborted();
+  const ended = new AbortController();
+  const dispatcher = createDispatcher(route, ended.signal);
+  const close = async (): Promise<void> => {
+    const destroyed = dispatcher.destroy();
+    ended.abort();
+    await destroyed;
+  };
+  signal?.addEventListener('abort', () => void close(), { signal: ended.signal });
   try {
     return await work(dispatcher);
   } finally {
-    signal?.removeEventListener('abort', close);
-    await dispatcher.destroy();
+    await close();
   }
 }

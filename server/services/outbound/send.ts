@@ -1,10 +1,8 @@
 /** Sends one request under the rules of `rules.ts`. It follows no redirect, and reads only the status and `Retry-After` of the response. */
 import type { LookupAddress } from 'node:dns';
 import { lookup } from 'node:dns/promises';
-import { request as httpRequest } from 'node:http';
-import { request as httpsRequest } from 'node:https';
-import { type LookupFunction, isIP } from 'node:net';
-import { checkServerIdentity } from '../../../lib/client/node/server-identity.ts';
+import { isIP } from 'node:net';
+import { singleRequest } from '../../../lib/client/node/single-request.ts';
 import { causeOf, failureText, proxyStatusOf } from '../../libraries/outbound/failure.ts';
 import { proxyFor } from '../../libraries/outbound/proxy.ts';
 import { systemContext } from '../../libraries/outbound/trust.ts';
@@ -26,13 +24,10 @@ export const SYSTEM_NETWORK: Network = {
   resolve: (host, { isQueued, signal }) => (isQueued === true ? lookups.resolveQueued(host, signal) : lookups.resolveNow(host)),
   connect: ({ url, method, headers, body, signal }, addresses) =>
     new Promise((resolve, reject) => {
+      const target = new URL(url);
+      const tls = target.protocol === 'https:' ? { secureContext: systemContext() } : {};
       // A second lookup could return an address that was not checked (DNS rebinding).
-      const pinnedLookup: LookupFunction = (_host, { all }, done) =>
-        setImmediate(() => (all === true ? done(null, [...addresses]) : done(null, addresses[0]?.address ?? '', addresses[0]?.family)));
-      const [open, trust] =
-        new URL(url).protocol === 'https:' ? [httpsRequest, { secureContext: systemContext(), checkServerIdentity }] : [httpRequest, {}];
-      const options = { method, headers, signal, agent: false, lookup: pinnedLookup, ...trust };
-      const request = open(url, options, (response) => {
+      const request = singleRequest(target, { method, headers, signal, tls, addresses }).on('response', (response) => {
         resolve({ status: response.statusCode ?? 0, retryAfter: response.headers['retry-after'] });
         response.destroy();
       });

@@ -1,8 +1,9 @@
 /** HTTP and TCP requests to a supervised program. They need neither a shell nor a command line. */
-import { type ClientRequest, request as requestHttp } from 'node:http';
-import { request as requestHttps } from 'node:https';
-import { connect } from 'node:net';
+import { setMaxListeners } from 'node:events';
+import type { ClientRequest } from 'node:http';
 import { defaultTrust } from '../../../../../lib/client/node/certificate-authorities.ts';
+import { connectSocket } from '../../../../../lib/client/node/open-socket.ts';
+import { singleRequest } from '../../../../../lib/client/node/single-request.ts';
 import { type Failure, type FailureSource, failureText } from '../../../../../lib/contract/instances.ts';
 import { onAbort } from '../../../../../lib/kernel/on-abort.ts';
 import { isLoopback, parseHostPort } from '../../../../libraries/config/units.ts';
@@ -75,9 +76,11 @@ export function httpReload(url: string): Action {
 /** Passes if the connection is accepted. @throws Error if the address is malformed */
 export function tcpProbe(address: string): Action {
   parseHostPort(address.replaceAll(VARIABLE, '1'));
-  return timedAction('tcp-probe', (variables, settle) => {
-    const socket = connect(parseHostPort(expand(address, variables)), () => settle(null));
-    return socket.on('error', settle);
+  return timedAction('tcp-probe', (variables, settle, signal) => {
+    connectSocket({ ...parseHostPort(expand(address, variables)), tls: null }, signal).then((socket) => {
+      socket.destroy();
+      return settle(null);
+    }, settle);
   });
 }
 
@@ -90,13 +93,13 @@ function httpAction(
 ): Action {
   if (!/^https?:\/\//i.test(url) || !URL.canParse(url.replaceAll(VARIABLE, (_, _braced, _bare, at) => (url[at - 1] === ':' ? '1' : 'x'))))
     throw new Error('a URL starts with http:// or https://, such as http://127.0.0.1:$PORT/health');
-  return timedAction(source, (variables, settle) => {
+  return timedAction(source, (variables, settle, signal) => {
     const requests: ClientRequest[] = [];
     const send = (target: URL): void => {
       // A program's certificate names its public host, not the loopback address.
       const rejectUnauthorized = !isLoopback(target.hostname.replaceAll(/[[\]]/g, ''));
-      const options = { method, agent: false, rejectUnauthorized, ...defaultTrust(target) };
-      const request = (target.protocol === 'https:' ? requestHttps : requestHttp)(target, options, (response) => {
+      const tls = { rejectUnauthorized, ...defaultTrust(target) };
+      const request = singleRequest(target, { method, tls, signal }).on('response', (response) => {
         const {
           statusCode: status = 0,
           headers: { location },
@@ -120,14 +123,13 @@ function httpAction(
       requests.push(request.on('error', (error) => void (request === requests.at(-1) && settle(error))).end());
     };
     send(new URL(expandUrl(url, variables)));
-    return { destroy: () => requests.map((request) => request.destroy()) };
   });
 }
 
 /** Gives a connection its time limit, and closes it. */
 function timedAction(
   source: FailureSource,
-  open: (variables: Variables, settle: (outcome: Outcome | Error) => void) => { destroy: () => unknown },
+  open: (variables: Variables, settle: (outcome: Outcome | Error) => void, ended: AbortSignal) => void,
 ): Action {
   return async ({ variables, timeoutMs, signal }) => {
     const cleanups: (() => unknown)[] = [];
@@ -137,8 +139,11 @@ function timedAction(
         () => clearTimeout(timer),
         onAbort(signal, () => settle(new Error('interrupted'))),
       );
-      const connection = open(variables, settle);
-      cleanups.push(() => connection.destroy());
+      const ended = new AbortController();
+      // Each redirect adds a request that listens.
+      setMaxListeners(2 * redirectsMax, ended.signal);
+      cleanups.push(() => ended.abort());
+      open(variables, settle, ended.signal);
     }).catch((error: unknown) => (error instanceof Error ? error : {}));
     for (const cleanup of cleanups) cleanup();
     if (outcome === null) return null;

@@ -1,6 +1,7 @@
 import { statSync } from 'node:fs';
 import { join, resolve as resolvePath } from 'node:path';
 import { type ConfmanClient, createClient } from '../../../../../lib/client/create-client.ts';
+import { httpFetch } from '../../../../../lib/client/node/http-fetch.ts';
 import { allSettingNames } from '../../../../libraries/config/setting-names.ts';
 import { resolveSettings, variableName } from '../../../../libraries/config/sources.ts';
 import { nodeTable } from '../../../../libraries/config/node-table.ts';
@@ -26,12 +27,22 @@ const TIMEOUT_MS = 10_000;
 
 /** Asks a node for a single-use sign-in link. Null if that fails: the admin key works without it. */
 async function signInLink(nodeUrl: string, adminKey: string): Promise<string | null> {
+  const http = httpFetch();
   try {
     const headers = { authorization: `Bearer ${adminKey}` };
-    const response = await fetch(`${nodeUrl}/api/v1/session/links`, { method: 'POST', headers, signal: AbortSignal.timeout(TIMEOUT_MS) });
-    return ((await response.json()) as Partial<SignInLink>).url ?? null;
+    const response = await http.fetch(`${nodeUrl}/api/v1/session/links`, {
+      method: 'POST',
+      headers,
+      signal: AbortSignal.timeout(TIMEOUT_MS),
+      redirect: 'manual',
+      credentials: 'same-origin',
+      cache: 'no-store',
+    });
+    return (JSON.parse(await response.text()) as Partial<SignInLink>).url ?? null;
   } catch {
     return null;
+  } finally {
+    await http.close();
   }
 }
 
@@ -82,11 +93,12 @@ export async function up(run: Run): Promise<number> {
   const resolved = { ...values, log: shape.log, 'encryption-key-file': keyFile ?? null, isNew: !shape.exists };
   const children = nodes.map((node) => startNode(node, nodes, resolved, secrets, { ...io, env }));
   const ending = new AbortController();
+  const http = httpFetch();
   try {
     // Scripts rely on all nodes.
     const times = { firstMsMax: readyMsMax, othersMsMax: values.json ? null : othersMsMax };
     const unready = await waitUntilReady(children, times, io.interrupted);
-    const access = { endpoints: nodes.map(({ url }) => url), key: secrets.adminKey, source: 'cli' } as const;
+    const access = { endpoints: nodes.map(({ url }) => url), key: secrets.adminKey, source: 'cli', fetch: http.fetch } as const;
     const client = createClient(access);
     if (keyId !== null) {
       saveShape(directory, { ...shape, keyFile }, nodes);
@@ -117,6 +129,7 @@ export async function up(run: Run): Promise<number> {
     throw error;
   } finally {
     ending.abort();
+    await http.close();
     await stopAll(children, io);
   }
 }
