@@ -53,7 +53,10 @@ export class EtcdClient {
   #memberIndex = 0;
   /** When a probe last chose the member. Calls that it has ended do not move on from there. */
   #chosenMs = -Infinity;
-  #token: Promise<string | null> | null = null;
+  /** Result of the last login, which all members accept. Its token is null if none is needed. */
+  #login: Login | null = null;
+  /** Logins that are running or were just refused. A member that hangs must not hold up the calls to another. */
+  readonly #pendingLogins = new Map<GrpcEndpoint, Promise<Login>>();
   /** Raft term of the last response. */
   #term = 0;
   readonly #probeKey: string;
@@ -112,7 +115,7 @@ export class EtcdClient {
         this.#term = termOf(response);
         return response;
       } catch (error) {
-        if (!isUnavailable(error)) throw error;
+        if (!mayOtherMemberServe(error)) throw error;
         errors.add(error.message);
         // Calls that fail together move on by one member, not by one each.
         if (this.#memberIndex === at && this.#chosenMs < call.sinceMs) this.#memberIndex = (at + 1) % this.#endpoints.length;
@@ -140,18 +143,37 @@ export class EtcdClient {
   }
 
   async #callWithToken(endpoint: GrpcEndpoint, method: string, request: Fields, bytesMax?: number, mayRetry = true): Promise<Message> {
-    this.#token ??= this.#authenticate(endpoint);
-    const tokenPromise = this.#token;
-    const token = await tokenPromise;
+    const login = this.#login ?? (await this.#logIn(endpoint));
     if (this.#isClosed) throw new UnansweredCallError('the node stops');
     try {
-      return await endpoint.call(method, request, token, { timeoutMs: CALL_TIMEOUT_MS, bytesMax });
+      return await endpoint.call(method, request, login.token, { timeoutMs: CALL_TIMEOUT_MS, bytesMax });
     } catch (error) {
-      if (!isStaleToken(error)) throw error;
-      if (this.#token === tokenPromise) this.#token = null;
-      if (!mayRetry) throw error;
+      // A simple token contains a Raft index. An etcd that was restored from a snapshot waits for that index, instead of refusing the token.
+      const isTimeout = error instanceof UnansweredCallError && error.isTimeout;
+      if ((isTimeout || isStaleToken(error)) && this.#login === login) this.#login = null;
+      if (!mayRetry || !isStaleToken(error)) throw error;
       return this.#callWithToken(endpoint, method, request, bytesMax, false);
     }
+  }
+
+  #logIn(endpoint: GrpcEndpoint): Promise<Login> {
+    const pending = this.#pendingLogins.get(endpoint);
+    if (pending !== undefined) return pending;
+    const forget = (): void => void this.#pendingLogins.delete(endpoint);
+    const login = this.#authenticate(endpoint).then(
+      (token) => {
+        forget();
+        this.#login = { token };
+        return this.#login;
+      },
+      (error: unknown) => {
+        if (mayOtherMemberServe(error)) forget();
+        else setTimeout(forget, AUTH_RETRY_MS).unref();
+        throw error;
+      },
+    );
+    this.#pendingLogins.set(endpoint, login);
+    return login;
   }
 
   /** Gets a token for the user; null if none is needed. */
@@ -163,11 +185,6 @@ export class EtcdClient {
       ).text(2);
     } catch (error) {
       if (error instanceof RefusedCallError && error.message.includes('authentication is not enabled')) return null;
-      const forget = (): void => {
-        this.#token = null;
-      };
-      if (isUnavailable(error)) forget();
-      else setTimeout(forget, AUTH_RETRY_MS).unref();
       throw error;
     }
   }
@@ -176,6 +193,10 @@ export class EtcdClient {
     this.#isClosed = true;
     for (const endpoint of this.#endpoints) endpoint.close();
   }
+}
+
+interface Login {
+  readonly token: string | null;
 }
 
 interface RunningCall {
@@ -190,8 +211,14 @@ function termOf(response: Message): number {
   return response.messages(1)[0]?.number(4) ?? 0;
 }
 
-function isUnavailable(error: unknown): error is Error {
-  return error instanceof UnansweredCallError || (error instanceof RefusedCallError && error.status === STATUS.unavailable);
+/**
+ * Only a refusal of the request itself would be the same at every member: its form, its size, the quota, a permission or the password.
+ * The statuses of all other refusals differ between versions. For example, a learner's is 14 up to 3.5, and 9 since 3.6.
+ */
+function mayOtherMemberServe(error: unknown): error is Error {
+  if (!(error instanceof RefusedCallError)) return error instanceof UnansweredCallError;
+  if (error.status === STATUS.resourceExhausted) return !/space exceeded|larger than max/.test(error.message);
+  return isStaleToken(error) || (error.status !== STATUS.invalidArgument && error.status !== STATUS.permissionDenied);
 }
 
 function isStaleToken(error: unknown): boolean {
