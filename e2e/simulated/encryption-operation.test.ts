@@ -105,3 +105,16 @@ describe('without the key', () => {
     await vi.waitFor(async () => expect((await fixture.cluster.leader()).id).not.toBe(leader.id));
   });
 });
+
+test('a node that waits long for its snapshot does not say that encryption is off', async () => {
+  const joined = await EncryptionFixture.start(RAFT, { nodes: 2, joining: 1, keys: [OLD_KEY], proxied: true });
+  const [founder, added] = joined.cluster.nodes as [NodeProcess, NodeProcess];
+  await joined.idle();
+  await joined.cluster.addMember(founder, added);
+  added.onOutput = (text) => {
+    if (text.includes('"joined"')) joined.cluster.network.delay(added.id, founder.id, 1_800, 1_800);
+  };
+  added.start();
+  await joined.cluster.ready();
+  expect(added.logged('encryption-off')).toEqual([]);
+});

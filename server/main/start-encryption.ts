@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { Keyring } from '../libraries/encryption/keyring.ts';
 import { Scrubber, type ScrubberOptions } from '../node/snapshots/scrubber.ts';
 import type { EncryptionReporter } from '../node/node-encryption.ts';
+import type { ReplicaView } from '../node/node-services.ts';
 import type { EngineHost } from '../node/threads/engine-host.ts';
 import { type NodeFiles, fatal, logger, runtime } from './engine-thread.ts';
 import type { ConsensusThreadData } from './thread-messages.ts';
@@ -24,6 +25,11 @@ function asideFiles(data: string): string[] {
     // The status must not fail when the process is out of file descriptors.
     return [];
   }
+}
+
+/** A state that waits for its snapshot or lags says nothing about the cluster. */
+function isCurrent({ condition, leader, commitIndex, appliedIndex }: ReplicaView): boolean {
+  return condition === 'ok' && leader !== null && appliedIndex >= commitIndex;
 }
 
 export function startEncryption(
@@ -56,7 +62,7 @@ export function startEncryption(
     const groups = node.node()?.groups;
     const state = groups?.groups().includes(DEFAULT_GROUP) === true ? groups.machine(DEFAULT_GROUP)?.encryption() : undefined;
     onlyInMemory = reload(state);
-    const isOff = state?.keyId === null && keyring.ids().length > 0 && groups?.view(DEFAULT_GROUP).leader !== null;
+    const isOff = state?.keyId === null && keyring.ids().length > 0 && groups !== undefined && isCurrent(groups.view(DEFAULT_GROUP));
     unusedPolls = isOff ? unusedPolls + 1 : 0;
     if (unusedPolls === UNUSED_POLLS) logger('warn', 'encryption-off', { detail: encryptionOffText([settings.id]), keyIds: keyring.ids() });
     runtime.after(RELOAD_MS, poll);
