@@ -1,5 +1,6 @@
 /** Members that come, go and get new disks in a cluster of several groups, some of which are on chosen nodes only. */
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { addressesOf, prepare } from '../cluster/advice.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { accepted } from '../cluster/http.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
@@ -120,4 +121,27 @@ describe('with groups on chosen nodes, a cluster', () => {
     await votersAre('pair', ['n1'], node('n1'));
     await expectCaughtUp(node('n3'), ['n1', 'n2', 'n3']);
   });
+});
+
+test.each(['runs', 'is dead'])('a successor takes the place of a node that %s in a group on chosen nodes', async (state) => {
+  const { cluster: real, nodes, run, cleared } = await prepare({ nodes: 4, joining: 1 });
+  const [n1, n2, n3, n4] = nodes;
+  for (const each of [n1, n2, n3]) each.start();
+  await cleared();
+  await run(n1, 'groups', 'create', 'trio', '--nodes', 'n1,n2,n3');
+  await run(n1, 'routes', 'set', 'trio', 'trio');
+  await movesEnd(real, n1);
+  await run(n1, 'put', 'trio', 'key', 'before');
+  if (state === 'is dead') await n2.kill();
+  await run(n1, 'members', 'replace', 'n2', '--by', 'n4', ...addressesOf(n4), '--yes');
+  n4.start();
+  await vi.waitFor(async () => {
+    const { groups, cluster: whole } = await real.status(n1);
+    const voters = groups.map(({ members }) => members.flatMap((row) => (row.voter ? row.node : [])).join());
+    expect([...voters, whole.canLose]).toEqual(['n1,n3,n4', 'n1,n3,n4', 1]);
+  });
+  expect((await real.api(n4, '/cluster/registry')).json['groups']).toMatchObject([{}, { id: 'trio', members: ['n1', 'n3', 'n4'] }]);
+  await n3.kill();
+  await run(n4, 'put', 'trio', 'other', 'after');
+  expect(await run(n4, 'get', 'trio', 'key')).toContain('before');
 });

@@ -110,7 +110,6 @@ test('grows from one node to three and shrinks to one while clients write, and l
   await real.lab(cut, { dropPeers: [] });
   await expectRemoved(cut);
 
-  // The request goes to another node, because the removed one may exit before it responds.
   await load.burst(BURST);
   await retryChange('the leader is removed', async () => real.removeMember(last, leader.id));
   await expectRemoved(leader);
@@ -121,6 +120,16 @@ test('grows from one node to three and shrinks to one while clients write, and l
   await load.end();
   expect(load.acknowledged).toBeGreaterThan(0);
   await expectAllWritten(real, load, [last]);
+});
+
+test.each(['follower', 'leader'])('a %s that is asked for its own removal confirms it', async (role) => {
+  const real = await RealCluster.start();
+  cluster = real;
+  const leader = await real.leader();
+  const node = role === 'leader' ? leader : (real.others(leader)[0] as NodeProcess);
+  const { status, text } = await real.removeMember(node, node.id);
+  expect(status, text).toBe(200);
+  await expectRemoved(node);
 });
 
 test('replaces a killed and wiped node in one change, and lets its old disk never run again', async () => {

@@ -24,5 +24,8 @@ export const KEY_STOPS_LEVEL = 13;
 /** API keys and access rules can name sources whose restricted values they reveal through a link. */
 export const REVEAL_SOURCES_LEVEL = 13;
 
+/** A node that replaces another one takes its place in the groups on selected nodes. */
+export const SUCCESSION_LEVEL = 13;
+
 /** Replaced descriptions that are kept of a key. Replicas must agree on it, so another number needs another level. */
 export const REPLACED_MAX = 20;

@@ -57,7 +57,7 @@ export async function handlePeerRequest(
       return packEnvelope(await context.node.transfer(group, node, timeoutMs));
     }
     case METHOD_CHANGE_MEMBERS:
-      return packEnvelope(await membersOf(context).handleForwarded(body, timeoutMs));
+      return packEnvelope(await membersOf(context).handleForwarded(from, body, timeoutMs));
     case METHOD_JOIN:
       return packEnvelope(await membersOf(context).join(body, formed));
     default:

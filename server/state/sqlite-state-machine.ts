@@ -223,6 +223,7 @@ export class SqliteStateMachine implements StateMachine {
       context.beginEntry(position, changeStamp, input.by?.actor ?? SYSTEM_ACTOR, input.by?.requestId ?? '');
       this.#members = applyConfChange(context, input, this.#members, this.#confState);
       this.#confState = must(input.confState, 'checked by applyConfChange');
+      this.#registry = undefined;
       return { position, result: null, replayed: false, resultPosition: position, stamp: changeStamp };
     }
     if (data.length === 0) return { position, result: null, replayed: false, resultPosition: position, stamp: null };

@@ -1,4 +1,5 @@
 /** Changes of the members, on whichever node they are asked for. They are made by the leader of each group, here or on another node. */
+import { SUCCESSION_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { MemberChange, MemberChangeOutcome } from '../../engine/types.ts';
 import { PeerError } from '../../peers/types.ts';
 import type { MemberInfo } from '../../state/member-info.ts';
@@ -33,6 +34,8 @@ export interface MembersOptions extends MemberChangesOptions {
 const RETRY_MS = 50;
 /** Longest time that a joining node waits for its claim to be recorded. */
 const CLAIM_MS = 4000;
+/** Time for which the connection to a removed node stays open, so that a response reaches it. */
+const RESPONSE_MS = 1000;
 
 export class Members {
   readonly #options: MembersOptions;
@@ -74,7 +77,8 @@ export class Members {
     const recorded: GroupChange =
       requested.type === 'add' ? { ...requested, member: { ...requested.member, ...mainOutcome.member } } : requested;
     for (const { id, members, removed } of groups())
-      if (!removed && (members === null || members.includes(change.name))) await this.#changeGroup(id, recorded, null, deadlineMs, members);
+      if (!removed && (members === null || members.some((name) => name === change.name || name === replaces)))
+        await this.#changeGroup(id, recorded, null, deadlineMs, members);
     return mainOutcome;
   }
 
@@ -102,16 +106,23 @@ export class Members {
   }
 
   /**
-   * Refuses to replace a node that a group has chosen by name. Nobody takes its place in such a group, so its other members must suffice.
+   * Refuses to replace a node that a group on selected nodes cannot do without. The main group may remove it before its successor has
+   * caught up in that group, so the group's other members must suffice.
    */
   #validateReplacement(oldName: string, name: string): MemberChangeOutcome | null {
-    const { host, groups } = this.#options;
+    const { host, groups, mainGroup } = this.#options;
     const present = new Set(host.members().flatMap((member) => (member.readReplica === true ? [] : member.name)));
     for (const { id, members, removed } of groups()) {
       const replicas = members?.filter((member) => present.has(member)) ?? [];
-      if (removed || !replicas.includes(oldName) || 2 * (replicas.length - 1) > replicas.length) continue;
-      const detail = `the group ${id} is on ${replicas.join(' and ')} only, and cannot do without ${oldName}: add ${name} without replacing anybody, and remove ${oldName} then`;
-      return { kind: 'refused', code: 'quorum-at-risk', detail };
+      if (removed || !replicas.includes(oldName)) continue;
+      if (2 * (replicas.length - 1) <= replicas.length) {
+        const detail = `the group ${id} is on ${replicas.join(' and ')} only, and cannot do without ${oldName}: move its namespaces to another group and remove it first, or replace ${oldName} under its own name`;
+        return { kind: 'refused', code: 'quorum-at-risk', detail };
+      }
+      if (host.view(mainGroup).level < SUCCESSION_LEVEL) {
+        const detail = `${name} can take the place of ${oldName} in the group ${id} only once the upgrade is finalized: finalize it first, or replace ${oldName} under its own name`;
+        return { kind: 'refused', code: 'quorum-at-risk', detail };
+      }
     }
     return null;
   }
@@ -157,11 +168,19 @@ export class Members {
   }
 
   /** Makes a change that another node has forwarded. */
-  async handleForwarded(body: Uint8Array, timeoutMs: number): Promise<GroupChangeOutcome> {
-    const { runtime } = this.#options;
+  async handleForwarded(from: string, body: Uint8Array, timeoutMs: number): Promise<GroupChangeOutcome> {
+    const { runtime, host, signal } = this.#options;
     const { group, change, by } = unpackEnvelope(body).header as ChangeHeader;
-    // Ends a little early, so that the asking node gets the outcome before its own deadline.
-    return this.#changes.change(group, change, by, runtime.monotonicMs() + 0.9 * timeoutMs);
+    // The change may remove the node that waits for its outcome.
+    const release = host.keepPeer(from);
+    try {
+      // Ends a little early, so that the asking node gets the outcome before its own deadline.
+      return await this.#changes.change(group, change, by, runtime.monotonicMs() + 0.9 * timeoutMs);
+    } finally {
+      runtime.after(RESPONSE_MS, () => {
+        if (!signal.aborted) release();
+      });
+    }
   }
 
   /** Answers a node that asks to join. Any member may be asked; the leader of the main group decides. */

@@ -101,6 +101,7 @@ export class ReplicaHost implements NodeGroups {
   readonly #checkpointer: Checkpointer;
   readonly #compactor: LogCompactor;
   /** Number of the write, by group, that moves the start of the log to an installed snapshot. */
+  readonly #keptPeers = new Set<MemberInfo>();
   readonly #installWrites = new Map<string, number>();
   /** Groups with input since the last turn, in the order of its arrival. */
   readonly #dueGroups = new Set<string>();
@@ -349,14 +350,29 @@ export class ReplicaHost implements NodeGroups {
   syncPeers(): void {
     const { name: self, transport, initialMembers = [] } = this.#options;
     const others = this.members().filter(({ name }) => name !== self);
+    const leaving = [...this.#keptPeers].filter(({ name }) => !others.some((one) => one.name === name));
     transport.setPeers(
-      others.map(({ name, peer }) => ({ name, address: peer, fallback: initialMembers.find((one) => one.name === name)?.peer })),
+      [...others, ...leaving].map(({ name, peer }) => ({
+        name,
+        address: peer,
+        fallback: initialMembers.find((one) => one.name === name)?.peer,
+      })),
     );
     const mismatched = others.filter(({ name, incarnation }) => {
       const hello = transport.state(name)?.hello ?? null;
       return hello?.formed === true && hello.incarnation !== incarnation;
     });
     if (mismatched.length > 0) transport.reconnect(mismatched.map(({ name }) => name));
+  }
+
+  /** Keeps the connection to a member even if it is removed, until the returned function is called. */
+  keepPeer(name: string): () => void {
+    const kept = this.members().flatMap((member) => (member.name === name ? { ...member } : []));
+    for (const member of kept) this.#keptPeers.add(member);
+    return () => {
+      for (const member of kept) this.#keptPeers.delete(member);
+      this.syncPeers();
+    };
   }
 
   onRaft(group: string, messages: readonly Message[]): void {

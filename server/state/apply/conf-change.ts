@@ -1,8 +1,11 @@
 /** Records a configuration change that has taken effect: the configuration, its members, and an event for each that joined or left. */
+import { SUCCESSION_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import { assert } from '../../../lib/kernel/assert.ts';
 import type { ConfState } from '../../raft/types.ts';
+import { withSuccessors } from '../../shards/succession.ts';
 import type { MemberInfo } from '../member-info.ts';
+import { parseRegistry, registryContent } from '../shards/registry-content.ts';
 import type { ApplyInput } from '../types.ts';
 import type { ApplyContext } from './context.ts';
 
@@ -12,6 +15,11 @@ function sortedById(members: readonly MemberInfo[]): readonly MemberInfo[] {
 
 function memberLabel(member: MemberInfo): string {
   return `${member.id} (${member.peer}, ${member.url})${member.readReplica === true ? ', a read replica' : ''}`;
+}
+
+function recordSuccessors({ statements }: ApplyContext, before: readonly MemberInfo[], after: readonly MemberInfo[]): void {
+  const registry = withSuccessors(parseRegistry(statements.registry.get()), before, after);
+  if (registry !== null) statements.putRegistry.run({ epoch: registry.epoch, content: registryContent(registry) });
 }
 
 /**
@@ -32,6 +40,7 @@ export function applyConfChange(
   // The other groups follow the members of `default`. If each of them wrote events, one change would look like many.
   if (context.group !== DEFAULT_GROUP) return membersAfter;
   const membersBefore = sortedById(members);
+  if (context.progress.level >= SUCCESSION_LEVEL) recordSuccessors(context, membersBefore, membersAfter);
   for (const member of membersAfter) {
     if (!membersBefore.some((one) => one.id === member.id)) context.audit({ action: 'member.added', message: memberLabel(member) });
   }
