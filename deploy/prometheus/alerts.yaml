@@ -45,6 +45,28 @@ groups:
         annotations:
           summary: Node {{ $labels.member }} has no contact with another node.
           runbook_url: docs/operating/troubleshooting.md#network-partition
+      # A single node never tolerates a failure.
+      - alert: ConfmanNoFailureTolerance
+        expr: max by (job) (confman_cluster_failure_tolerance) == 0 and count by (job) (confman_cluster_failure_tolerance) > 1
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: The next node failure stops writes.
+          runbook_url: docs/operating/troubleshooting.md#no-failure-is-tolerated
+      - alert: ConfmanMemberChangeUnfinished
+        expr: max by (job) (confman_cluster_reason{code=~"member-awaited|member-joining|member-change"})
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: A node was added, but has not joined or does not vote.
+          runbook_url: docs/operating/troubleshooting.md#membership-changes
+      - alert: ConfmanNodeWouldFormAlone
+        expr: max by (job, member) (confman_cluster_reason{code="would-form-alone"})
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: Without its disk, node {{ $labels.member }} could form an empty cluster.
+          runbook_url: docs/operating/cluster.md#a-wiped-node
       # Every node reports this, so it also fires if the scrapes of the overloaded one are shed.
       # The range joins recurring overloads. A single one has to last five minutes.
       - alert: ConfmanNodeOverloaded
@@ -196,6 +218,13 @@ groups:
         annotations:
           summary: A webhook delivers no events.
           runbook_url: docs/operating/troubleshooting.md#a-webhook-fails
+      - alert: ConfmanProxyInvalid
+        expr: max by (job, member) (confman_cluster_reason{code="proxy-invalid"})
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: The outbound proxy of node {{ $labels.member }} is invalid or missing.
+          runbook_url: docs/operating/proxies.md#outbound-proxy
   - name: confman-instances
     rules:
       # Every node reports the holds of the whole cluster.
@@ -257,3 +286,17 @@ groups:
         annotations:
           summary: Two nodes have the same name.
           runbook_url: docs/operating/external-log-troubleshooting.md#duplicate-node-name
+      - alert: ConfmanStoreIdentityHidden
+        expr: max by (job) (confman_cluster_reason{code="store-identity-hidden"})
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: The nodes cannot tell the servers of PostgreSQL apart.
+          runbook_url: docs/operating/external-log-troubleshooting.md#store-identity-hidden
+      - alert: ConfmanStoreOutdated
+        expr: max by (job) (confman_cluster_reason{code="store-outdated"})
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: With this release of etcd, a linearizable read can miss the newest writes.
+          runbook_url: docs/operating/external-log-troubleshooting.md#store-outdated

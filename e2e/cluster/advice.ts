@@ -28,11 +28,11 @@ export async function prepare(options: RealClusterOptions, onEnd: (stop: () => P
       await expect.poll(async () => (await cluster.api(node, '/health/ready', { key: null })).text).toContain(cause);
       expect((await cluster.api(node, '/cluster')).json['detail']).toContain('/health/ready');
     },
-    /** Waits until no running node reports anything, and each of them accepts a write. */
+    /** Waits until each running node accepts a write, and reports nothing but the settings of a founder that began alone. */
     cleared: async (): Promise<void> => {
       for (const node of cluster.nodes.filter(({ isRunning }) => isRunning))
         await until(`${node.id} reports nothing`, async () => {
-          const reasons = await reasonsAt(node);
+          const reasons = (await reasonsAt(node)).filter(({ code }) => code !== 'would-form-alone');
           if (reasons.length > 0) throw new Error(JSON.stringify(reasons));
           return (await cluster.put(node, 'shop', node.id, 'v')).status < 300;
         });
@@ -48,3 +48,10 @@ export async function prepare(options: RealClusterOptions, onEnd: (stop: () => P
 }
 
 export const addressesOf = ({ url, spec }: NodeProcess): readonly string[] => ['--peer', spec.peer, '--url', url];
+
+/** Replaces `initial-cluster` by `join` for the later starts of a node. */
+export function joinInstead(node: NodeProcess, members: readonly NodeProcess[]): void {
+  const { flags } = node.spec;
+  const joinFlags = ['--join', members.map(({ url }) => url).join(), '--advertise-peer', node.spec.peer];
+  node.spec = { ...node.spec, flags: flags.toSpliced(flags.indexOf('--initial-cluster'), 2, ...joinFlags) };
+}

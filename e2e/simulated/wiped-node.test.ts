@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { until } from '../../testing/harness/until.ts';
-import { addressesOf, prepare } from '../cluster/advice.ts';
+import { addressesOf, joinInstead, prepare } from '../cluster/advice.ts';
 import { confman } from '../cluster/cli.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
@@ -57,17 +57,28 @@ test('a wiped node stays one after a restart during which no member runs', async
   expect((await cluster.getAt(token, n1, 'shop', 'k')).json['value']).toBe('v');
 });
 
-test('a node that hears from the members too late keeps running, and reports duplicate-cluster', async () => {
+test('a node that hears from the members too late stops serving for good, and rejoins with an empty disk', async () => {
   const { cluster, nodes, run, reports, cleared, token } = await grownAndWiped();
   const [n1, n2, n3] = nodes;
   for (const node of [n2, n3]) await node.kill();
   n1.start();
   await cleared();
   for (const node of [n2, n3]) node.start();
-  expect((await reports(n1, 'duplicate-cluster')).text).toMatch(/^Node n[23] at \S+ counts n1 as a member/);
-  expect((await cluster.status(n1)).cluster.verdict).toBe('degraded');
-  for (const node of [n2, n3]) await node.kill();
-  await cleared();
+  expect((await reports(n1, 'accidental-cluster')).text).toMatch(/but n[23] counts it as a member/);
+  for (const node of nodes) await node.kill();
+  n1.start();
+  // No request is served, however early it comes.
+  const statuses = new Set<number>();
+  await n1.listening();
+  await until('it is up', async () => {
+    const { status, text } = await cluster.put(n1, 'shop', 'k', 'lost');
+    statuses.add(status);
+    return text.includes('accidental-cluster');
+  });
+  expect([...statuses]).toEqual([503]);
+  await reports(n1, 'accidental-cluster');
+  expect((await cluster.status(n1)).cluster.verdict).toBe('unavailable');
+  expect((await cluster.api(n1, '/health/readable', { key: null })).status).toBe(503);
 
   await n1.kill();
   await n1.wipe();
@@ -76,6 +87,62 @@ test('a node that hears from the members too late keeps running, and reports dup
   n1.start();
   await cleared();
   expect((await cluster.getAt(token, n1, 'shop', 'k')).json['value']).toBe('v');
+});
+
+test('a forgotten node stops no cluster that was restored, or has had a second member', async () => {
+  const { cluster, nodes, run, reports, cleared } = await prepare({ nodes: 3, joining: 2 });
+  const [n1, forgotten, n3] = nodes;
+  const add = async (node: NodeProcess): Promise<void> => {
+    await run(n1, 'members', 'add', node.id, '--read-replica', ...addressesOf(node));
+    node.start();
+    await cleared();
+  };
+  const expectOnlyWarned = async (): Promise<void> => {
+    forgotten.start();
+    await reports(n1, 'duplicate-cluster');
+    expect((await cluster.put(n1, 'shop', 'k', 'kept')).status).toBeLessThan(300);
+    await forgotten.kill();
+  };
+  n1.start();
+  await cleared();
+  await add(forgotten);
+  for (const node of nodes) await node.kill();
+  await n1.wipe();
+  n1.start();
+  await cleared();
+  await add(n3);
+  await run(n1, 'members', 'rm', n3.id, '--yes');
+  await expectOnlyWarned();
+
+  const file = join(cluster.folder, 'saved');
+  await run(n1, 'backup', file);
+  await n1.kill();
+  await n1.wipe();
+  expect(await confman(['restore-backup', file, ...n1.spec.flags], n1.spec.env)).toMatchObject({ code: 0, err: '' });
+  n1.start();
+  await cleared();
+  await expectOnlyWarned();
+});
+
+test('every node warns of a founder that would form alone, until it has join instead', async () => {
+  const { cluster, nodes, run, reports, cleared } = await prepare({ nodes: 2, joining: 1 });
+  const [n1, n2] = nodes;
+  const codes = async (): Promise<readonly string[]> => (await cluster.status(n1)).cluster.reasons.map(({ code }) => code);
+  n1.start();
+  await cleared();
+  await run(n1, 'members', 'add', n2.id, ...addressesOf(n2));
+  await reports(n1, 'member-awaited');
+  expect(await codes()).toEqual(['member-awaited']);
+  n2.start();
+  await cleared();
+  expect(await reports(n2, 'would-form-alone')).toMatchObject({ node: n1.id, help: expect.stringContaining(`set join to ${n2.url}`) });
+  expect((await cluster.status(n2)).cluster.verdict).toBe('healthy');
+
+  await n1.kill();
+  joinInstead(n1, [n2]);
+  n1.start();
+  await cleared();
+  expect(await codes()).toEqual([]);
 });
 
 test('a node whose list names only removed nodes rejoins through the present members', async () => {

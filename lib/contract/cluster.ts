@@ -15,6 +15,27 @@ export interface Reason {
   readonly group?: string | undefined;
 }
 
+/** A reason that leaves the verdict as it is. The alert for a cluster that is not healthy misses it, so it needs its own. */
+export interface Warning extends Reason {
+  readonly code:
+    | 'api-key-expiring'
+    | 'certificate-expiring'
+    | 'encryption-off'
+    | 'member-awaited'
+    | 'member-change'
+    | 'member-joining'
+    | 'proxy-invalid'
+    | 'replica-not-compared'
+    | 'rollout-paused'
+    | 'state-nearly-full'
+    | 'store-identity-hidden'
+    | 'store-outdated'
+    | 'upgrade-not-finalized'
+    | 'webhook-failing'
+    | 'webhook-paused'
+    | 'would-form-alone';
+}
+
 export interface NodeRow {
   readonly id: string;
   readonly url: string;

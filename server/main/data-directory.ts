@@ -31,6 +31,8 @@ export const Identity = z.object({
   members: z.array(Member),
   claim: z.optional(z.string()),
   knownTo: z.optional(z.string()),
+  isAlone: z.optional(z.literal(true)),
+  claimedBy: z.optional(z.string()),
   memberSince: z.optional(z.int()),
   awaiting: z.optional(z.array(z.string())),
   begun: z.optional(z.array(z.string())),

@@ -1,7 +1,7 @@
 import { readdir, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Reason } from '../../lib/contract/cluster.ts';
+import type { Warning } from '../../lib/contract/cluster.ts';
 import { cliCommand, helpFields, sentence } from '../../lib/contract/sentence.ts';
 import type { MetricSample } from '../engine/types.ts';
 import { UNLABELLED } from '../node/metrics.ts';
@@ -52,7 +52,7 @@ export class DiskWatch {
   }
 
   /** Warns before the state reaches its limit. Beyond it, the node reports `storage-full` instead. */
-  warnings(node: string): readonly Reason[] {
+  warnings(node: string): readonly Warning[] {
     if (this.#stateBytes <= NEARLY_FULL * this.#stateBytesMax || this.#stateBytes > this.#stateBytesMax) return [];
     const text = `The state of ${node} has ${mib(this.#stateBytes)}, and writes are refused above ${mib(this.#stateBytesMax)}.`;
     const help = sentence`Raise state-bytes-max if the disk has room, or delete entries and free their values with "${cliCommand('purge NAMESPACE KEY REVISION')}".`;

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parentPort } from 'node:worker_threads';
 import { makeDirectory } from '../../lib/client/node/make-directory.ts';
-import type { Reason } from '../../lib/contract/cluster.ts';
+import type { Warning } from '../../lib/contract/cluster.ts';
 import type { NodeSettings } from '../libraries/config/node-settings.ts';
 import { formatHostPort } from '../libraries/config/units.ts';
 import { proxyAdvice } from '../libraries/outbound/proxy.ts';
@@ -221,7 +221,7 @@ export function nodeOptions(data: ConsensusThreadData, files: NodeFiles): Omit<N
   };
 }
 
-function proxyWarnings({ id, webhookProxy }: NodeSettings): readonly Reason[] {
+function proxyWarnings({ id, webhookProxy }: NodeSettings): readonly Warning[] {
   const advice = proxyAdvice(webhookProxy);
   if (advice === null) return [];
   return [{ code: 'proxy-invalid', node: id, text: `On ${id}, ${advice}.`, help: 'Correct its environment, and restart it.' }];

@@ -1,5 +1,5 @@
 /** Warns of API keys that are in use and expire soon. It names none, because everybody with read access sees the status. */
-import type { Reason } from '../../lib/contract/cluster.ts';
+import type { Reason, Warning } from '../../lib/contract/cluster.ts';
 import { cliCommand, helpFields, sentence } from '../../lib/contract/sentence.ts';
 import type { WallMs } from '../clock/clock.ts';
 import type { StateMachine } from '../state/types.ts';
@@ -18,7 +18,7 @@ export class KeyExpiryWatch {
   }
 
   /** @param machine the state of `default`; null if it is out of service */
-  reasons(machine: Pick<StateMachine, 'expiringKeys'> | null): readonly Reason[] {
+  reasons(machine: Pick<StateMachine, 'expiringKeys'> | null): readonly Warning[] {
     if (machine === null) return [];
     const nowMs = this.#runtime.monotonicMs();
     if (nowMs < this.#nextCheckMs) return this.#reasons;

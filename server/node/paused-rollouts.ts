@@ -1,11 +1,11 @@
 /** Warns of paused rollouts. It names no namespace, because everybody with read access sees the status. */
-import type { Reason } from '../../lib/contract/cluster.ts';
+import type { Warning } from '../../lib/contract/cluster.ts';
 import { cliCommand, helpFields, sentence } from '../../lib/contract/sentence.ts';
 import type { NodeGroups } from './node-groups.ts';
 import type { ReplicaReport } from './status.ts';
 
 /** Only the leader of a group reports them, because another replica may be outdated. */
-export function pausedRolloutWarnings(host: Pick<NodeGroups, 'machine'>, { group, leads }: ReplicaReport): readonly Reason[] {
+export function pausedRolloutWarnings(host: Pick<NodeGroups, 'machine'>, { group, leads }: ReplicaReport): readonly Warning[] {
   try {
     if (!leads || host.machine(group)?.hasPausedRollout() !== true) return [];
   } catch {

@@ -1,6 +1,6 @@
 /** Collects the reports of all nodes within a time limit, and remembers the last one of each. */
 import { readFileSync } from 'node:fs';
-import type { ClusterStatus, Reason } from '../../lib/contract/cluster.ts';
+import type { ClusterStatus, Warning } from '../../lib/contract/cluster.ts';
 import { COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
 import type { PeerTransport } from '../peers/types.ts';
 import { packEnvelope, unpackEnvelope } from './envelope.ts';
@@ -34,8 +34,8 @@ export interface StatusCollectorOptions {
   readonly disk: () => { readonly freeBytes: number; readonly dataBytes: number };
   readonly encryption?: EncryptionReporter | undefined;
   readonly reasons: () => NodeReport['reasons'];
-  readonly processWarnings?: (() => readonly Reason[]) | undefined;
-  readonly comparisons: { warnings(): readonly Reason[] } | null;
+  readonly processWarnings?: (() => readonly Warning[]) | undefined;
+  readonly comparisons: { warnings(): readonly Warning[] } | null;
   /** Returns the facts about the store, in clusters with a shared log. */
   readonly store?: (() => StatusInput['store']) | undefined;
 }

@@ -8,6 +8,7 @@ import type {
   LogStore,
   NodeRow,
   Reason,
+  Warning,
   ReplicaRow,
   ReplicaRole,
   Verdict,
@@ -43,7 +44,7 @@ export interface NodeReport {
   readonly lostContacts?: readonly string[] | undefined;
   readonly reasons: readonly Reason[];
   /** Reasons that leave the verdict as it is. */
-  readonly warnings?: readonly Reason[] | undefined;
+  readonly warnings?: readonly Warning[] | undefined;
 }
 
 export interface ReplicaReport {
@@ -76,9 +77,9 @@ export interface StatusInput {
   readonly known: ReadonlyMap<string, KnownReport>;
   readonly electionTimeoutMs: number;
   /** Warnings of this node about the whole cluster. Every node finds them by itself, so they are in no report. */
-  readonly warnings?: readonly Reason[] | undefined;
+  readonly warnings?: readonly Warning[] | undefined;
   /** Store of a shared log, if the cluster has one. There are no votes then, and any node may write. */
-  readonly store?: { readonly reachable: boolean; readonly facts: LogStore | null; readonly warnings?: readonly Reason[] } | undefined;
+  readonly store?: { readonly reachable: boolean; readonly facts: LogStore | null; readonly warnings?: readonly Warning[] } | undefined;
 }
 
 /** Reasons for which a node cannot become the writer of a shared log. */
@@ -94,7 +95,7 @@ export function assembleStatus(input: StatusInput): ClusterStatus {
   const reportedReasons = freshReports(input)
     .flatMap(({ reasons: own }) => own)
     .filter(({ code }) => code !== 'level-too-low' || level < COMMAND_LEVEL_FLOOR);
-  const isWarning = ({ code }: Reason): boolean => code === 'certificate-expiring';
+  const isWarning = (reason: Reason): reason is Warning => reason.code === 'certificate-expiring';
   const reasons = [
     ...(cutOff === null ? [] : [cutOff]),
     ...reportedReasons.filter((reason) => !isWarning(reason)),
@@ -106,7 +107,7 @@ export function assembleStatus(input: StatusInput): ClusterStatus {
   ];
   const pending = pendingUpgrade(level, nodes, groups, store !== undefined);
   // Reasons that only inform do not change the verdict.
-  const notices = [
+  const notices: readonly Warning[] = [
     ...reportedReasons.filter(isWarning),
     ...nodes.flatMap((node) => joiningReasons(node, groups, store !== undefined)),
     ...groups.flatMap(changeReasons),
@@ -164,7 +165,7 @@ function countServing(nodes: readonly NodeRow[], reasons: readonly Reason[]): nu
 }
 
 /** This reason only informs, because enabling encryption passes through this state during a rolling restart. */
-function unusedKeyReasons(input: StatusInput, groups: readonly GroupStatus[]): readonly Reason[] {
+function unusedKeyReasons(input: StatusInput, groups: readonly GroupStatus[]): readonly Warning[] {
   const reports = freshReports(input);
   const encryptionStates = new Set(reports.map(({ isEncrypted }) => isEncrypted));
   const withKeys = reports.flatMap(({ node }) => ((node.encryption?.keyIds.length ?? 0) > 0 ? node.id : []));
@@ -311,7 +312,7 @@ function joiningReasons(
   { id, state, replaces, version, readReplica }: NodeRow,
   groups: readonly GroupStatus[],
   hasExternalLog: boolean,
-): readonly Reason[] {
+): readonly Warning[] {
   if (state !== 'joining') return [];
   const lags = groups.map(({ members }) => members.find(({ node }) => node === id)?.lagEntries ?? null);
   const lag = lags.find((entries) => entries !== null) ?? null;
@@ -340,7 +341,7 @@ function joiningReasons(
   ];
 }
 
-function changeReasons({ id, change }: GroupStatus): readonly Reason[] {
+function changeReasons({ id, change }: GroupStatus): readonly Warning[] {
   if (change === undefined) return [];
   return [
     {

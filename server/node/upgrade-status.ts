@@ -1,5 +1,5 @@
 /** Describes an upgrade that waits for its finalization, and a node that serves nothing until then. */
-import type { GroupStatus, NodeRow, PendingUpgrade, Reason } from '../../lib/contract/cluster.ts';
+import type { GroupStatus, NodeRow, PendingUpgrade, Reason, Warning } from '../../lib/contract/cluster.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import { COMMAND_LEVEL_FLOOR, FIRST_LEVEL } from '../../lib/contract/command-levels.ts';
 import {
@@ -43,7 +43,7 @@ export function pendingUpgrade(
   nodes: readonly NodeRow[],
   groups: readonly GroupStatus[],
   hasExternalLog: boolean,
-): { readonly upgrade: PendingUpgrade; readonly reason: Reason } | null {
+): { readonly upgrade: PendingUpgrade; readonly reason: Warning } | null {
   const target = finalLevel(level, nodes);
   if (level <= FIRST_LEVEL || level >= target || !nodes.some(({ autoFinalize }) => autoFinalize === false)) return null;
   const features = Object.entries(LEVEL_FEATURES).flatMap(([since, names]) =>

@@ -4,7 +4,7 @@
  */
 import type { WallMs } from '../clock/clock.ts';
 import type { ClockValue } from '../clock/hlc.ts';
-import type { HealthCheck, LabState, MetricSample, RelayOutcome, RelayRequest } from '../engine/types.ts';
+import type { Abandonment, HealthCheck, LabState, MetricSample, RelayOutcome, RelayRequest } from '../engine/types.ts';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import { type Hello, type PeerHandlers, PeerReplyError, type PeerTransport, type RemotePeer } from '../peers/types.ts';
 import { Bootstrap } from './bootstrap.ts';
@@ -204,6 +204,7 @@ export class ConsensusNode implements NodeServices {
       onRefusedDialler: (dialler) => {
         this.#bootstrap?.onRefusedDialler(dialler);
         this.#serving?.duplicates.onRefusedDialler(dialler);
+        this.#serving?.lone.onRefusedDialler(dialler);
       },
       onPeerChange: (name, { connected, refused }) => {
         this.#options.logger('debug', 'peer-changed', { name, connected, refused: refused?.reason });
@@ -246,6 +247,10 @@ export class ConsensusNode implements NodeServices {
 
   view(group: string): ReturnType<ReplicaHost['view']> {
     return this.host?.view(group) ?? unformedView(group, this.#phase);
+  }
+
+  abandoned(): Abandonment | null {
+    return this.#identity.current.claimedBy === undefined ? null : 'accidental-cluster';
   }
 
   mergeClock(value: ClockValue): void {

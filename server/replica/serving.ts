@@ -15,6 +15,7 @@ import { MemberAddresses } from './cluster/member-addresses.ts';
 import { DuplicateClusters } from './cluster/duplicate-clusters.ts';
 import { GroupReadiness } from './cluster/group-readiness.ts';
 import { Handover } from './cluster/handover.ts';
+import { LoneCluster } from './cluster/lone-cluster.ts';
 import { Members } from './cluster/members.ts';
 import type { NodeClock } from '../node/node-clock.ts';
 import type { ConsensusNodeOptions } from './node-options.ts';
@@ -39,6 +40,7 @@ export class Serving {
   readonly status: StatusCollector;
   readonly readiness: GroupReadiness;
   readonly duplicates: DuplicateClusters;
+  readonly lone: LoneCluster;
   readonly comparisons: Comparisons | null;
   readonly #options: ServingOptions;
   readonly #groupManager: GroupManager;
@@ -91,6 +93,7 @@ export class Serving {
     });
     this.#addresses = new MemberAddresses(taskOptions);
     this.duplicates = new DuplicateClusters(taskOptions);
+    this.lone = new LoneCluster({ ...taskOptions, onAccidental: () => observer.published(DEFAULT_GROUP) });
     this.readiness = new GroupReadiness({
       ...taskOptions,
       electionTimeoutMs,
@@ -104,7 +107,9 @@ export class Serving {
       cluster: { id: clusterId ?? '', lineage: lineageId ?? '', name: clusterName },
       electionTimeoutMs,
       comparisons: this.comparisons,
+      processWarnings: () => [...(options.processWarnings?.() ?? []), ...this.lone.warnings()],
       reasons: () => [
+        ...this.lone.reasons(),
         ...options.reasons(),
         ...this.#addresses.reasons(),
         ...this.duplicates.reasons(),
@@ -144,6 +149,7 @@ export class Serving {
     this.#handover.tick();
     this.#addresses.tick();
     this.duplicates.tick();
+    this.lone.tick();
     this.readiness.tick();
     this.status.tick();
   }

@@ -170,6 +170,28 @@ describe('documents', () => {
     expect(rules.length).toBeGreaterThan(10);
   });
 
+  test('list every warning of the status, which has an alert or a stated reason why not', () => {
+    const union = /interface Warning [^]*?;/.exec(textOf('lib/contract/cluster.ts'))?.[0] ?? '';
+    const codes = [...union.matchAll(/'([a-z-]+)'/g)].map(([, code = '']) => code);
+    const rules = textOf('deploy/prometheus/alerts.yaml');
+    /** Warnings whose alerts read a metric of their own. */
+    const metrics: Readonly<Record<string, string>> = {
+      'certificate-expiring': 'confman_certificate_expiry_timestamp_seconds',
+      'replica-not-compared': 'confman_state_comparisons_missed',
+      'rollout-paused': 'confman_rollouts{state="paused"}',
+      'state-nearly-full': 'confman_state_bytes',
+      'webhook-failing': 'confman_webhooks{state=~"failing',
+      'webhook-paused': 'paused-after-',
+    };
+    const expressions = rules.match(/expr: .*/g)?.join('\n') ?? '';
+    const exceptions = /Every warning has an \[alert.*/.exec(textOf('docs/operating/monitoring.md'))?.[0] ?? '';
+    expect(codes.filter((code) => !expressions.includes(metrics[code] ?? code) && !exceptions.includes(`\`${code}\``))).toEqual([]);
+    const listed = /These codes are only warnings.*/.exec(textOf('docs/operating/troubleshooting.md'))?.[0] ?? '';
+    const patterns = [...listed.matchAll(/`([a-z*]+-[a-z*-]+)`/g)].map(([, code = '']) => new RegExp(`^${code.replace('*', '.+')}$`));
+    expect(codes.filter((code) => !patterns.some((pattern) => pattern.test(code)))).toEqual([]);
+    expect(codes.length).toBeGreaterThan(10);
+  });
+
   test('name a version or command level instead of "this release"', () => {
     // The CLI reference means version tokens.
     const pages = /^(?:README|docs\/(?!internals|reference\/cli))/;

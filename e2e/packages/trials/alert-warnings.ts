@@ -2,10 +2,12 @@
 import { match } from 'node:assert/strict';
 import { onTestFinished } from 'vitest';
 import { WebhookReceiver } from '../../../server/features/webhooks/testing/webhook-receiver.ts';
+import { freePorts } from '../../../testing/harness/ports.ts';
+import { joinInstead } from '../../cluster/advice.ts';
 import { makeNearlyFull } from '../../cluster/nearly-full.ts';
 import { Fleet } from '../../rollouts/fleet.ts';
 import { incident, instanceOf, restart, roles } from './alert-incidents.ts';
-import { twoVoters } from './alert-sites.ts';
+import { configure, onPostgres, threeVoters, twoVoters, withReadReplica } from './alert-sites.ts';
 
 export const receiverFails = incident('the receiver of a webhook responds with 500', twoVoters, async ({ nodes: [n1], run }) => {
   const receiver = await WebhookReceiver.start();
@@ -47,4 +49,35 @@ export const comparisonsMissed = incident('a follower lags during comparisons', 
       await cluster.lab(follower, { holdApply: false });
     },
   };
+});
+
+export const voterDemoted = incident('two voters are left', threeVoters, async ({ nodes: [n1, n2], run }) => {
+  await run(n1, 'members', 'demote', n2.id);
+  return { fix: async () => run(n1, 'members', 'promote', n2.id) };
+});
+
+export const memberNeverStarts = incident('an added node is never started', threeVoters, async ({ nodes: [n1], run }) => {
+  const [peer, port] = await freePorts(2);
+  await run(n1, 'members', 'add', 'n4', '--peer', `127.0.0.1:${peer}`, '--url', `http://127.0.0.1:${port}`);
+  return { fix: async () => run(n1, 'members', 'rm', 'n4', '--yes') };
+});
+
+export const founderKeepsSettings = incident('a cluster has grown from one node', withReadReplica, ({ nodes: [n1, n2] }) => ({
+  labels: { member: n1.id },
+  fix: async () => restart(n1, () => joinInstead(n1, [n2])),
+}));
+
+export const proxyMissing = incident('webhook-proxy is set without HTTPS_PROXY', twoVoters, async ({ nodes: [, n2] }) => {
+  const { spec } = n2;
+  await restart(n2, () => configure(n2, '--webhook-proxy'));
+  return { labels: { member: n2.id }, fix: async () => restart(n2, () => (n2.spec = spec)) };
+});
+
+export const identityHidden = incident('PostgreSQL hides its system identifier', onPostgres, async ({ server, nodes: [n1, n2] }) => {
+  const change = async (statement: string): Promise<void> => {
+    server.sql(statement);
+    for (const node of [n1, n2]) await restart(node);
+  };
+  await change('REVOKE EXECUTE ON FUNCTION pg_control_system() FROM PUBLIC');
+  return { fix: async () => change('GRANT EXECUTE ON FUNCTION pg_control_system() TO PUBLIC') };
 });

@@ -24,6 +24,8 @@ const CAUSES: Readonly<Record<string, readonly incidents.Incident[] | string>> =
   // Warnings
   Degraded: [incidents.nodeDown],
   NodeDown: [incidents.nodeDown],
+  NoFailureTolerance: [warnings.voterDemoted],
+  MemberChangeUnfinished: [warnings.memberNeverStarts],
   PeerUnreachable: [incidents.partition, incidents.brokenLink],
   NodeOverloaded: [incidents.connectionsLeak],
   ApplyStalled: [incidents.followerStalls],
@@ -33,7 +35,11 @@ const CAUSES: Readonly<Record<string, readonly incidents.Incident[] | string>> =
   ClockSkew: [incidents.clockSkewed, incidents.clockIgnored],
   FrequentElections: [incidents.starvedLeaders],
   ReadReplicaStale: [incidents.replicaCutOff],
+  NodeWouldFormAlone: [warnings.founderKeepsSettings],
   DuplicateNodeName: [incidents.sameName],
+  StoreIdentityHidden: [warnings.identityHidden],
+  StoreOutdated: 'its fix needs two releases of etcd; e2e/faults/status-advice-changes.test.ts causes and clears its reason',
+  ProxyInvalid: [warnings.proxyMissing],
   WebhookFailing: [warnings.receiverFails],
   RolloutPaused: [warnings.rolloutForgotten],
   StateNearlyFull: [warnings.stateGrows],
@@ -59,8 +65,8 @@ const cases = [...new Set(pairs.map(({ incident }) => incident))].map((incident)
   alerts: pairs.filter((pair) => pair.incident === incident).map(({ alert }) => alert),
 }));
 
-/** The alerts that a healthy cluster does not have. Most of these clusters never get a backup. */
-const FAULTS = ALERTS.filter((alert) => alert !== 'BackupMissing');
+/** The alerts that a healthy cluster does not have. Most of these clusters never get a backup, and some have two nodes, or grew from one. */
+const FAULTS = ALERTS.filter((alert) => !['BackupMissing', 'NoFailureTolerance', 'NodeWouldFormAlone'].includes(alert));
 
 describe.runIf(hasPrometheus)('an alert fires, and clears after the advised fix', () => {
   const cleanups: (() => unknown)[] = [];

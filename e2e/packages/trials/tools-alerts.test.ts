@@ -48,6 +48,9 @@ const CAUSES: Readonly<Record<string, Metrics>> = {
   AllNodesDown: { 'up{}': '_x121 1+0x30' },
   NoLeader: { 'confman_raft_has_leader{group="default"}': fault(0, 1) },
   PeerUnreachable: reason('node-unreachable'),
+  NoFailureTolerance: Object.fromEntries(['a', 'b'].map((pod) => [`confman_cluster_failure_tolerance{pod="${pod}"}`, fault(0, 1)])),
+  MemberChangeUnfinished: reason('member-awaited'),
+  NodeWouldFormAlone: reason('would-form-alone'),
   NodeOverloaded: reason('overloaded'),
   FrequentElections: { 'confman_raft_term{group="default"}': '1+1x120 121+0x30' },
   WritesStalled: reason('writes-stalled'),
@@ -69,6 +72,7 @@ const CAUSES: Readonly<Record<string, Metrics>> = {
   ApiKeyExpiring: reason('api-key-expiring'),
   BackupMissing: { 'confman_backup_last_success_timestamp_seconds{}': fault(-86_400, 7200) },
   WebhookFailing: { 'confman_webhooks{state="failing"}': fault(1) },
+  ProxyInvalid: reason('proxy-invalid'),
   RestartsHeld: { 'confman_restart_holds{}': fault(1) },
   InstancesOnFallback: { 'confman_instances_behind{condition="fallback"}': fault(2) },
   RolloutPaused: { 'confman_rollouts{state="paused"}': fault(1) },
@@ -77,6 +81,8 @@ const CAUSES: Readonly<Record<string, Metrics>> = {
   StoreStandbyMissing: reason('store-standby-missing'),
   StoreWentBack: { 'confman_shared_log_went_back{}': fault(1) },
   DuplicateNodeName: reason('duplicate-node-name'),
+  StoreIdentityHidden: reason('store-identity-hidden'),
+  StoreOutdated: reason('store-outdated'),
 };
 
 /** @returns what promtool objects to; nothing if it succeeds */
@@ -127,6 +133,10 @@ test.runIf(promtool !== null)('promtool accepts the alert rules, and their unit 
 describe.runIf(promtool !== null && helm !== null)('beside healthy releases, a release', () => {
   test('that is healthy has no alert', () => {
     expect(differences(HEALTHY, [])).toBe('');
+  });
+
+  test('of one node has no alert for the failures that it cannot tolerate', () => {
+    expect(differences({ ...HEALTHY, 'confman_cluster_failure_tolerance{}': always(0) }, [])).toBe('');
   });
 
   test('without a quorum and without backups has its alerts', () => {

@@ -2,7 +2,7 @@
  * Reports webhooks that deliver nothing, from the replicated state, so that every node knows them under any leader. It names none: only
  * administrators may list webhooks, and everybody with read access sees the status and the metrics.
  */
-import type { Reason } from '../../../lib/contract/cluster.ts';
+import type { Reason, Warning } from '../../../lib/contract/cluster.ts';
 import type { Webhook } from '../../../lib/contract/schemas/webhooks.ts';
 import { cliCommand, helpFields, sentence } from '../../../lib/contract/sentence.ts';
 import type { MonotonicMs } from '../../clock/clock.ts';
@@ -51,7 +51,7 @@ export class WebhookHealth {
     this.#monotonicMs = monotonicMs;
   }
 
-  warnings(): readonly Reason[] {
+  warnings(): readonly Warning[] {
     return [...new Set(this.#states()?.flatMap((state) => REASONS[state] ?? []))];
   }
 

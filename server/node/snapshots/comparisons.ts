@@ -4,7 +4,7 @@
  * at one applied index, while consensus goes on. `compareHashes` compares the hashes. Every member is sent the verdict, so that the alarm
  * outlives the leader.
  */
-import type { Reason } from '../../../lib/contract/cluster.ts';
+import type { Reason, Warning } from '../../../lib/contract/cluster.ts';
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import { cliCommand, helpFields, sentence } from '../../../lib/contract/sentence.ts';
 import type { PeerTransport } from '../../peers/types.ts';
@@ -353,7 +353,7 @@ export class Comparisons {
   }
 
   /** Warnings for the cluster status about this node's replicas. */
-  warnings(): readonly Reason[] {
+  warnings(): readonly Warning[] {
     const { self, host } = this.#options;
     const groups = host.groups().filter((group) => this.missed(group) >= MISSED_TO_WARN);
     return groups.map((group) => ({

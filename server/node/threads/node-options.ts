@@ -1,4 +1,4 @@
-import type { Reason } from '../../../lib/contract/cluster.ts';
+import type { Reason, Warning } from '../../../lib/contract/cluster.ts';
 import type { PeerHandlers, PeerTransport } from '../../peers/types.ts';
 import type { BackgroundCheckpoint } from '../snapshots/background-checkpoint.ts';
 import type { ClockStore } from '../clock-reserve.ts';
@@ -32,7 +32,7 @@ export interface NodeOptions {
   readonly disk: () => DiskState;
   readonly processReasons?: (() => readonly Reason[]) | undefined;
   /** Reasons that leave the verdict as it is. */
-  readonly processWarnings?: (() => readonly Reason[]) | undefined;
+  readonly processWarnings?: (() => readonly Warning[]) | undefined;
   readonly encryption?: EncryptionReporter | undefined;
   readonly relayServer: RelayServer;
   /** Copies most of a large checkpoint on another thread. Without it the consensus thread copies everything. */

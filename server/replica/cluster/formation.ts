@@ -278,6 +278,7 @@ export class Formation {
       incarnation: ownMember.incarnation,
       began: false,
       members: draft.members,
+      ...(draft.members.length === 1 && { isAlone: true }),
     });
     return true;
   }

@@ -26,6 +26,10 @@ export interface NodeIdentity {
   readonly claim?: string | undefined;
   /** A member whose cluster knows this node with another disk. Such an empty directory may join a cluster, but never forms one. */
   readonly knownTo?: string | undefined;
+  /** Set from when this node has formed its cluster alone, from an empty disk, until that cluster has a second member. */
+  readonly isAlone?: true | undefined;
+  /** A member of another cluster that has dialled this node while it was alone. The node then never serves from this directory again. */
+  readonly claimedBy?: string | undefined;
   /** First index of the group `default` at which every replica knows this member; 1 for members that formed the cluster. */
   readonly memberSince?: number | undefined;
   /** Groups whose state this node has yet to receive. Their logs may be empty, and they answer no reads. */

@@ -2,7 +2,7 @@
  * Sends the cluster status to all open consoles. It is collected once per interval, however many consoles there are, and not at all if
  * there is none.
  */
-import type { ClusterStatus, Reason } from '../../../lib/contract/cluster.ts';
+import type { ClusterStatus, Warning } from '../../../lib/contract/cluster.ts';
 import type { MonotonicMs } from '../../clock/clock.ts';
 import type { Engine } from '../../engine/types.ts';
 
@@ -15,14 +15,14 @@ type Listener = (status: ClusterStatus) => void;
 export class StatusFeed {
   readonly #engine: Engine;
   readonly #monotonicMs: () => MonotonicMs;
-  readonly #warnings: () => readonly Reason[];
+  readonly #warnings: () => readonly Warning[];
   readonly #listeners = new Set<Listener>();
   #timer: NodeJS.Timeout | null = null;
   #isPolling = false;
   #lastSent: { readonly text: string; readonly atMs: number } | null = null;
 
   /** @param warnings returns the reasons that only the API can find, which leave the verdict as it is */
-  constructor(engine: Engine, monotonicMs: () => MonotonicMs, warnings: () => readonly Reason[]) {
+  constructor(engine: Engine, monotonicMs: () => MonotonicMs, warnings: () => readonly Warning[]) {
     this.#warnings = warnings;
     this.#engine = engine;
     this.#monotonicMs = monotonicMs;

@@ -272,6 +272,15 @@ test("an added node joins the others, also after the founders' folders were move
   expect(tree()).toMatchObject(before);
 });
 
+test('the second node comes with the change that keeps the first one from forming a cluster again', async () => {
+  await init('prod n1=node1.example.com');
+  const line = /^ +(join: .*)$/m.exec((await init('add prod n2=[fd00::2]')).stdout)?.[1];
+  const file = 'prod/nodes/n1/node.yaml';
+  writeFileSync(path(file), read(file).replace(/initial-cluster:\n.*/, line ?? ''));
+  expect(settingsOf('prod/nodes/n1')).toMatchObject({ initialMembers: [], join: ['https://[fd00::2]:8443'] });
+  expect((await init('add prod n3=node3.example.com')).stdout).not.toContain('join:');
+});
+
 test('a renewal keeps every earlier key pair, and never outlives the CA', async () => {
   await init(PROD);
   passDays(3000);

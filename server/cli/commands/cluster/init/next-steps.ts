@@ -113,13 +113,24 @@ function memberSteps(folder: string, cluster: Cluster, node: NodeAddress): reado
   ];
 }
 
+/** The settings of a cluster's first node name no other one, so it would form a new cluster after the loss of its disk. */
+function founderSteps(folder: string, { nodes: [first, ...others], log }: Cluster, node: NodeAddress): readonly Step[] {
+  if (first === undefined || others.length > 0 || log.length > 0) return [];
+  return [
+    [
+      `Once ${node.id} has joined, keep ${first.id} from forming an empty cluster if it loses its disk. In its node.yaml, on its machine and in ${pathWord(folder, nodeFolder(first.id))}, replace initial-cluster and its list with this line, and restart ${first.id}:`,
+      `join: [${JSON.stringify(urlOf(node))}]`,
+    ],
+  ];
+}
+
 export function addedText(folder: string, cluster: Cluster, node: NodeAddress, pair: KeyPair): string {
   return [
     `Prepared ${node.id} in ${pathWord(folder, nodeFolder(node.id))}, with a certificate that is ${validityText(cluster, pair)}.`,
     ...namesLines(cluster, [node]),
     'Add the settings that you gave the other nodes since, such as encryption-key-file, to its node.yaml.',
     '',
-    stepsText([...memberSteps(folder, cluster, node), ...startSteps(folder, [node])]),
+    stepsText([...memberSteps(folder, cluster, node), ...startSteps(folder, [node]), ...founderSteps(folder, cluster, node)]),
   ].join('\n');
 }
 
