@@ -203,10 +203,11 @@ export function prepareAudit(
     let below = Number.MAX_SAFE_INTEGER;
     if (query.asOf !== null) below = idsOf(query.asOf, archived).last + 1;
     if (query.toMs !== null) below = Math.min(below, firstIdAtMs(query.toMs));
-    // Everything at or above the next stamp is excluded. The page's own condition decides between equal stamps.
-    if (before !== null) below = Math.min(below, firstIdAt(`${before.hlc}\0`));
+    const beforeId = before === null ? 0 : idAt(before);
+    // Everything at or above the next stamp is excluded, and of an equal stamp everything from the cursor on.
+    if (before !== null) below = Math.min(below, firstIdAt(`${before.hlc}\0`), Math.max(firstIdAt(before.hlc), beforeId));
     const from = Math.max(query.fromMs === null ? 0 : firstIdAtMs(query.fromMs), fromHlc === undefined ? 0 : firstIdAt(fromHlc));
-    return { from, below, beforeId: before === null ? 0 : idAt(before) };
+    return { from, below, beforeId };
   }
 
   function scan(query: Query<'audit'>, of: string, point: Pick<ReadPoint, 'auditFloorIndex'>, scanRows: number): QueryResult<'audit'> {
@@ -277,5 +278,9 @@ export function prepareAudit(
     return { rows, more: false, next: null, oldestKeptMs };
   }
 
-  return (query, of, point) => scan(query, of, point, AUDIT_SCAN_ROWS);
+  return (query, of, point) => {
+    // Among large batches, the very next events fill a page, while a lookup in the index costs by all that match.
+    const near = query.fold === true ? scan(query, of, point, 2 * (query.rowsMax + 1)) : null;
+    return near !== null && (near.rows.length === query.rowsMax || !near.more) ? near : scan(query, of, point, AUDIT_SCAN_ROWS);
+  };
 }
