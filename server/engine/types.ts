@@ -210,10 +210,8 @@ export interface Engine {
   /** Whether the cluster can have only the main group. */
   readonly hasOneGroup: boolean;
   view(group: string): GroupView;
-  /** Why this node has stopped serving for good; null while it serves. Its state stays readable, for the status and for backups. */
-  readonly abandoned: Abandonment | null;
-  /** Calls `listener` once, when `abandoned` is set, or at once if it is. */
-  onAbandoned(listener: () => void): void;
+  /** Aborts with an `Abandonment` when this node stops serving for good. Its state stays readable, for the status and for backups. */
+  readonly abandoned: AbortSignal;
   /** Returns the cluster id and the lineages in this replica's state; null before the cluster is formed or joined. */
   identity(group: string): StateIdentity | null;
 

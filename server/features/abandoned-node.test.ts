@@ -10,7 +10,7 @@ const start = apiFixture();
 async function startAbandoned() {
   const { app, apis } = start();
   await sendRequest(app, 'PUT', ENTRY, { value: '1' });
-  apis.cluster.engine('n1').abandon('accidental-cluster');
+  apis.cluster.engine('n1').abandonment.abort('accidental-cluster');
   return app;
 }
 
@@ -51,7 +51,7 @@ test('open streams and long polls end', async () => {
   const poll = fetch(`${url}/v1/kv/a/k?index=${index}&wait=600s`, { headers });
   await until('the poll waits', async () => /^confman_blocking_queries 1$/m.test((await sendRequest(app, 'GET', '/metrics')).body));
 
-  apis.cluster.engine('n1').abandon('log-replaced');
+  apis.cluster.engine('n1').abandonment.abort('log-replaced');
   expect([stream.status, await stream.text()]).toEqual([200, expect.stringContaining('retry:')]);
   expect(await (await poll).text()).toContain('log-replaced');
 });

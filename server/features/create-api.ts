@@ -4,6 +4,7 @@
  */
 import { setMaxListeners } from 'node:events';
 import type { FastifyBaseLogger, FastifyInstance } from 'fastify';
+import { onAbort } from '../../lib/kernel/on-abort.ts';
 import { Authenticator } from '../auth/authenticate.ts';
 import { joinKey } from '../auth/join-proof.ts';
 import { KeyTable } from '../auth/key-table.ts';
@@ -114,7 +115,7 @@ export function createApi(options: ApiOptions): FastifyInstance {
     flushTimer.unref();
     if (options.runsJobs === true)
       jobs = startJobs(api.services, options.logger, stop.signal, api.settings.allowedOrigins[0] ?? api.settings.advertiseUrl);
-    engine.onAbandoned(stopServing);
+    onAbort(engine.abandoned, stopServing);
     done();
   });
   app.addHook('preClose', (done) => {

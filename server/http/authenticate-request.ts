@@ -50,7 +50,7 @@ export function authenticateRequest(api: ApiRuntime): Hook {
     sendProblem(api, request, reply, request.caller, abandonedError(engine) ?? error);
   return (request, reply, done) => {
     request.startedMs = performance.now();
-    if (engine.abandoned !== null && !SERVED_WHEN_ABANDONED.has(request.routeOptions.config.id)) return refuse(request, reply, null);
+    if (engine.abandoned.aborted && !SERVED_WHEN_ABANDONED.has(request.routeOptions.config.id)) return refuse(request, reply, null);
     try {
       if ((request.raw.url ?? '').length > URL_BYTES_MAX)
         throw new ServiceError('uri-too-long', `an address has at most ${URL_BYTES_MAX} bytes`);

@@ -175,7 +175,7 @@ export function nodeUnreachableError(node: string): ServiceError {
  */
 export function relayHandler(app: FastifyInstance, api: ApiRuntime): (request: RelayRequest) => Promise<RelayResponse> {
   return async ({ method, url, headers, body, principal }) => {
-    if (api.services.engine.abandoned !== null && method === GROUP_METHOD) return NOT_HERE;
+    if (api.services.engine.abandoned.aborted && method === GROUP_METHOD) return NOT_HERE;
     const respond = api.nodeMethods.get(headers[NODE_METHOD_HEADER] ?? method);
     if (respond !== undefined) return respond(body);
     if (method === GROUP_METHOD) {

@@ -20,7 +20,9 @@ const CAUSES: Readonly<Record<Abandonment, string>> = {
 
 /** Says why a node has stopped serving, in words that anybody may read; null if it has not. */
 export function abandonedText({ nodeId, abandoned }: Pick<Engine, 'nodeId' | 'abandoned'>): string | null {
-  return abandoned === null ? null : `${nodeId} has stopped serving, because ${CAUSES[abandoned]} (${abandoned})`;
+  if (!abandoned.aborted) return null;
+  const cause = abandoned.reason as Abandonment;
+  return `${nodeId} has stopped serving, because ${CAUSES[cause]} (${cause})`;
 }
 
 /** The refusal that sends a client to another node; null if this one serves. */

@@ -58,8 +58,8 @@ export class TestEngine implements Engine {
   /** Public address, which tests set once they listen. */
   url: string;
   condition: ReplicaCondition = 'ok';
-  abandoned: Engine['abandoned'] = null;
-  readonly #abandonListeners: (() => void)[] = [];
+  readonly abandonment = new AbortController();
+  readonly abandoned = this.abandonment.signal;
   /** Time since this node heard from the leader; null if it never has. */
   contactMs: number | null = 0;
   /** Time for which the entries of a paused group count as having waited. It does not pass by itself. */
@@ -167,16 +167,6 @@ export class TestEngine implements Engine {
   #leader(): { readonly node: string; readonly url: string } | null {
     const { leader } = this.#cluster;
     return leader === null ? null : { node: leader, url: this.#cluster.engine(leader).url };
-  }
-
-  onAbandoned(listener: () => void): void {
-    if (this.abandoned === null) this.#abandonListeners.push(listener);
-    else listener();
-  }
-
-  abandon(cause: NonNullable<Engine['abandoned']>): void {
-    this.abandoned = cause;
-    for (const listener of this.#abandonListeners.splice(0)) listener();
   }
 
   identity(group: string): StateIdentity | null {

@@ -8,7 +8,6 @@ import { isCutOff, isLongStale, isStale } from '../../engine/staleness.ts';
 import type { MessagePort } from 'node:worker_threads';
 import { NumberMap } from '../../../lib/kernel/number-map.ts';
 import {
-  type Abandonment,
   type BackupOutcome,
   type Engine,
   type GroupView,
@@ -57,8 +56,8 @@ export class EngineClient implements Engine {
   readonly hasOneGroup: boolean;
   readonly keyring: Engine['keyring'];
   readonly lab: Engine['lab'];
-  abandoned: Abandonment | null = null;
-  readonly #abandonListeners: (() => void)[] = [];
+  readonly #abandonment = new AbortController();
+  readonly abandoned = this.#abandonment.signal;
   readonly #init: EngineClientInit;
   readonly #sharedStatus: SharedStatus;
   readonly #out: PortBatch<ClientMessage>;
@@ -109,9 +108,7 @@ export class EngineClient implements Engine {
       case 'closed':
         return this.#groups.remove(message.group);
       case 'abandoned':
-        this.abandoned = message.cause;
-        for (const listener of this.#abandonListeners.splice(0)) listener();
-        return;
+        return this.#abandonment.abort(message.cause);
       case 'nodes':
         this.#nodes = message.nodes;
         return;
@@ -187,11 +184,6 @@ export class EngineClient implements Engine {
     const since = (startMs: number): number => this.#runningTime.since(startMs, nowMs);
     const contactMs = contactAtMs === null ? null : since(contactAtMs);
     return isLongStale({ role, contactMs, stalledMs: since(stalledSinceMs ?? nowMs) }, since(openedAtMs), this.#init.staleAfterMs);
-  }
-
-  onAbandoned(listener: () => void): void {
-    if (this.abandoned === null) this.#abandonListeners.push(listener);
-    else listener();
   }
 
   identity(group: string): StateIdentity | null {
