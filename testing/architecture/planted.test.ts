@@ -172,6 +172,9 @@ const PLANTED: Record<string, readonly (readonly [where: string, files: Record<s
     ['lib/a.test.ts:1', { 'lib/a.test.ts': `vi.${'mock'}('node:fs');\n` }],
     ['lib/a.test.ts:1', { 'lib/a.test.ts': `process.${'chdir'}('/');\n` }],
   ],
+  'the-cli-prints-in-one-place': ['process.stdout.write(a)', 'console.log(a)', 'io.stdout.writeExact(a)', String.raw`f('\u001B[K')`].map(
+    (call) => ['server/cli/commands/audit/a.ts:1', { 'server/cli/commands/audit/a.ts': `${call};\n` }],
+  ),
   'types-are-not-silenced': [
     ['lib/a.ts:1', { 'lib/a.ts': `// @ts-${'ignore'}\n` }],
     ['lib/a.ts:1', { 'lib/a.ts': `export const a = (x as ${'any'});\n` }],

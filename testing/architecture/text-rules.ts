@@ -1,5 +1,5 @@
 import type { Rule, Subject, Violation } from './rule.ts';
-import { isCode } from './source-tree.ts';
+import { isCode, isTest } from './source-tree.ts';
 
 /**
  * Files that may be longer than LINES_MAX, up to LINES_MAX_ALLOWED, and the reason for each. A file that has one job may stay whole,
@@ -64,6 +64,16 @@ function* rulesWithoutText({ tree }: Subject): Iterable<Violation> {
   }
 }
 
+/** The commands whose output is a value, an export or a backup. */
+const EXACT_OUTPUT = /\/(?:entries\/get|import-export\/export-document|render\/render|backup\/backup)\.ts$/;
+
+function* printsPastOutput(subject: Subject): Iterable<Violation> {
+  const isCli = (path: string): boolean => /^server\/cli\/.*\.ts$/.test(path) && !isTest(path) && path !== 'server/cli/output.ts';
+  const isCommand = (path: string): boolean => isCli(path) && !/^server\/cli\/(?:io|main)\.ts$/.test(path);
+  yield* matches(subject, isCommand, /\bprocess\.std(?:out|err)\b|\bconsole\.\w+\(|\bcreateOutputs\b|\\(?:u001b|u\{1b\}|x1b)/i);
+  yield* matches(subject, (path) => isCli(path) && !EXACT_OUTPUT.test(path), /\bwriteExact\b/);
+}
+
 const inAllText = (path: string) => path !== 'package-lock.json' && path !== 'LICENSE';
 // The patterns below are written so that they do not match themselves.
 /** Rules for words and sizes. */
@@ -88,6 +98,11 @@ export const TEXT_RULES: readonly Rule[] = [
     name: 'modules-are-not-replaced',
     instead: 'Files of tests share the modules of their process: hand in what is to be another one, or change it and change it back.',
     check: (subject) => matches(subject, isCode, /\bvi\.(?:moc[k]|doMoc[k]|resetModule[s])\b|\bprocess\.chdi[r]\b/),
+  },
+  {
+    name: 'the-cli-prints-in-one-place',
+    instead: 'Use write, writeJson or showStatus of io.stdout and io.stderr (server/cli/output.ts), which make control characters visible.',
+    check: printsPastOutput,
   },
   {
     name: 'types-are-not-silenced',
