@@ -28,3 +28,6 @@ export const promtoolProgram = async (): Promise<string | null> =>
 
 export const prometheusProgram = async (): Promise<string | null> =>
   programOf('prometheus', '2.34.0', { ways: () => [...condaForge(), ...debian('prometheus')] });
+
+export const goProgram = async (): Promise<string | null> =>
+  programOf('go-nocgo', '1.26.3', { title: 'Go', program: 'go', probe: 'version', variable: 'CONFMAN_TOOL_GO' });

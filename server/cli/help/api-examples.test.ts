@@ -1,17 +1,15 @@
-/** Runs the examples of docs/reference/api.md as printed. The node that serves their read is behind, so they pass only with the token. */
+/** Runs the example of docs/reference/api.md as printed. The node that serves its read is behind, so it passes only with the token. */
 import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
-import { PARSERS } from '../../../scripts/parsers.mjs';
-import { programsOf } from '../../../scripts/tools.mjs';
 import { until } from '../../../testing/harness/until.ts';
 import { startTestApis } from '../../features/testing/test-api.ts';
 
-const page = readFileSync(new URL('../../../docs/reference/api.md', import.meta.url), 'utf8');
-const python = programsOf(PARSERS.python);
+const docsFile = (path: string): string => readFileSync(new URL(`../../../docs/${path}`, import.meta.url), 'utf8');
+const page = docsFile('reference/api.md');
 
 /** Returns the first code block in a language, and a pattern for the output that follows it. `…` stands for any text. */
 function exampleIn(language: string): { readonly code: string; readonly output: RegExp } {
@@ -48,7 +46,6 @@ test('the example for curl reads its write at a node that is behind', async () =
   expect(await run('sh', code)).toMatch(output);
 });
 
-test.runIf(python !== null)('the example for Python reads its write at a node that is behind', async () => {
-  const { code, output } = exampleIn('python');
-  expect(await run(join(python ?? '', PARSERS.python.program), code)).toMatch(output);
+test.each(['confman.py', 'confman.go'])('the guide lists docs/examples/%s as it is', (name) => {
+  expect(docsFile('guides/read-your-writes.md').split(/^```.*\n/m)).toContain(docsFile(`examples/${name}`));
 });
