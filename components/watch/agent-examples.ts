@@ -4,7 +4,7 @@ import { namespacePath } from '../../lib/contract/api-paths.ts';
 export function agentExamplesOf(namespace: string): Readonly<Record<'Python' | 'Go' | 'Java' | 'curl', string>> {
   const url = `http://127.0.0.1:8500${namespacePath(namespace)}/resolved`;
   return {
-    Python: `import json, time
+    Python: `import json, sys, time
 from urllib.request import Request, urlopen
 
 url = "${url}?format=json&plain=true"
@@ -16,12 +16,15 @@ while True:
             headers["If-None-Match"] = response.headers["ETag"]
     except Exception as error:
         if getattr(error, "code", None) != 304:
+            print(error, getattr(error, "read", str)(), file=sys.stderr)
             time.sleep(1)`,
     Go: `package main
 
 import (
 	"encoding/json"
 	"fmt"
+	"io"
+	"log"
 	"net/http"
 	"time"
 )
@@ -31,16 +34,19 @@ func main() {
 	request, _ := http.NewRequest("GET", "${url}?format=json&plain=true", nil)
 	request.Header.Set("Prefer", "wait=60")
 	for {
+		var body []byte
 		response, err := client.Do(request)
+		if err == nil {
+			body, err = io.ReadAll(response.Body)
+			response.Body.Close()
+		}
 		var config map[string]any
-		if err == nil && response.StatusCode == 200 && json.NewDecoder(response.Body).Decode(&config) == nil {
+		if err == nil && response.StatusCode == 200 && json.Unmarshal(body, &config) == nil {
 			fmt.Println(config)
 			request.Header.Set("If-None-Match", response.Header.Get("ETag"))
 		} else if err != nil || response.StatusCode != 304 {
+			log.Println(err, string(body))
 			time.Sleep(time.Second)
-		}
-		if err == nil {
-			response.Body.Close()
 		}
 	}
 }`,
@@ -65,6 +71,7 @@ public class App {
         System.out.println(config);
         request.setHeader("If-None-Match", response.headers().firstValue("ETag").orElseThrow());
       } catch (IOException error) {
+        System.err.println(error);
         Thread.sleep(1000);
       }
     }

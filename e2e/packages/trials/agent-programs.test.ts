@@ -11,12 +11,12 @@ import { must } from '../../../lib/kernel/assert.ts';
 import { RealCluster } from '../../cluster/cluster.ts';
 import { until } from '../../../testing/harness/until.ts';
 import { Fleet } from '../../rollouts/fleet.ts';
-import { programOf } from '../programs.ts';
+import { goProgram, programOf } from '../programs.ts';
 
 /** Debian's packages are installed for this one. */
 const PYTHON = '/usr/bin/python3';
 const consul = must(await programOf('consul', '1.7.3'), 'Consul is installed');
-const go = must(await programOf('go-nocgo', '1.26.3', { program: 'go', probe: 'version', variable: 'CONFMAN_TOOL_GO' }), 'Go is installed');
+const go = must(await goProgram(), 'Go is installed');
 
 const WITH_CONSUL = `import consul, sys
 client, index = consul.Consul(port=int(sys.argv[1])), None
@@ -40,7 +40,11 @@ async function openFleet(): Promise<Fleet> {
 }
 
 /** Prepares the guide's example for an agent at `url`. @returns its command line */
-function example(language: 'Python' | 'Go' | 'Java' | 'curl', { folder, namespace }: Fleet, url: string): readonly string[] {
+function example(
+  language: 'Python' | 'Go' | 'Java' | 'curl',
+  { folder, namespace }: Pick<Fleet, 'folder' | 'namespace'>,
+  url: string,
+): readonly string[] {
   const code = agentExamplesOf(namespace)[language].replace('http://127.0.0.1:8500', url);
   if (language === 'Python') return [PYTHON, '-c', code];
   if (language === 'curl') return ['sh', '-c', code];
@@ -101,6 +105,17 @@ test.each(Object.entries(PROGRAMS))(
     expect(printed().map((values) => values.replace(' bad good', ''))).toEqual(outputs.map(() => 'good better'));
   },
 );
+
+test.each(['Python', 'Go', 'Java'] as const)('the example for %s prints why the agent refuses', async (language) => {
+  const fleet = await openFleet();
+  const [program = '', ...args] = example(language, { folder: fleet.folder, namespace: 'other' }, await fleet.agent());
+  const child = spawn(program, args, { env: { PATH: process.env['PATH'] } as never, stdio: ['ignore', 'ignore', 'pipe'] });
+  onTestFinished(() => void child.kill('SIGKILL'));
+  let errors = '';
+  child.stderr.on('data', (chunk) => (errors += String(chunk)));
+  await until('it prints the error', () => errors.includes('the agent does not serve the namespace other'));
+  expect(child.exitCode).toBeNull();
+});
 
 test('the example for curl prints the values', async () => {
   const fleet = await openFleet();
