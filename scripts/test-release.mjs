@@ -82,7 +82,7 @@ const CHECKS = [
   { name: 'tools', command: `${TRIALS} tools`, needs: [postgres, userNamespaces, ...commands('micromamba')] },
   { name: 'opentofu', command: `${TRIALS} opentofu`, needs: commands('micromamba') },
   { name: 'sso', command: `${TRIALS} sso`, needs: commands('apt-get', 'dpkg-deb') },
-  { name: 'proxies', command: `${TRIALS} proxies`, needs: commands('apt-get', 'dpkg-deb') },
+  { name: 'proxies', command: `${TRIALS} proxies`, needs: commands('apt-get', 'dpkg-deb', 'openssl') },
   { name: 'workflows', command: 'node scripts/test-workflows.mjs', needs: [tool(ACTIONLINT), tool(SHELLCHECK)] },
   { name: 'soak-raft', command: 'npm run soak -- raft', needs: [linux] },
   { name: 'soak-postgres', command: 'npm run soak -- postgres', needs: [linux, postgres] },

@@ -1,5 +1,5 @@
-/** Sends single requests, each on its own connection. Nothing is repeated, redirected, decoded or added. */
-import { type IncomingMessage, type OutgoingHttpHeaders, request as httpRequest } from 'node:http';
+/** Sends single requests, by default each on its own connection. Nothing is repeated, redirected, decoded or added. */
+import { type Agent, type IncomingMessage, type OutgoingHttpHeaders, request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { until } from '../../testing/harness/until.ts';
 
@@ -13,6 +13,8 @@ export interface RawRequest {
   readonly timeoutMs?: number | undefined;
   /** Certificate authority for an `https` URL. */
   readonly ca?: string | undefined;
+  /** Keeps the connection for later requests. */
+  readonly agent?: Agent | undefined;
 }
 
 export interface RawResponse {
@@ -46,7 +48,7 @@ export async function rawRequest(url: string, options: RawRequest = {}): Promise
       ca: options.ca,
       method,
       headers: all,
-      agent: false,
+      agent: options.agent ?? false,
       timeout: timeoutMs,
       ...(signal === undefined ? {} : { signal }),
     });

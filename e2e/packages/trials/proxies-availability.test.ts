@@ -1,7 +1,7 @@
 /** No restart, caller or stranger takes the cluster away from the configurations in docs/operating/proxies.md: `npm run test:release -- proxies`. */
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
-import { get } from 'node:https';
+import { Agent, get } from 'node:https';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
@@ -9,7 +9,7 @@ import { createAuthority, issueCertificate } from '../../../server/cli/commands/
 import { SHARED_NAME } from '../../../server/cli/commands/cluster/init/further-names.ts';
 import { until } from '../../../testing/harness/until.ts';
 import { changeRegistry } from '../../cluster/registry.ts';
-import { PROXIES, proxyFixture, startUpstream } from './proxy-fixture.ts';
+import { NGINXES, PROXIES, proxyFixture, startUpstream, withCases } from './proxy-fixture.ts';
 
 const { cluster, authority, attempt, root, ca, nodePair, startProxy, send } = await proxyFixture();
 
@@ -36,8 +36,8 @@ async function readDuring(url: string, work: () => Promise<void>): Promise<reado
   return [...results];
 }
 
-test.for(PROXIES)('behind $title, rolling restarts fail no read', async ({ title }) => {
-  const { url } = await startProxy(title);
+test.for(PROXIES)('behind $title, rolling restarts fail no read', async (proxy) => {
+  const { url } = await startProxy(proxy);
   const results = await readDuring(url, async () => {
     for (const node of cluster.nodes) {
       expect((await node.terminate()).code).toBe(0);
@@ -49,15 +49,15 @@ test.for(PROXIES)('behind $title, rolling restarts fail no read', async ({ title
   expect(results.join('\n')).toBe('200 v');
 });
 
-test('nginx serves reads and writes while it counts every node as failed', async () => {
+test.for(NGINXES)('$title serves reads and writes while it counts every node as failed', async (nginx) => {
   const address = await startUpstream(nodePair, ({ url }, response) => (url === '/lost' ? response.destroy() : response.end()));
-  const { url } = await startProxy('nginx', address);
+  const { url } = await startProxy(nginx, address);
   for (const _ of cluster.nodes) expect((await send(`${url}/lost`, { method: 'PUT' })).status).toBe(502);
   for (const method of ['GET', 'PUT']) expect((await send(url, { method })).status).toBe(200);
 });
 
-test.for(PROXIES)('behind $title, large batches without a valid key are refused, and fail no read', async ({ title }) => {
-  const { url } = await startProxy(title);
+test.for(PROXIES)('behind $title, large batches without a valid key are refused, and fail no read', async (proxy) => {
+  const { url } = await startProxy(proxy);
   const operations = [0, 1, 2, 3].map((at) => ({ op: 'put', key: `k${at}`, value: 'v'.repeat(900_000) }));
   const refusals = new Set<unknown>();
   const results = await readDuring(url, async () => {
@@ -69,11 +69,11 @@ test.for(PROXIES)('behind $title, large batches without a valid key are refused,
   expect([results, [...refusals]]).toEqual([['200 v'], [401]]);
 });
 
-test.for(PROXIES.flatMap(({ title }) => (['another CA', 'another name'] as const).map((flaw) => [title, flaw] as const)))(
-  '%s sends no request to a server with %s at the address of a node',
-  async ([title, flaw]) => {
+test.for(withCases(PROXIES, [{ flaw: 'another CA' }, { flaw: 'another name' }]))(
+  '$title sends no request to a server with $flaw at the address of a node',
+  async ({ flaw, ...proxy }) => {
     const issuer = flaw === 'another CA' ? await createAuthority('prod', Date.now()) : authority;
-    const names = flaw === 'another CA' ? ['127.0.0.1', 'localhost', SHARED_NAME] : ['other.example.com'];
+    const names = flaw === 'another CA' ? ['127.0.0.1', SHARED_NAME] : ['127.0.0.1', 'other.example.com'];
     const pair = await issueCertificate(issuer, 'prod', { id: 'n3', names }, Date.now());
     const seen: unknown[] = [];
     let connections = 0;
@@ -82,15 +82,17 @@ test.for(PROXIES.flatMap(({ title }) => (['another CA', 'another name'] as const
       (request, response) => response.end(String(seen.push(request.url))),
       () => (connections += 1),
     );
-    const { url } = await startProxy(title, ...cluster.nodes.slice(0, 2).map((node) => new URL(node.url).host), stranger);
-    for (let count = 0; count < 9; count++) await send(`${url}/api/v1/cluster`);
+    const { url } = await startProxy(proxy, ...cluster.nodes.slice(0, 2).map((node) => new URL(node.url).host), stranger);
+    // The caller's `Host` must not decide which name is verified.
+    const request = { headers: { host: 'other.example.com' }, agent: new Agent({ servername: '' }) };
+    for (let count = 0; count < 9; count++) await send(`${url}/api/v1/cluster`, request);
     expect(connections).toBeGreaterThan(0);
     expect(seen).toEqual([]);
   },
 );
 
-test('nginx keeps a thousand watches open', async () => {
-  const { url } = await startProxy('nginx');
+test.for(NGINXES)('$title keeps a thousand watches open', async (nginx) => {
+  const { url } = await startProxy(nginx);
   const options = { ca, agent: false, headers: { authorization: `Bearer ${cluster.adminKey}` } };
   const streams: IncomingMessage[] = [];
   onTestFinished(() => streams.forEach((stream) => stream.destroy()));
@@ -107,8 +109,9 @@ test('nginx keeps a thousand watches open', async () => {
 // This test comes last, because its groups stay.
 test('every proxy passes the headers of the most groups with the longest names', async () => {
   for (let count = 0; count < 62; count++) await changeRegistry(cluster, '/groups', 'POST', { id: `g${count}`.padEnd(32, 'x') });
-  for (const { title } of PROXIES) {
-    const { url } = await startProxy(title);
+  for (const proxy of PROXIES) {
+    const { title } = proxy;
+    const { url } = await startProxy(proxy);
     // A new group refuses reads until it has a leader.
     const list = await until('no node refuses', async () => {
       const response = await send(`${url}/api/v1/namespaces?consistency=linearizable`);

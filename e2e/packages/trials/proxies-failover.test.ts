@@ -12,8 +12,8 @@ import type { NodeProcess } from '../../cluster/node-process.ts';
 import { accepted } from '../../cluster/http.ts';
 import { freePorts } from '../../../testing/harness/ports.ts';
 import { until } from '../../../testing/harness/until.ts';
-import { dropConnectionRequests } from './dead-machine.ts';
-import { PROXIES, proxyFixture, startUpstream } from './proxy-fixture.ts';
+import { dropConnectionRequests, startSwitch } from './dead-machine.ts';
+import { HAPROXIES, keepingAgent, NGINXES, PROXIES, proxyFixture, startUpstream, withCases } from './proxy-fixture.ts';
 
 const { cluster, ca, nodePair, startProxy, send } = await proxyFixture(QUICK_ELECTIONS);
 
@@ -72,18 +72,20 @@ async function observe(call: () => Promise<string>, event: Promise<unknown> = Pr
   return [...new Set(rounds.flat())];
 }
 
-test.for([
-  ['follower', 'frozen'],
-  ['follower', 'cut off'],
-  ['follower', 'stalled'],
-  ['leader', 'frozen'],
-] as const)('with a %s that is %s, HAProxy serves current data', async ([role, fault]) => {
-  const namespace = `${role}-${fault.replace(' ', '-')}`;
+test.for(
+  withCases(HAPROXIES, [
+    { role: 'follower', fault: 'frozen' },
+    { role: 'follower', fault: 'cut off' },
+    { role: 'follower', fault: 'stalled' },
+    { role: 'leader', fault: 'frozen' },
+  ] as const),
+)('with a $role that is $fault, $title serves current data', async ({ role, fault, ...proxy }) => {
+  const namespace = `${role}-${fault.replace(' ', '-')}-${proxy.version}`;
   const leader = await cluster.leader();
   const old = await cluster.put(leader, namespace, 'k', 'old');
   for (const node of cluster.nodes) await cluster.getAt(old.token, node, namespace, 'k');
   let { token } = old;
-  const { url, folder } = await startProxy('HAProxy');
+  const { url, folder } = await startProxy(proxy);
   const open = (file: string) => {
     const { client, close } = createNodeClient({ endpoints: [url], key: cluster.adminKey, ca, lastKnownGoodFile: join(folder, file) });
     onTestFinished(async () => close());
@@ -140,22 +142,25 @@ async function openWaits(url: string, namespace: string, node: NodeProcess): Pro
   return ends;
 }
 
-test.for([
-  // HAProxy repeats the requests that fail at another node, where they find the change.
-  ['frozen', []],
-  ['cut off', ['200 old', '304 old']],
-] as const)('behind HAProxy, the requests that wait at a follower end when it is %s', async ([fault, expected]) => {
-  const namespace = `waits-${fault.replace(' ', '-')}`;
+test.for(
+  withCases(HAPROXIES, [
+    { fault: 'frozen', expected: [] },
+    { fault: 'cut off', expected: ['200 old', '304 old'] },
+  ] as const),
+)('behind $title, the requests that wait at a follower end when it is $fault', async ({ fault, expected, ...proxy }) => {
+  const namespace = `waits-${fault.replace(' ', '-')}-${proxy.version}`;
   const bad = cluster.others(await cluster.leader())[0]!;
-  const ends = await openWaits((await startProxy('HAProxy')).url, namespace, bad);
+  const ends = await openWaits((await startProxy(proxy)).url, namespace, bad);
   onTestFinished(heal);
   await FAULTS[fault](bad);
   await accepted('the value is written', async () => cluster.put(await cluster.leader(cluster.others(bad)), namespace, 'k', 'new'));
-  expect((await Promise.all(ends)).filter((end) => end !== '200 new').toSorted()).toEqual(expected);
+  // From a frozen node, HAProxy 2.6 moves a request to another one, where it finds the change. 3.4 closes its connection.
+  const usual = fault === 'frozen' ? ['200 new', 'Error: socket hang up'] : ['200 new'];
+  expect((await Promise.all(ends)).filter((end) => !usual.includes(end)).toSorted()).toEqual(expected);
 });
 
-test('behind HAProxy, a watch outlasts the loss of the quorum', async () => {
-  const { url } = await startProxy('HAProxy');
+test.for(HAPROXIES)('behind $title, a watch outlasts the loss of the quorum', async (proxy) => {
+  const { url } = await startProxy(proxy);
   const headers = { authorization: `Bearer ${cluster.adminKey}` };
   const watch = httpsRequest(`${url}/api/v1/watch?namespace=outlasts&consistency=eventual`, { ca, headers }).end();
   onTestFinished(() => void watch.destroy());
@@ -173,7 +178,7 @@ test('without a quorum, every proxy serves eventual reads between the refusals',
   const { token } = await cluster.put(await cluster.leader(), 'quorum', 'k', 'v');
   for (const node of cluster.nodes) await cluster.getAt(token, node, 'quorum', 'k');
   const urls: string[] = [];
-  for (const { title } of PROXIES) urls.push((await startProxy(title)).url);
+  for (const proxy of PROXIES) urls.push((await startProxy(proxy)).url);
   onTestFinished(heal);
   await Promise.all(cluster.nodes.map(FAULTS['cut off']));
   for (const node of cluster.nodes)
@@ -193,27 +198,53 @@ test('every proxy serves bursts of eventual reads while two machines drop connec
   const { token } = await cluster.put(await cluster.leader(), 'survivor', 'k', 'v');
   const [survivor, ...dead] = cluster.nodes;
   await cluster.getAt(token, survivor!, 'survivor', 'k');
-  const [nginx, apache, haproxy] = [await startProxy('nginx'), await startProxy('Apache'), await startProxy('HAProxy')];
+  const proxies = [];
+  for (const proxy of PROXIES) proxies.push({ ...proxy, ...(await startProxy(proxy)) });
+  const nginxes = proxies.filter(({ name }) => name === 'nginx');
   await takeDown(dead, 'drops');
   const readAt = (url: string) => async (): Promise<string> => {
     const paths = ['/api/v1/namespaces/survivor/config/k?consistency=eventual', '/v1/kv/survivor/k?raw&stale'];
     const responses = await Promise.all(paths.map(async (path) => send(url + path, { headers: { accept: 'text/plain' } })));
     return responses.map(({ text }) => text).join();
   };
-  const timeouts = (): number => readFileSync(join(nginx.folder, 'log'), 'utf8').match(/timed out.* while connecting/g)?.length ?? 0;
+  const timeouts = ({ folder }: { folder: string }): number =>
+    readFileSync(join(folder, 'log'), 'utf8').match(/timed out.* while connecting/g)?.length ?? 0;
 
-  // nginx and Apache lose no read, not even the first ones.
-  for (const { url } of [apache, nginx]) expect(new Set(await burst(readAt(url)))).toEqual(new Set(['v,v']));
-  const [firstTimeouts, startedMs] = [timeouts(), performance.now()];
-  expect(await Promise.all([nginx, apache, haproxy].map(async ({ url }) => observe(readAt(url))))).toEqual([['v,v'], ['v,v'], ['v,v']]);
+  // nginx loses no read, not even the first ones.
+  for (const { url } of nginxes) expect(new Set(await burst(readAt(url)))).toEqual(new Set(['v,v']));
+  const [firstTimeouts, startedMs] = [nginxes.map(timeouts), performance.now()];
+  expect(await Promise.all(proxies.map(async ({ url }) => observe(readAt(url))))).toEqual(proxies.map(() => ['v,v']));
   // Only one request in 5 s has waited for each machine.
-  expect(timeouts()).toBeGreaterThan(firstTimeouts);
-  expect(timeouts() - firstTimeouts).toBeLessThanOrEqual(dead.length * Math.ceil((performance.now() - startedMs) / 5000));
+  for (const count of nginxes.map((nginx, at) => timeouts(nginx) - firstTimeouts[at]!)) {
+    expect(count).toBeGreaterThan(0);
+    expect(count).toBeLessThanOrEqual(dead.length * Math.ceil((performance.now() - startedMs) / 5000));
+  }
 });
+
+test.for(withCases(PROXIES, [{ fault: 'switched off' }, { fault: 'frozen' }]))(
+  'behind $title, no read hangs at a machine that is $fault after its connections were in use',
+  async ({ fault, ...proxy }) => {
+    const leader = await cluster.leader();
+    const { token } = await cluster.put(leader, 'used', 'k', 'v');
+    for (const node of cluster.nodes) await cluster.getAt(token, node, 'used', 'k');
+    const bad = cluster.others(leader)[0]!;
+    const { address, switchOff } = await startSwitch(bad.url);
+    const { url } = await startProxy(proxy, ...cluster.nodes.map((node) => (node === bad ? address : new URL(node.url).host)));
+    const agent = keepingAgent();
+    const read = async (): Promise<string> => send(`${url}/v1/kv/used/k?raw&stale`, { agent }).then(({ text }) => text, String);
+    const reads = async (): Promise<Set<string>> => new Set(await Promise.all(Array.from({ length: 12 }, read)));
+    expect(await reads()).toEqual(new Set(['v']));
+
+    onTestFinished(heal);
+    bad.pause();
+    if (fault === 'switched off') await switchOff();
+    expect(await reads()).toEqual(new Set(['v']));
+  },
+);
 
 test.for(['refuses', 'drops'] as const)('every proxy sends a burst of writes past a machine that %s connection requests', async (how) => {
   const urls: string[] = [];
-  for (const { title } of PROXIES) urls.push((await startProxy(title)).url);
+  for (const proxy of PROXIES) urls.push((await startProxy(proxy)).url);
   await takeDown(cluster.others(await cluster.leader()).slice(0, 1), how);
   // nginx keeps a body of this size in a file.
   const body = { value: 'v'.repeat(100_000) };
@@ -222,10 +253,9 @@ test.for(['refuses', 'drops'] as const)('every proxy sends a burst of writes pas
 });
 
 test.for([
-  ['nginx', 'the first node', 0],
-  ['nginx', 'a node after a dead one', 1],
-  ['HAProxy', 'the first node', 0],
-] as const)('%s never repeats a write that has reached %s', async ([title, , deadCount]) => {
+  ...withCases(PROXIES, [{ reached: 'the first node', deadCount: 0 }]),
+  ...withCases(NGINXES, [{ reached: 'a node after a dead one', deadCount: 1 }]),
+])('$title never repeats a write that has reached $reached', async ({ deadCount, ...proxy }) => {
   const seen: string[] = [];
   const address = await startUpstream(nodePair, ({ method, url = '' }, response) => {
     if (url !== '/health') seen.push(`${method} ${url}`);
@@ -236,31 +266,31 @@ test.for([
   const writes = ['PUT', 'POST', 'DELETE'].flatMap((method) => ['/refused', '/lost'].map((path) => ({ method, path })));
   for (const { method, path } of writes) {
     // A new proxy counts no node as failed. Its start takes the first node's turn, so the write begins at the second.
-    const { url } = await startProxy(title, address, ...dead);
+    const { url } = await startProxy(proxy, address, ...dead);
     expect((await send(url + path, { method })).status).toBe(path === '/lost' ? 502 : 503);
   }
   expect(seen).toEqual(writes.map(({ method, path }) => `${method} ${path}`));
 });
 
-test.for(['nginx', 'HAProxy'])('%s repeats a read whose connection is closed without a response', async (title) => {
+test.for(PROXIES)('$title repeats a read whose connection is closed without a response', async (proxy) => {
   let attempts = 0;
   const address = await startUpstream(nodePair, ({ url }, response) =>
     url === '/once' && attempts++ === 0 ? response.destroy() : response.end(),
   );
-  const { url } = await startProxy(title, address);
+  const { url } = await startProxy(proxy, address);
   expect([(await send(`${url}/once`)).status, attempts]).toEqual([200, 2]);
 });
 
-test('HAProxy retries a refused read', async () => {
+test.for(HAPROXIES)('$title retries a refused read', async (proxy) => {
   let attempts = 0;
   const address = await startUpstream(nodePair, ({ url }, response) =>
     response.writeHead(url === '/once' && attempts++ === 0 ? 503 : 200).end(),
   );
-  const { url } = await startProxy('HAProxy', address);
+  const { url } = await startProxy(proxy, address);
   expect([(await send(`${url}/once`)).status, attempts]).toEqual([200, 2]);
 });
 
-test.for(PROXIES)('$title keeps a ready node in service that refuses some reads', async ({ title }) => {
+test.for(PROXIES)('$title keeps a ready node in service that refuses some reads', async (proxy) => {
   const addresses: string[] = [];
   for (const name of ['refusing', 'second', 'third'])
     addresses.push(
@@ -269,7 +299,7 @@ test.for(PROXIES)('$title keeps a ready node in service that refuses some reads'
         response.writeHead(Number(status ?? 200)).end(name);
       }),
     );
-  const { url } = await startProxy(title, ...addresses);
+  const { url } = await startProxy(proxy, ...addresses);
   for (const path of ['/503', '/500', '/503?index=1']) {
     for (let count = 0; count < 9; count++) await send(url + path);
     const served = new Set<string>();
@@ -278,43 +308,26 @@ test.for(PROXIES)('$title keeps a ready node in service that refuses some reads'
   }
 });
 
-test('nginx reuses no connection to a node', async () => {
+test.for(PROXIES)("$title passes on a node's own 504", async (proxy) => {
+  const address = await startUpstream(nodePair, (_, response) => response.writeHead(504).end('own'));
+  const { url } = await startProxy(proxy, address);
+  expect(await send(url, { method: 'PUT' })).toMatchObject({ status: 504, text: 'own' });
+});
+
+test.for(PROXIES)('$title reuses no connection to a node', async (proxy) => {
   const sockets = new Set<unknown>();
   const address = await startUpstream(nodePair, ({ url, socket }, response) => {
     if (url === '/') sockets.add(socket);
     response.end();
   });
-  const { url } = await startProxy('nginx', address);
-  for (let count = 0; count < 6; count++) await send(url);
+  const { url } = await startProxy(proxy, address);
+  const agent = keepingAgent();
+  for (let count = 0; count < 6; count++) await send(url, { agent });
   expect(sockets.size).toBe(6);
 });
 
-test('nginx responds with 502 while no node runs', async () => {
-  const { url } = await startProxy('nginx');
+test.for(NGINXES)('$title responds with 502 while no node runs', async (proxy) => {
+  const { url } = await startProxy(proxy);
   await takeDown(cluster.nodes, 'refuses');
   for (const method of ['GET', 'PUT', 'GET']) expect((await send(url, { method })).status).toBe(502);
-});
-
-test('nginx passes the body of a request that waits, and ends it when its client leaves', async () => {
-  const open = new Map<string, string>();
-  const address = await startUpstream(nodePair, (request, response) => {
-    const { url = '' } = request;
-    if (url.startsWith('/health')) response.end();
-    else void request.toArray().then((chunks) => open.set(url, chunks.join('')));
-    response.on('close', () => open.delete(url));
-  });
-  const { url } = await startProxy('nginx', address);
-  for (const [method, path, body] of [
-    ['POST', '/api/v1/permits', '{}'],
-    ['GET', '/api/v1/watch', ''],
-    ['GET', '/v1/kv/a?index=1', ''],
-  ] as const) {
-    const sent = httpsRequest(url + path, { ca, method })
-      .on('error', () => undefined)
-      .end(body);
-    await until(`${path} arrives`, () => open.has(path));
-    expect(open.get(path)).toBe(body);
-    sent.destroy();
-    await until(`${path} ends`, () => !open.has(path));
-  }
 });

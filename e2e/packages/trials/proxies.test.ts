@@ -2,7 +2,7 @@
  * Runs each configuration in docs/operating/proxies.md with its proxy, and with timers shortened in proportion: `npm run test:release --
  * proxies`.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { openSync, readFileSync, writeFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
@@ -10,23 +10,25 @@ import { get } from 'node:https';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { stopProcess } from '../../../server/external-log/testing/stop-process.ts';
+import { HEADERS_BYTES_MAX, URL_BYTES_MAX } from '../../../server/http/limits.ts';
 import { confman } from '../../cluster/cli.ts';
 import { type RawResponse, type RawRequest, rawRequest } from '../../cluster/http.ts';
 import { until } from '../../../testing/harness/until.ts';
 import { Fleet } from '../../rollouts/fleet.ts';
-import { LONGEST_WAIT_S, MANUAL, PROXIES, proxyFixture, proxyNamed } from './proxy-fixture.ts';
+import { HAPROXIES, LONGEST_WAIT_S, MANUAL, NGINXES, PROXIES, proxyFixture, RECIPES } from './proxy-fixture.ts';
 
 const { cluster, root, ca, configure } = await proxyFixture();
 
-test('every section of the manual that names the address of a node is tested', () => {
+test('every section of the manual that names the address of a node is tested, with the versions that it names', () => {
   const sections = MANUAL.split(/^## /m).filter((section) => section.includes(':8443'));
-  expect(sections.map((section) => section.split('\n')[0])).toEqual(PROXIES.map(({ title }) => title));
+  expect(sections.map((section) => section.split('\n')[0])).toEqual(RECIPES.map(({ name }) => name));
+  const named = sections.map((section) => /^Tested with (.*)\.$/m.exec(section)?.[1]);
+  expect(named).toEqual(RECIPES.map(({ name, versions }) => `${name} ${Object.keys(versions).join(' and ')}`));
 });
 
 describe.each(PROXIES)('$title', (proxy) => {
-  const { title, program, args } = proxy;
-  if (program === null) throw new Error(`${title} cannot be installed`);
-  const namespace = title.toLowerCase();
+  const { name, version, title, program, args } = proxy;
+  const namespace = `${name.toLowerCase()}-${version}`;
   const resolved = `/api/v1/namespaces/${namespace}/resolved?format=env`;
   let child: ChildProcess;
   let url: string;
@@ -40,13 +42,28 @@ describe.each(PROXIES)('$title', (proxy) => {
   beforeAll(async () => {
     const { folder, file, port } = await configure(proxy);
     const log = openSync(join(folder, 'log'), 'a');
-    // Apache signals its whole process group when it stops.
-    child = spawn(program, args(file), { stdio: ['ignore', log, log], detached: true });
+    child = spawn(program, args(file), { stdio: ['ignore', log, log] });
     url = `https://127.0.0.1:${port}`;
-    await until(`${title} responds or exits`, async () => child.exitCode !== null || (await request('/health')).status === 200);
+    await until(`${title} responds or exits`, async () => child.exitCode !== null || request('/health'));
     if (child.exitCode !== null) throw new Error(readFileSync(join(folder, 'log'), 'utf8'));
   });
   afterAll(async () => stopProcess(child, 'SIGTERM'));
+
+  test('is of that version', () => {
+    const { stdout, stderr } = spawnSync(program, ['-v'], { encoding: 'utf8' });
+    expect(/\d+\.\d+/.exec(stdout + stderr)?.[0]).toBe(version);
+  });
+
+  test.for([
+    ['the longest URL', URL_BYTES_MAX],
+    ['a short URL', 100],
+  ] as const)('passes %s with the largest headers', async ([, urlBytes]) => {
+    await put('found');
+    const path = `/v1/kv/${namespace}/k?raw&padding=`.padEnd(urlBytes, 'x');
+    // The rest is for the credential, and the headers that the client and the proxy add.
+    const cookie = 'padding='.padEnd(HEADERS_BYTES_MAX - urlBytes - 512, 'x');
+    expect(await request(path, { headers: { cookie } })).toMatchObject({ status: 200, text: 'found' });
+  });
 
   test('passes names with slashes, and large values', async () => {
     const path = '/api/v1/namespaces/shop%2Fprod/config/db%2Fpool';
@@ -98,12 +115,11 @@ describe.each(PROXIES)('$title', (proxy) => {
   });
 });
 
-test('run starts with its last known good values while nginx responds with 404', async () => {
-  const nginx = proxyNamed('nginx');
+test.for(NGINXES)('run starts with its last known good values while $title responds with 404', async (nginx) => {
   const { folder, file, port } = await configure(nginx);
   const broken = join(folder, 'broken');
   writeFileSync(file, readFileSync(file, 'utf8').replace('location / {', `$& if (-f ${broken}) { return 404; }`));
-  const child = spawn(nginx.program!, nginx.args(file), { stdio: 'ignore' });
+  const child = spawn(nginx.program, nginx.args(file), { stdio: 'ignore' });
   onTestFinished(async () => stopProcess(child, 'SIGTERM'));
   const url = `https://127.0.0.1:${port}`;
   await until('nginx responds', async () => (await rawRequest(`${url}/health`, { ca })).status === 200);
@@ -118,16 +134,12 @@ test('run starts with its last known good values while nginx responds with 404',
   expect(await confman(args, env)).toEqual({ code: 0, out: 'good\n', err: expect.stringContaining('last known good') as unknown });
 });
 
-test.for([
-  ['Apache', 'WINCH'],
-  ['HAProxy', 'USR1'],
-] as const)('under run, %s finishes its requests at a restart, and %s is a shutdown', async ([title, signal]) => {
-  const proxy = proxyNamed(title);
+test.for(HAPROXIES)('under run, $title finishes its requests at a restart, and USR1 is a shutdown', async (proxy) => {
   const { file, port } = await configure(proxy);
   const url = `https://127.0.0.1:${port}`;
   const fleet = await Fleet.open(cluster, onTestFinished);
-  const flags = ['--stop-signal', signal, '--grace', '1h', '--min-uptime', '0s', '--health-http', `${url}/health`];
-  fleet.spawn('run', [...flags, '--', proxy.program!, ...proxy.args(file)]);
+  const flags = ['--stop-signal', 'USR1', '--grace', '1h', '--min-uptime', '0s', '--health-http', `${url}/health`];
+  fleet.spawn('run', [...flags, '--', proxy.program, ...proxy.args(file)]);
   await fleet.confirmed(1);
 
   const watch = get(`${url}/api/v1/watch?namespace=open`, { ca, agent: false, headers: { authorization: `Bearer ${cluster.adminKey}` } });
@@ -139,13 +151,14 @@ test.for([
   await until('the port is closed', async () =>
     (await rawRequest(`${url}/health`, { ca, timeoutMs: 1000 }).then(() => '', String)).includes('ECONNREFUSED'),
   );
-  await fleet.client.config.put('open', 'k', { value: `during ${signal}` });
-  await until('the watch has the change, or has ended', () => events.includes(`during ${signal}`) || stream.destroyed);
-  expect(events).toContain(`during ${signal}`);
+  const during = `during a restart of ${proxy.title}`;
+  await fleet.client.config.put('open', 'k', { value: during });
+  await until('the watch has the change, or has ended', () => events.includes(during) || stream.destroyed);
+  expect(events).toContain(during);
   watch.destroy();
 
   await fleet.until(({ counts }) => counts.accepted === 1);
-  await fleet.stop(0, `SIG${signal}`);
+  await fleet.stop(0, 'SIGUSR1');
   expect(fleet.members[0]?.child.exitCode).toBe(0);
   expect(await fleet.until(({ counts }) => counts.left === 1)).toMatchObject({ counts: { left: 1, rejected: 0 } });
 });
