@@ -201,7 +201,7 @@ test('both clients lose and repeat no write while the leader is frozen, and then
   const writeAndRead = async (value: string, only?: string): Promise<void> => {
     const chosen = clients.filter(({ fault }) => fault === (only ?? fault));
     const answers = chosen.map(async ({ namespace, send }) => [await send(`put ${namespace} ${value}`), await send(`read ${namespace} `)]);
-    expect(await Promise.all(answers)).toEqual(chosen.map(() => [expect.stringMatching(/\d:\d/), value]));
+    expect(await Promise.all(answers)).toEqual(chosen.map(() => [expect.stringMatching(/\d:\d/) as unknown, value]));
   };
   await writeAndRead('before');
   leader.pause();

@@ -16,9 +16,9 @@ test('every operation has one type for all its successful responses', () => {
   const ambiguous = Object.values(paths)
     .flatMap((methods) => Object.values(methods))
     .filter(({ responses }) => {
-      const bodies = Object.entries(responses).flatMap(([status, { content }]) =>
-        status.startsWith('2') ? (content?.['application/json']?.schema ?? []) : [],
-      );
+      const bodies = Object.entries(responses)
+        .map(([status, { content }]) => (status.startsWith('2') ? content?.['application/json']?.schema : undefined))
+        .filter((body) => body !== undefined);
       const isObject = (body: JsonSchema): boolean => (components.schemas[componentName(body)] ?? body).type === 'object';
       return new Set(bodies.map((body) => JSON.stringify(body))).size > 1 || !bodies.every(isObject);
     });
