@@ -50,7 +50,7 @@ describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', ()
     const into = ['log', 'create', '--log', server.url];
     const moved = await confman([...into, '--from', one(own).spec.data]);
     expect([moved.code, moved.err]).toEqual([0, '']);
-    expect((await confman([...into, '--from', one(own).spec.data])).err).toContain('there is a log of confman already');
+    expect((await confman([...into, '--from', one(own).spec.data])).out).toContain('the log is complete already');
     const shared = await RealCluster.start({ nodes: 2, log: server.url, adminKey: own.adminKey });
     clusters.push(shared);
     await expectAllWritten(shared, first);

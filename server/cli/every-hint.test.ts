@@ -18,7 +18,7 @@ import { apiKey, TestNode } from './testing/test-node.ts';
 
 const FUNCTIONS = { hint, givenOptions, requestHint, keyedWords, cliCommand, commandFor, shellWord };
 /** These start servers, set one up, or never end, so they are only parsed. */
-const ONLY_PARSED = /^(?:up|node|init-cluster|log create|--context staging render)\b/;
+const ONLY_PARSED = /^(?:up|node|init-cluster|log create|log delete|--context staging render)\b/;
 const WITHOUT_REQUEST = /^(?:context |config check |restore-backup |--context staging logout)/;
 const WRITES_FILE = / (?:backup|export) FILE/;
 

@@ -1,10 +1,11 @@
-/** Finds the log that belongs to a node's state. Until then the store is treated as unreachable. */
+/** Finds the log that belongs to a node's state. Until then, and once that log was replaced, the store is treated as unreachable. */
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import type { OpenedState, StateStorage } from '../node/snapshots/state-storage.ts';
 import type { Logger } from '../node/runtime.ts';
 import { StateCorruptionError } from '../state/errors.ts';
-import type { StateMachine } from '../state/types.ts';
+import type { ReplacedMark } from './node-options.ts';
 import type { StoreHealth } from './store-health.ts';
+import { hasReplaced, historyId, isUnfinished, LogReplacedError } from './succession.ts';
 import { type LogIdentity, type ExternalLog, LogAbsentError, StoreUnreachableError } from './types.ts';
 
 /** Time between two attempts to find the log. */
@@ -14,12 +15,15 @@ const POLL_MS = 500;
 const NO_LOG_HELP =
   'Copy the database there, or point --log back, and check --cluster-name. Only if the database is lost, create a new log from a data directory with "confman log create --from".';
 const OTHER_LOG_HELP =
-  'Keep the data directory: point --log back or at a copy of the database, and check --cluster-name. Only if this log was made with "confman log create --from" to replace the old one, start the node with an empty data directory.';
+  'Keep the data directory: point --log back or at a copy of the database, and check --cluster-name. Only if this log was made with "confman log create --from" after the old one was lost, start the node with an empty data directory.';
+const UNFINISHED_HELP =
+  'Wait for "confman log create --from" to end. If it has failed or was interrupted, repeat it. The node then starts by itself.';
 
 export interface FinderOptions {
   readonly clusterName: string;
   readonly store: ExternalLog;
   readonly health: StoreHealth;
+  readonly replacedMark: ReplacedMark;
   readonly logger: Logger;
   readonly pause: (ms: number) => Promise<void>;
   readonly signal: AbortSignal;
@@ -33,10 +37,43 @@ export class LogFinder {
   readonly store: ExternalLog;
   /** Why the log has not been found; null once it has. */
   #obstacle: StoreUnreachableError | null = new StoreUnreachableError('the store has not responded yet');
+  /** `historyId` of the node's state; null while it has none. */
+  #history: string | null = null;
 
   constructor(options: FinderOptions) {
     this.#options = options;
-    this.store = gatedStore(options, () => this.#obstacle);
+    this.store = gatedStore(
+      options,
+      () => this.#obstacle,
+      () => this.#giveUp(),
+    );
+  }
+
+  /** Why this node has stopped serving for good; null unless its log was replaced. */
+  get replacement(): LogReplacedError | null {
+    return this.#obstacle instanceof LogReplacedError ? this.#obstacle : null;
+  }
+
+  /** Notes the replacement on the disk, so that it also holds after a restart during which the store is down. */
+  #giveUp(): void {
+    const { replacedMark, logger, changed } = this.#options;
+    if (this.replacement !== null || this.#history === null) return;
+    const error = new LogReplacedError();
+    this.#obstacle = error;
+    logger('error', 'log-replaced', { detail: error.message, help: error.help });
+    changed();
+    if (replacedMark.history !== this.#history) replacedMark.save(this.#history);
+  }
+
+  /** Takes note of the state that the node serves from now on. */
+  adopt({ machine }: OpenedState): void {
+    this.#history = historyId(machine.identity);
+    if (this.#options.replacedMark.history === this.#history) this.#giveUp();
+  }
+
+  /** What an administrator can do about `detail`; null if there is no special advice. */
+  get help(): string | null {
+    return helpOf(this.#obstacle);
   }
 
   /** What the node is waiting for, in words; empty if nothing. */
@@ -45,20 +82,21 @@ export class LogFinder {
   }
 
   /**
-   * Waits for the log that belongs to the state. A node without a state accepts any log. A node never creates one.
+   * Waits for the log that belongs to the state. A node without a state accepts any finished log. A node never creates one.
    *
-   * @returns null if the node stops first
+   * @returns null if the node stops first, or its log was replaced
    */
   async find(state: OpenedState | null): Promise<LogIdentity | null> {
     const { pause, signal, changed, logger } = this.#options;
-    while (!signal.aborted) {
+    while (!signal.aborted && this.replacement === null) {
       const before = this.#obstacle;
       const identity = await this.#poll(state);
       if (identity !== null) {
         this.#obstacle = null;
         return identity;
       }
-      const help = helpOf(this.#obstacle);
+      if (this.replacement !== null) break;
+      const { help } = this;
       if (this.detail !== before?.message || help !== helpOf(before)) {
         const advice = help === null ? {} : { help };
         logger('warn', 'log-awaited', { detail: this.detail, ...advice });
@@ -73,8 +111,12 @@ export class LogFinder {
     const { store, clusterName } = this.#options;
     try {
       const identity = await store.identity();
-      if (identity !== null && (state === null || isLogOf(identity, state.machine))) return identity;
-      this.#obstacle = identity === null || state === null ? noLogError(clusterName, await store.names(), state) : otherLogError(state);
+      if (identity === null) this.#obstacle = noLogError(clusterName, await store.names(), state);
+      else if (state === null ? !(await isUnfinished(store, identity)) : historyId(identity) === this.#history) return identity;
+      else if (state === null)
+        this.#obstacle = new LogAbsentError(`the log of "${clusterName}" is unfinished: it has no data yet`, UNFINISHED_HELP);
+      else if (hasReplaced(identity, state.machine.identity)) this.#giveUp();
+      else this.#obstacle = otherLogError(state);
     } catch (error) {
       if (!(error instanceof StoreUnreachableError)) throw error;
       this.#obstacle = new StoreUnreachableError(`the store cannot be reached: ${error.message}`);
@@ -118,19 +160,28 @@ export function openState(storage: StateStorage, logger: Logger): OpenedState | 
   }
 }
 
-/** Wraps the store, so that calls fail with `StoreUnreachableError` until the log is found. */
-function gatedStore({ store, health }: FinderOptions, obstacle: () => StoreUnreachableError | null): ExternalLog {
+/** Wraps the store, so that calls fail with `StoreUnreachableError` while there is an obstacle. */
+function gatedStore({ store, health }: FinderOptions, obstacle: () => StoreUnreachableError | null, replaced: () => void): ExternalLog {
   const ifFound = <T>(request: () => Promise<T>): Promise<T> => {
     const error = obstacle();
     return error === null ? request() : Promise.reject(error);
+  };
+  const head = (): ReturnType<ExternalLog['head']> =>
+    store.head().catch((error: unknown) => {
+      if (error instanceof LogReplacedError) replaced();
+      throw error;
+    });
+  const append: ExternalLog['append'] = (after, record) => {
+    const detail = obstacle()?.message;
+    return detail === undefined ? store.append(after, record) : Promise.resolve({ kind: 'refused', code: 'forbidden', detail });
   };
   return {
     recordBytesMax: store.recordBytesMax,
     identity: () => store.identity(),
     names: () => store.names(),
     create: (identity, anchor) => store.create(identity, anchor),
-    head: () => health.observeHead(ifFound(() => store.head())),
-    append: (after, record) => health.observeAppend(record.first, store.append(after, record)),
+    head: () => health.observeHead(ifFound(head)),
+    append: (after, record) => health.observeAppend(record.first, append(after, record)),
     read: (from, recordsMax) => ifFound(() => store.read(from, recordsMax)),
     bytesAfter: (index) => ifFound(() => store.bytesAfter(index)),
     trim: (snapshot) => ifFound(() => store.trim(snapshot)),
@@ -148,8 +199,4 @@ function gatedStore({ store, health }: FinderOptions, obstacle: () => StoreUnrea
     forgetMissing: (node) => ifFound(() => store.forgetMissing(node)),
     close: () => store.close(),
   };
-}
-
-function isLogOf({ clusterId, lineages }: LogIdentity, { identity }: StateMachine): boolean {
-  return identity.clusterId === clusterId && identity.lineages.at(-1)?.id === lineages.at(-1)?.id;
 }

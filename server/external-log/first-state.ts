@@ -4,29 +4,36 @@ import { must } from '../../lib/kernel/assert.ts';
 import type { OpenedState, StateStorage } from '../node/snapshots/state-storage.ts';
 import type { Logger } from '../node/runtime.ts';
 import type { StateMachine } from '../state/types.ts';
+import type { Completeness } from './node-options.ts';
 import { installSnapshot, type Compression } from './snapshots.ts';
+import { beginsWithSnapshot } from './succession.ts';
 import { LOG_BEGINNING, type LogIdentity, type ExternalLog } from './types.ts';
 
 const RETRY_MS = 1_000;
 
 export interface FirstStateOptions {
+  /** Waits for the log. @returns null if the node stops first */
+  readonly findLog: () => Promise<LogIdentity | null>;
   readonly store: ExternalLog;
+  readonly completeness: Completeness;
   readonly storage: StateStorage;
   readonly compression: Compression;
   readonly logger: Logger;
   readonly pause: (ms: number) => Promise<void>;
-  readonly signal: AbortSignal;
 }
 
-/** Retries until the state is made. @returns null if the node stops first */
-export async function makeFirstState(identity: LogIdentity, options: FirstStateOptions): Promise<OpenedState | null> {
-  const { storage, logger, pause, signal } = options;
-  const { clusterId, lineages, level } = identity;
-  while (!signal.aborted) {
+/** Retries until the state is made, each time with the log that has the cluster's name then. @returns null if the node stops first */
+export async function makeFirstState(options: FirstStateOptions): Promise<OpenedState | null> {
+  const { findLog, completeness, storage, logger, pause } = options;
+  for (let identity = await findLog(); identity !== null; identity = await findLog()) {
+    const { clusterId, lineages, level } = identity;
+    completeness.mark(false);
     storage.create({ group: DEFAULT_GROUP, clusterId, lineages }, { position: LOG_BEGINNING, voters: [], level });
     const emptyState = must(storage.open(DEFAULT_GROUP), 'a state that was created can be opened');
     try {
-      return await installSnapshotIfTrimmed(emptyState, options);
+      const state = await installSnapshotIfTrimmed(emptyState, options);
+      checkSetAsideState(storage, state.machine, logger);
+      return state;
     } catch (error) {
       emptyState.machine.close();
       logger('warn', 'first-state-not-made', { error: String(error) });
@@ -39,14 +46,15 @@ export async function makeFirstState(identity: LogIdentity, options: FirstStateO
 async function installSnapshotIfTrimmed(emptyState: OpenedState, { store, storage, compression }: FirstStateOptions): Promise<OpenedState> {
   const [first] = await store.read(LOG_BEGINNING.index, 1);
   const logFrom = first?.first ?? LOG_BEGINNING.index;
-  return logFrom <= LOG_BEGINNING.index + 1 ? emptyState : installSnapshot(store, storage, compression, emptyState, logFrom);
+  const isWhole = logFrom <= LOG_BEGINNING.index + 1 && !beginsWithSnapshot(emptyState.machine.identity);
+  return isWhole ? emptyState : installSnapshot(store, storage, compression, emptyState, logFrom);
 }
 
 /**
  * Checks a state that was set aside because it had fallen behind. It can be forgotten, unless its last entry differs from the one in the
  * new state's history: then writes were lost.
  */
-export function checkSetAsideState(storage: StateStorage, machine: Pick<StateMachine, 'terms'>, logger: Logger): void {
+function checkSetAsideState(storage: StateStorage, machine: Pick<StateMachine, 'terms'>, logger: Logger): void {
   const asideNote = storage.asideNote(DEFAULT_GROUP);
   if (asideNote?.code !== 'fell-behind' || asideNote.applied === null) return;
   const { term, index } = asideNote.applied;

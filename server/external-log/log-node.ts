@@ -7,7 +7,7 @@ import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import type { ReplicaJournal } from '../../lib/contract/schemas/journal.ts';
 import type { WallMs } from '../clock/clock.ts';
 import type { ClockValue } from '../clock/hlc.ts';
-import type { HealthCheck, LabState, MemberChange, MetricSample, RelayOutcome, RelayRequest } from '../engine/types.ts';
+import type { Abandonment, HealthCheck, LabState, MemberChange, MetricSample, RelayOutcome, RelayRequest } from '../engine/types.ts';
 import { Checkpointer } from '../node/snapshots/checkpoints.ts';
 import { Comparisons } from '../node/snapshots/comparisons.ts';
 import type { AsideNote, OpenedState } from '../node/snapshots/state-storage.ts';
@@ -29,7 +29,7 @@ import { isBelowFloor } from '../node/upgrade-status.ts';
 import type { PeerTransport } from '../peers/types.ts';
 import { StateCorruptionError } from '../state/errors.ts';
 import { LogFinder, openState } from './find-log.ts';
-import { checkSetAsideState, makeFirstState } from './first-state.ts';
+import { makeFirstState } from './first-state.ts';
 import { LogGroup } from './log-group.ts';
 import { LogReplica } from './log-replica.ts';
 import { LogReports } from './log-reports.ts';
@@ -138,7 +138,7 @@ export class LogNode implements NodeServices {
       transport: this.#transport,
       clockAheadMs: () => this.#clock.aheadMs,
       comparisons: this.#comparisons,
-      waitReason: () => this.#finder.detail,
+      finder: this.#finder,
     });
     this.#maintenance = new Maintenance({
       name,
@@ -179,25 +179,17 @@ export class LogNode implements NodeServices {
 
   /** Listens to peers, finds the log and serves. Resolves when the node serves, or when it was stopped first. */
   async start(): Promise<void> {
-    const { storage, logger, completeness } = this.#options;
     await this.#transport.start();
     if (this.#stopController.signal.aborted) return;
-    const state = openState(storage, logger);
-    const pendingIdentity = this.#finder.find(state);
+    const finder = this.#finder;
+    const existing = openState(this.#options.storage, this.#options.logger);
+    const pause = (ms: number): Promise<void> => this.#pause(ms);
+    const state = existing ?? (await makeFirstState({ ...this.#options, store: finder.store, findLog: () => finder.find(null), pause }));
+    if (state === null) return;
+    finder.adopt(state);
     // An existing state can be read even if the store does not respond.
-    if (state !== null) this.#serve(state);
-    const identity = await pendingIdentity;
-    if (identity === null || state !== null) return;
-    completeness.mark(false);
-    const firstState = await makeFirstState(identity, {
-      ...this.#options,
-      store: this.#finder.store,
-      signal: this.#stopController.signal,
-      pause: (ms) => this.#pause(ms),
-    });
-    if (firstState === null) return;
-    checkSetAsideState(storage, firstState.machine, logger);
-    this.#serve(firstState);
+    this.#serve(state);
+    if (existing !== null) await finder.find(existing);
   }
 
   #pause(ms: number): Promise<void> {
@@ -251,6 +243,7 @@ export class LogNode implements NodeServices {
     const { replica } = this.#group;
     if (replica === null) return;
     replica.tick();
+    if (this.abandoned() !== null) return this.#checkpointer.run(replica, this.#options.runtime.monotonicMs());
     this.#neighbours.tick();
     const isUnfit = replica.writes && (this.#options.disk().full || isBelowFloor(replica.machine));
     this.#neighbours.offerWriting(isUnfit, replica.writes && this.#reports.isStalled());
@@ -326,19 +319,23 @@ export class LogNode implements NodeServices {
     return this.#group.view(group);
   }
 
+  abandoned(): Abandonment | null {
+    return this.#finder.replacement === null ? null : 'log-replaced';
+  }
+
   mergeClock(value: ClockValue): void {
     this.#clock.merge(value);
   }
 
   propose(group: string, proposal: Proposal): void {
     const replica = this.#group.replicaOf(group);
-    if (replica === null) proposal.settle({ kind: 'refused', code: 'not-ready' });
+    if (replica === null || this.abandoned() !== null) proposal.settle({ kind: 'refused', code: 'not-ready' });
     else replica.propose(proposal);
   }
 
   readIndex(group: string, request: PendingRead): void {
     const replica = this.#group.replicaOf(group);
-    if (replica === null) request.settle({ kind: 'no-leader' });
+    if (replica === null || this.abandoned() !== null) request.settle({ kind: 'no-leader' });
     else replica.readIndex(request);
   }
 

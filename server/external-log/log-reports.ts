@@ -9,6 +9,7 @@ import type { NodeReport } from '../node/status.ts';
 import { StatusCollector } from '../node/status-collector.ts';
 import type { PeerTransport } from '../peers/types.ts';
 import type { StateIdentity } from '../state/types.ts';
+import type { LogFinder } from './find-log.ts';
 import type { LogGroup } from './log-group.ts';
 import { LogJournal } from './log-journal.ts';
 import {
@@ -22,6 +23,7 @@ import {
   logReasons,
   logReplicaReport,
   lostReasons,
+  replacedReason,
   storeWarnings,
 } from './log-status.ts';
 import { MissingEntries } from './missing-entries.ts';
@@ -41,8 +43,7 @@ export interface LogReportsOptions {
   readonly transport: PeerTransport;
   readonly clockAheadMs: () => number;
   readonly comparisons: Comparisons | null;
-  /** Returns what the node waits for before it serves, in words; empty if nothing. */
-  readonly waitReason: () => string;
+  readonly finder: Pick<LogFinder, 'detail' | 'help' | 'replacement'>;
 }
 
 export class LogReports {
@@ -101,7 +102,7 @@ export class LogReports {
       group.view(DEFAULT_GROUP),
       group.members().map(({ name }) => name),
     );
-    if (this.#dependencies.waitReason() === '') this.missing.tick();
+    if (this.#dependencies.finder.detail === '') this.missing.tick();
     this.#logLosses();
     // A node that still looks for its log reports that itself.
     if (this.#storeFacts !== null) this.#dependencies.health.tick(this.#isInContact());
@@ -147,8 +148,13 @@ export class LogReports {
   }
 
   async status(): Promise<ClusterStatus> {
-    const { options, waitReason } = this.#dependencies;
-    return this.#collector?.collect() ?? awaitingLogStatus(options.name, options.clusterName, waitReason());
+    const { options, finder } = this.#dependencies;
+    return this.#collector?.collect() ?? awaitingLogStatus(options.name, options.clusterName, this.#waitReason(), finder.help);
+  }
+
+  /** Why a node without a state has none yet. */
+  #waitReason(): string {
+    return this.#dependencies.finder.detail || 'it is loading its data from the store';
   }
 
   isStalled(): boolean {
@@ -164,12 +170,14 @@ export class LogReports {
 
   /** Why this node cannot vouch for its log, and so marks its responses as stale; null if it can. */
   #logFault(): string | null {
-    const { group, health, options } = this.#dependencies;
+    const { group, health, options, finder } = this.#dependencies;
+    if (group.replica === null) return 'this node has no data yet (log-awaited)';
+    if (finder.replacement !== null) return `${finder.replacement.message} (log-replaced)`;
     const { role, contactMs } = group.view(DEFAULT_GROUP);
     if (!isCutOff(role, contactMs, options.staleAfterMs)) return null;
-    const { conflict = null, mayBeLeft = false } = group.replica?.peers ?? {};
+    const { conflict, mayBeLeft } = group.replica.peers;
     if (conflict !== null) return `the store contradicts another node (store-went-back): ${conflict}`;
-    if ((group.replica?.regression ?? null) !== null) return 'the store lacks entries that this node has read (store-went-back)';
+    if (group.replica.regression !== null) return 'the store lacks entries that this node has read (store-went-back)';
     if (!this.#isInContact()) return `the store is unavailable (${health.failure(false)?.code}); the status has the cause`;
     if (mayBeLeft) return 'the log may continue on another server (store-refuses-writes); the status has the cause';
     return 'the store is being compared with the other nodes';
@@ -192,8 +200,9 @@ export class LogReports {
   }
 
   #replicaReasons(): readonly Reason[] {
-    const { options, group, comparisons, health, neighbours } = this.#dependencies;
+    const { options, group, comparisons, health, neighbours, finder } = this.#dependencies;
     if (group.replica === null) return [];
+    if (finder.replacement !== null) return [replacedReason(options.name, finder.replacement)];
     const aside = asideReasons(options.name, options.storage.asideNote(DEFAULT_GROUP));
     return [
       ...logReasons(options.name, group.replica, health.failure(this.#isInContact())),
@@ -207,7 +216,7 @@ export class LogReports {
   }
 
   #nodeFacts(): NodeHealthInput {
-    const { options, group, clockAheadMs, waitReason } = this.#dependencies;
+    const { options, group, clockAheadMs } = this.#dependencies;
     return {
       node: options.name,
       groups: group.replica === null ? null : group,
@@ -215,7 +224,7 @@ export class LogReports {
       disk: options.disk(),
       clockAheadMs: clockAheadMs(),
       readyLagEntriesMax: options.readyLagEntriesMax,
-      detail: group.replica?.conditionReason ?? waitReason(),
+      detail: group.replica?.conditionReason ?? this.#waitReason(),
     };
   }
 }

@@ -1,5 +1,5 @@
 /** Reports on a node's replica of a shared log: its row in the status, reasons for concern, and metrics. */
-import type { ClusterStatus, LogStore, Reason } from '../../lib/contract/cluster.ts';
+import type { ClusterStatus, LogStore, Reason, Warning } from '../../lib/contract/cluster.ts';
 import type { MetricSample } from '../engine/types.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import { type LoopStats, loopSamples, peerSamples, labelled } from '../node/metrics.ts';
@@ -10,7 +10,7 @@ import type { PeerTransport } from '../peers/types.ts';
 import { formatPosition } from './log-regression.ts';
 import type { LogReplica } from './log-replica.ts';
 import type { StoreFailure } from './store-health.ts';
-import type { LoginFailure, MissingEntry, NodeDescriptor } from './types.ts';
+import type { LogAbsentError, LoginFailure, MissingEntry, NodeDescriptor } from './types.ts';
 
 export function logReplicaReport(view: ReplicaView, replica: LogReplica, staleAfterMs: number): ReplicaReport {
   const contactMs = view.contactMs === null ? null : Math.round(view.contactMs);
@@ -34,12 +34,12 @@ export function logReplicaReport(view: ReplicaView, replica: LogReplica, staleAf
 }
 
 /** Status of a node that has no state yet and waits for its log. */
-export function awaitingLogStatus(node: string, clusterName: string, detail: string): ClusterStatus {
+export function awaitingLogStatus(node: string, clusterName: string, detail: string, help: string | null): ClusterStatus {
   const reason: Reason = {
     code: 'log-awaited',
     node,
     text: `This node does not serve requests yet: ${detail}.`,
-    help: 'Check the store, and --log.',
+    help: help ?? 'Check the store, and --log.',
   };
   return {
     cluster: { id: '', lineage: '', name: clusterName, level: 0, verdict: 'unavailable', reasons: [reason], canLose: 0 },
@@ -47,6 +47,10 @@ export function awaitingLogStatus(node: string, clusterName: string, detail: str
     nodes: [],
     groups: [],
   };
+}
+
+export function replacedReason(node: string, { message, help }: LogAbsentError): Reason {
+  return { code: 'log-replaced', node, text: `${node} has stopped serving, because ${message}.`, help };
 }
 
 /** Reason to show in the status for a state that was set aside, until somebody removes it. */
@@ -178,7 +182,7 @@ export function duplicateReasons(other: NodeDescriptor | null): readonly Reason[
 const ETCD_PATCHES: Readonly<Record<string, number>> = { '3.4': 42, '3.5': 28, '3.6': 9 };
 
 /** Warnings about the store that do not change the verdict. */
-export function storeWarnings(store: Pick<LogStore, 'name' | 'hidden'> | null): readonly Reason[] {
+export function storeWarnings(store: Pick<LogStore, 'name' | 'hidden'> | null): readonly Warning[] {
   return store === null ? [] : [...versionWarnings(store.name), ...identityWarnings(store)];
 }
 
@@ -191,7 +195,7 @@ const HIDDEN_FACTS = {
   },
 } as const;
 
-function identityWarnings({ name, hidden = [] }: Pick<LogStore, 'name' | 'hidden'>): readonly Reason[] {
+function identityWarnings({ name, hidden = [] }: Pick<LogStore, 'name' | 'hidden'>): readonly Warning[] {
   if (hidden.length === 0) return [];
   const all = (part: 'name' | 'risk' | 'functions', separator: string): string =>
     hidden.map((fact) => HIDDEN_FACTS[fact][part]).join(separator);
@@ -204,7 +208,7 @@ function identityWarnings({ name, hidden = [] }: Pick<LogStore, 'name' | 'hidden
   ];
 }
 
-function versionWarnings(storeName: string): readonly Reason[] {
+function versionWarnings(storeName: string): readonly Warning[] {
   const [name, line = '', patch] = /^etcd (\d+\.\d+)\.(\d+)/.exec(storeName) ?? [];
   const fixedPatch = ETCD_PATCHES[line];
   if (fixedPatch === undefined || Number(patch) >= fixedPatch) return [];

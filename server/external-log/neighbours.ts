@@ -20,7 +20,7 @@ const ANNOUNCE_MS = 10_000;
 /** Shortest time between two reads of the node descriptors. */
 const REFRESH_MS = 250;
 /** Age at which the descriptor of a disconnected node is removed. */
-const EXPIRY_MS = 120_000;
+export const EXPIRY_MS = 120_000;
 /** Time in which every running node renews its descriptor, with a margin. */
 const RENEWAL_WINDOW_MS = 2.5 * ANNOUNCE_MS;
 /** Longest time that a stopping node waits for the store. */

@@ -23,12 +23,21 @@ export interface Completeness {
   mark(reached: boolean): void;
 }
 
+/** Whether this node has learned that its log was replaced. */
+export interface ReplacedMark {
+  /** `historyId` of that log; null if there is none. The mark does not concern a state of another log. */
+  readonly history: string | null;
+  /** Stores the mark durably before it returns. */
+  save(history: string): void;
+}
+
 export interface LogNodeOptions extends NodeOptions {
   readonly tickIntervalMs: number;
   /** Time without a response from the store after which this node's data may be old. */
   readonly staleAfterMs: number;
   readonly store: ExternalLog;
   readonly completeness: Completeness;
+  readonly replacedMark: ReplacedMark;
   /** Compresses snapshots. */
   readonly compression: Compression;
   readonly snapshots?: SnapshotLimits | undefined;

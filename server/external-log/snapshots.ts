@@ -156,13 +156,14 @@ export class Snapshots implements ScrubbedLog {
     const { store, storage, compression, drawId, self, logger } = this.#options;
     const copy = await storage.copy(DEFAULT_GROUP);
     try {
-      const descriptor = await putSnapshot(store, compression, {
+      const descriptor = await uploadSnapshot(store, compression, {
         position: copy.position,
         chunks: copy.chunks(),
         maker: self,
         suffix: drawId(),
       });
-      if (descriptor === null) return;
+      // The store may have another history by now.
+      if (!(await store.putSnapshot(descriptor))) return;
       this.#snapshotCount += 1;
       logger('info', 'snapshot-made', { index: descriptor.position.index, bytes: descriptor.bytes, parts: descriptor.parts });
     } finally {
@@ -172,12 +173,11 @@ export class Snapshots implements ScrubbedLog {
 }
 
 /**
- * Puts a copy of a state into the store, in parts. The descriptor is written last, and makes the snapshot valid.
+ * Puts a copy of a state into the store, in parts. It is valid once the caller has stored the descriptor.
  *
  * @param suffix random text that distinguishes copies of the same position
- * @returns null if the store has another history by now
  */
-export async function putSnapshot(
+export async function uploadSnapshot(
   store: ExternalLog,
   compression: Pick<Compression, 'pack'>,
   {
@@ -186,7 +186,7 @@ export async function putSnapshot(
     maker,
     suffix,
   }: { readonly position: LogPosition; readonly chunks: AsyncIterable<Uint8Array>; readonly maker: string; readonly suffix: string },
-): Promise<SnapshotDescriptor | null> {
+): Promise<SnapshotDescriptor> {
   const id = `${position.term}-${position.index}-${suffix}`;
   let [parts, bytes] = [0, 0];
   for await (const part of inParts(chunks, PART_BYTES)) {
@@ -195,8 +195,7 @@ export async function putSnapshot(
     parts += 1;
     bytes += packed.byteLength;
   }
-  const descriptor: SnapshotDescriptor = { id, position, maker, parts, bytes };
-  return (await store.putSnapshot(descriptor)) ? descriptor : null;
+  return { id, position, maker, parts, bytes };
 }
 
 /**

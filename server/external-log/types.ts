@@ -21,6 +21,10 @@ export interface LogIdentity {
   readonly lineages: readonly Lineage[];
   /** Command level of the state that the log begins with. */
   readonly level: number;
+  /** Position of the snapshot that the log begins with, if it has one. Versions up to 0.9.0 did not store it. */
+  readonly anchor?: LogPosition;
+  /** The `historyId` of each log that had this name in this store before, oldest first. */
+  readonly replaced?: readonly string[];
 }
 
 /** Entries `first` to `last` of one term, written together. */
@@ -102,13 +106,17 @@ export interface SnapshotWithAge extends SnapshotDescriptor {
 }
 
 export interface ExternalLog {
-  /** Reads the identity; null if the store responds but has no such log. */
+  /** Finds the log that has the cluster's name now; null if the store responds but has none. All other calls keep to the log found last. */
   identity(): Promise<LogIdentity | null>;
   /** Lists the cluster names of all logs in the store, as far as this user may see them. */
   names(): Promise<readonly string[]>;
   /** Begins the log with one empty entry at `anchor`. */
   create(identity: LogIdentity, anchor: LogPosition): Promise<'created' | 'exists'>;
-  /** Returns the end of the log. It includes every append that was acknowledged before the call, and is as durable as they are. */
+  /**
+   * Returns the end of the log. It includes every append that was acknowledged before the call, and is as durable as they are.
+   *
+   * @throws LogReplacedError if another log has replaced this one
+   */
   head(): Promise<LogHead>;
   /** Appends a record if the last entry is exactly `after`. */
   append(after: LogPosition, record: LogRecord): Promise<AppendResult>;
@@ -145,6 +153,22 @@ export interface ExternalLog {
   forgetMissing(node: string): Promise<void>;
   readonly recordBytesMax: number;
   close(): Promise<void>;
+}
+
+/** The calls that only the commands of an administrator make. Each step is one transaction, so that repeating a command completes it. */
+export interface ManagedLog extends ExternalLog {
+  /**
+   * Ends the log that was found last, and begins another one with its name, as `create` does. The old data stays.
+   *
+   * @returns false if the name belongs to another log by now
+   */
+  replace(identity: LogIdentity, anchor: LogPosition): Promise<boolean>;
+  /** Adds a snapshot together with the record after it, so that only one of two runs can finish a log. @returns false if nothing was done */
+  finish(snapshot: SnapshotDescriptor, record: LogRecord): Promise<boolean>;
+  /** Deletes the data of the logs that had this name before. @returns whether there was any */
+  deleteReplaced(): Promise<boolean>;
+  /** Deletes the log that was found last, and the replaced ones. @returns false if the name belongs to another log by now */
+  deleteAll(): Promise<boolean>;
 }
 
 /** The store gave no response, or none that can be used now. */

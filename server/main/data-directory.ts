@@ -39,6 +39,7 @@ export const Identity = z.object({
   gone: z.optional(z.array(z.string())),
   removedBecause: z.optional(z.string()),
   sharedLog: z.optional(z.object({ complete: z.boolean() })),
+  replacedLog: z.optional(z.string()),
 });
 
 export interface DataDirectory {

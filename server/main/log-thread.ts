@@ -17,6 +17,7 @@ const { settings } = data;
 async function start(): Promise<void> {
   const files = openFiles(data);
   const { directory, disk } = files;
+  const { identities } = directory;
   const store = await openStore(settings);
   const node: LogNode = new LogNode({
     ...nodeOptions(data, files),
@@ -29,6 +30,10 @@ async function start(): Promise<void> {
     }),
     store,
     completeness: completenessOf(directory),
+    replacedMark: {
+      history: identities.load().replacedLog ?? null,
+      save: (replacedLog) => identities.save({ ...identities.load(), replacedLog }),
+    },
     compression,
     observer: {
       published: (group) => engine.publish(group),

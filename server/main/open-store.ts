@@ -1,6 +1,6 @@
 import type { NodeSettings } from '../libraries/config/node-settings.ts';
 import { rotatingSecret } from '../libraries/config/rotating-secret.ts';
-import type { ExternalLog } from '../external-log/types.ts';
+import type { ManagedLog } from '../external-log/types.ts';
 
 /** Settings that tell where the log is. */
 export type StoreSettings = Pick<NodeSettings, 'log' | 'logPassword' | 'logPasswordFile' | 'clusterName'> & { readonly insecure?: boolean };
@@ -12,7 +12,7 @@ export async function openStore({
   logPasswordFile,
   clusterName: name,
   insecure,
-}: StoreSettings): Promise<ExternalLog> {
+}: StoreSettings): Promise<ManagedLog> {
   const password = rotatingSecret(logPassword, logPasswordFile);
   const isEtcd = urls.every((url) => /^etcds?:/.test(url));
   if (isEtcd) {
@@ -21,4 +21,14 @@ export async function openStore({
   }
   const { PostgresLog } = await import('../external-log/postgres/postgres-log.ts');
   return new PostgresLog({ urls, password, name, insecure, applicationName: 'confman', env: process.env });
+}
+
+/** Connects to the store for the time of `work`. */
+export async function withStore<T>(settings: StoreSettings, work: (store: ManagedLog) => Promise<T>): Promise<T> {
+  const store = await openStore(settings);
+  try {
+    return await work(store);
+  } finally {
+    await store.close();
+  }
 }

@@ -11,7 +11,7 @@ npm run sim -- --seeds N [--from 1]          many seeds; stops at the first alar
   --state sqlite|reference                   the state machine of all seeds, instead of a drawn one
   --groups 2                                 so many groups besides the main one, instead of none
   --moves                                    data moves between the groups, of which there are two more unless told otherwise
-  --external-log honest|losses|moves|wrong-states  clusters whose log is kept by a store that lies; it may lose entries or move, or nodes may apply them wrongly
+  --external-log honest|losses|moves|wrong-states|replaced  clusters whose log is kept by a store that lies; it may lose entries or move, nodes may apply them wrongly, or the log is replaced
   --members                                  disks are lost and replaced, members removed and added again
   --read-replicas                            the same, and two of five nodes are demoted and promoted
   --rollouts                                 a fleet of instances with rollouts, permits and holds; --without names steps and services
@@ -21,7 +21,7 @@ function isFault(word: string): word is FaultKind {
   return (FAULT_KINDS as readonly string[]).includes(word);
 }
 
-const LOG_WORLDS = ['honest', 'losses', 'moves', 'wrong-states'] as const satisfies readonly LogWorld[];
+const LOG_WORLDS = ['honest', 'losses', 'moves', 'wrong-states', 'replaced'] as const satisfies readonly LogWorld[];
 
 interface LogValues {
   readonly seed?: string | undefined;

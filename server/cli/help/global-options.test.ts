@@ -22,6 +22,7 @@ const INVOCATIONS: Readonly<Record<string, string>> = {
   'rollout lift': 'rollout lift shop/prod db/pool',
   'context use': 'context use none',
   'log create': 'log create --log invalid',
+  'log delete': 'log delete --log invalid',
 };
 
 type Effect = (requests: readonly RecordedRequest[], ended: CliResult) => boolean;

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { freePorts } from '../../../testing/harness/ports.ts';
 import { until } from '../../../testing/harness/until.ts';
 import { encodeRecord } from '../record.ts';
@@ -52,6 +52,23 @@ describe.runIf(hasEtcd)('with an etcd (apt-get install etcd-server)', () => {
       expect(cancelled).toBeInstanceOf(ResponseTooLargeError);
       expect([beside.length, (await client.range({ ...all, limit: 2 })).length]).toEqual([4, 2]);
     }
+  });
+
+  test('at most doubles the records of a read, so that large ones after small ones are not fetched in vain', async () => {
+    const writer = connect('mixed');
+    await writer.create(identity, LOG_BEGINNING);
+    const sizes = Array.from({ length: 5 }, () => [900_000, 900_000, 900_000, 900_000, 10, 10, 10]).flat();
+    for (const [at, bytes] of sizes.entries()) {
+      const after = { term: 1, index: at + 1 };
+      await writer.append(after, encodeRecord(after, 1, 'n1', [Buffer.alloc(bytes)]));
+    }
+    const reader = connect('mixed');
+    await reader.identity();
+    // The first read knows no sizes.
+    let from = 2 + (await reader.read(2, 64)).length;
+    const range = vi.spyOn(EtcdClient.prototype, 'range');
+    while (from < sizes.length + 2) from += (await reader.read(from, 64)).length;
+    expect(Math.max(...range.mock.calls.map(([{ limit = Infinity }]) => limit))).toBeLessThanOrEqual(4);
   });
 
   test('reports a wrong password and an unknown CA', async () => {

@@ -1,5 +1,5 @@
 /**
- * Keeps the log of a cluster in etcd 3.4 or later. Keys below `confman/NAME/`:
+ * Keeps the log of a cluster in etcd 3.4 or later. Keys in its folder, which `named-log.ts` determines:
  *
  *     log    identity                                at       term and index of the last entry, which every append compares
  *     end    the last record, without its body       r/LAST   each record, by its last index
@@ -11,7 +11,8 @@
 import type { LogStore } from '../../../lib/contract/cluster.ts';
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import type { WallMs } from '../../clock/clock.ts';
-import { encodeRecord } from '../record.ts';
+import { formatPosition } from '../log-regression.ts';
+import { anchorRecord } from '../succession.ts';
 import {
   type AppendResult,
   type LogHead,
@@ -20,14 +21,15 @@ import {
   type MissingEntry,
   type NodeDescriptor,
   type NodeWithAge,
-  type ExternalLog,
+  type ManagedLog,
   type SnapshotDescriptor,
   type SnapshotWithAge,
   READ_BYTES,
   StoreUnreachableError,
 } from '../types.ts';
-import { type Change, EtcdClient, type EtcdOptions } from './etcd-client.ts';
+import { type Change, type Condition, EtcdClient, type EtcdOptions } from './etcd-client.ts';
 import { RefusedCallError, ResponseTooLargeError, STATUS, UnansweredCallError } from './grpc.ts';
+import { NamedLog } from './named-log.ts';
 
 export interface EtcdLogOptions extends EtcdOptions {
   /** Name of the cluster. One etcd may keep the logs of several. */
@@ -50,15 +52,11 @@ function keyOf(index: number): string {
   return index.toString(16).padStart(INDEX_DIGITS, '0');
 }
 
-function formatPosition({ term, index }: LogPosition): string {
-  return `${term}:${index}`;
-}
-
-export class EtcdLog implements ExternalLog {
+export class EtcdLog implements ManagedLog {
   /** Largest record. By default etcd accepts requests of up to 1.5 MiB. */
   readonly recordBytesMax = 1_400 * 1024;
   readonly #client: EtcdClient;
-  readonly #prefix: string;
+  readonly #named: NamedLog;
   readonly #wallMs: () => WallMs;
   /** Head of the last record that this process has appended. */
   #lastAppended: RecordHead | null = null;
@@ -68,9 +66,17 @@ export class EtcdLog implements ExternalLog {
   #fittingRecords = Infinity;
 
   constructor({ name, wallMs, ...options }: EtcdLogOptions) {
-    this.#prefix = `confman/${name}/`;
-    this.#client = new EtcdClient(options, `${this.#prefix}at`);
+    this.#client = new EtcdClient(options, `confman/${name}/at`);
+    this.#named = new NamedLog(this.#client, name);
     this.#wallMs = wallMs;
+  }
+
+  get #prefix(): string {
+    return this.#named.prefix;
+  }
+
+  #transact(conditions: readonly Condition[], changes: readonly Change[]): Promise<boolean> {
+    return this.#request(() => this.#named.transact(conditions, changes));
   }
 
   async #request<T>(send: (client: EtcdClient) => Promise<T>): Promise<T> {
@@ -85,9 +91,8 @@ export class EtcdLog implements ExternalLog {
 
   // ------------------------------------------------------------------------------------------------------- the log
 
-  async identity(): Promise<LogIdentity | null> {
-    const value = await this.#request((client) => client.get(`${this.#prefix}log`));
-    return value === null ? null : (JSON.parse(value.toString()) as LogIdentity);
+  identity(): Promise<LogIdentity | null> {
+    return this.#request(() => this.#named.follow());
   }
 
   names(): Promise<readonly string[]> {
@@ -109,31 +114,27 @@ export class EtcdLog implements ExternalLog {
   }
 
   async create(identity: LogIdentity, anchor: LogPosition): Promise<'created' | 'exists'> {
-    // A read tries every member, so the transaction goes to one that responds.
-    if ((await this.identity()) !== null) return 'exists';
-    const first = encodeRecord({ term: 0, index: anchor.index - 1 }, anchor.term, '', [new Uint8Array(0)]);
-    const isCreated = await this.#request((client) =>
-      client.transact(
-        [{ key: `${this.#prefix}log`, exists: false }],
-        [{ put: `${this.#prefix}log`, value: JSON.stringify(identity) }, ...this.#appendChanges(first, first.body.byteLength)],
-      ),
-    );
-    return isCreated ? 'created' : 'exists';
+    return (await this.#request(() => this.#named.create(identity, (prefix) => firstChanges(prefix, anchor)))) ? 'created' : 'exists';
   }
 
-  #appendChanges({ body, ...rest }: LogRecord, total: number): readonly Change[] {
-    const head = JSON.stringify({ ...rest, total } satisfies RecordHead);
-    return [
-      { put: `${this.#prefix}r/${keyOf(rest.last)}`, value: Buffer.concat([Buffer.from(`${head}\n`), body]) },
-      { put: `${this.#prefix}end`, value: head },
-      { put: `${this.#prefix}at`, value: formatPosition({ term: rest.term, index: rest.last }) },
-    ];
+  replace(identity: LogIdentity, anchor: LogPosition): Promise<boolean> {
+    return this.#request(() => this.#named.replace(identity, (prefix) => firstChanges(prefix, anchor)));
+  }
+
+  deleteReplaced(): Promise<boolean> {
+    return this.#request(() => this.#named.deleteReplaced());
+  }
+
+  deleteAll(): Promise<boolean> {
+    return this.#request(() => this.#named.deleteAll());
+  }
+
+  #endsAt(position: LogPosition): Condition {
+    return { key: `${this.#prefix}at`, is: formatPosition(position) };
   }
 
   async #readLastHead(): Promise<RecordHead> {
-    const value = await this.#client.get(`${this.#prefix}end`);
-    if (value === null) throw new StoreUnreachableError('there is no log here');
-    return JSON.parse(value.toString()) as RecordHead;
+    return JSON.parse((await this.#named.readEnd()).toString()) as RecordHead;
   }
 
   async head(): Promise<LogHead> {
@@ -149,8 +150,7 @@ export class EtcdLog implements ExternalLog {
       const end = this.#lastAppended !== null && endsAt(this.#lastAppended, after) ? this.#lastAppended : await this.#readLastHead();
       if (!endsAt(end, after)) return { kind: 'moved' };
       const total = end.total + byteLength;
-      if (!(await this.#client.transact([{ key: `${this.#prefix}at`, is: formatPosition(after) }], this.#appendChanges(record, total))))
-        return { kind: 'moved' };
+      if (!(await this.#named.transact([this.#endsAt(after)], appendChanges(this.#prefix, record, total)))) return { kind: 'moved' };
       const { first, last, term, writer } = record;
       this.#lastAppended = { first, last, term, writer, total };
       return { kind: 'appended' };
@@ -179,7 +179,8 @@ export class EtcdLog implements ExternalLog {
     try {
       const found = await this.#readRecords(from, limit);
       const largest = Math.max(0, ...found.map(({ body }) => body.byteLength + HEAD_BYTES));
-      if (largest > 0 && recordsMax > 1) this.#fittingRecords = Math.max(1, Math.floor(READ_BYTES / largest));
+      // A few small records say little about the next ones, and etcd builds a whole response before it can be cancelled.
+      if (largest > 0 && recordsMax > 1) this.#fittingRecords = Math.max(1, Math.min(2 * limit, Math.floor(READ_BYTES / largest)));
       return found.map(({ head: { first, last, term, writer }, body }) => ({ first, last, term, writer, body }));
     } catch (error) {
       if (!(error instanceof ResponseTooLargeError)) throw error;
@@ -205,15 +206,13 @@ export class EtcdLog implements ExternalLog {
     if (descriptor === null) return;
     const { position } = JSON.parse(descriptor.toString()) as SnapshotDescriptor;
     const last = Math.min(position.index, end.last - 1);
-    await this.#request((client) =>
-      client.transact(
-        // Checks that snapshot and log are still there: etcd may have been restored from a backup since they were read.
-        [
-          { key: `${this.#prefix}c/${snapshot}`, exists: true },
-          { key: `${this.#prefix}r/${keyOf(end.last)}`, exists: true },
-        ],
-        [{ remove: `${this.#prefix}r/`, end: `${this.#prefix}r/${keyOf(last + 1)}` }],
-      ),
+    await this.#transact(
+      // Checks that snapshot and log are still there: etcd may have been restored from a backup since they were read.
+      [
+        { key: `${this.#prefix}c/${snapshot}`, exists: true },
+        { key: `${this.#prefix}r/${keyOf(end.last)}`, exists: true },
+      ],
+      [{ remove: `${this.#prefix}r/`, end: `${this.#prefix}r/${keyOf(last + 1)}` }],
     );
   }
 
@@ -228,21 +227,29 @@ export class EtcdLog implements ExternalLog {
     const folder = `${this.#prefix}s/`;
     const parts = await this.#request((client) => client.range({ key: folder, end: `${this.#prefix}s0`, keysOnly: true }));
     for (const id of new Set(parts.map(({ key }) => key.slice(folder.length, key.lastIndexOf('/')))))
-      await this.#request((client) =>
-        client.transact([{ key: `${this.#prefix}c/${id}`, exists: false }], [{ remove: `${folder}${id}/`, end: `${folder}${id}0` }]),
-      );
+      await this.#transact([{ key: `${this.#prefix}c/${id}`, exists: false }], [{ remove: `${folder}${id}/`, end: `${folder}${id}0` }]);
   }
 
   async putPart(snapshot: string, part: number, bytes: Uint8Array): Promise<void> {
     if (part === 0) await this.#dropStrayParts();
-    await this.#request((client) => client.transact([], [{ put: this.#partKey(snapshot, part), value: bytes }]));
+    await this.#transact([], [{ put: this.#partKey(snapshot, part), value: bytes }]);
   }
 
   part(snapshot: string, part: number): Promise<Uint8Array | null> {
     return this.#request((client) => client.get(this.#partKey(snapshot, part)));
   }
 
-  async putSnapshot(descriptor: SnapshotDescriptor): Promise<boolean> {
+  putSnapshot(descriptor: SnapshotDescriptor): Promise<boolean> {
+    return this.#addSnapshot(descriptor, [], []);
+  }
+
+  async finish(snapshot: SnapshotDescriptor, record: LogRecord): Promise<boolean> {
+    const { total } = await this.#request(() => this.#readLastHead());
+    const changes = appendChanges(this.#prefix, record, total + record.body.byteLength);
+    return this.#addSnapshot(snapshot, [this.#endsAt(snapshot.position)], changes);
+  }
+
+  async #addSnapshot(descriptor: SnapshotDescriptor, conditions: readonly Condition[], changes: readonly Change[]): Promise<boolean> {
     const { id, position, parts } = descriptor;
     const [record] = await this.#readRecords(position.index, 1);
     if (record === undefined || record.head.first > position.index || record.head.term !== position.term) return false;
@@ -250,14 +257,9 @@ export class EtcdLog implements ExternalLog {
       client.range({ key: `${this.#prefix}s/${id}/`, end: `${this.#prefix}s/${id}0`, keysOnly: true }),
     );
     if (found.length !== parts) return false;
-    return this.#request((client) =>
-      client.transact(
-        [
-          { key: `${this.#prefix}r/${keyOf(record.head.last)}`, exists: true },
-          { key: this.#partKey(id, 0), exists: true },
-        ],
-        [{ put: `${this.#prefix}c/${id}`, value: JSON.stringify({ ...descriptor, madeMs: this.#wallMs() }) }],
-      ),
+    return this.#transact(
+      [{ key: `${this.#prefix}r/${keyOf(record.head.last)}`, exists: true }, { key: this.#partKey(id, 0), exists: true }, ...conditions],
+      [{ put: `${this.#prefix}c/${id}`, value: JSON.stringify({ ...descriptor, madeMs: this.#wallMs() }) }, ...changes],
     );
   }
 
@@ -269,9 +271,7 @@ export class EtcdLog implements ExternalLog {
   }
 
   async dropSnapshot(id: string): Promise<void> {
-    await this.#request((client) =>
-      client.transact([], [{ remove: `${this.#prefix}c/${id}` }, { remove: `${this.#prefix}s/${id}/`, end: `${this.#prefix}s/${id}0` }]),
-    );
+    await this.#transact([], [{ remove: `${this.#prefix}c/${id}` }, { remove: `${this.#prefix}s/${id}/`, end: `${this.#prefix}s/${id}0` }]);
   }
 
   // ------------------------------------------------------------------------------------------------------- nodes
@@ -300,9 +300,9 @@ export class EtcdLog implements ExternalLog {
 
   async announce(descriptor: NodeDescriptor): Promise<void> {
     const value = JSON.stringify({ ...descriptor, seenMs: this.#wallMs() });
-    await this.#request(async (client) => {
+    await this.#request(async () => {
       try {
-        await client.transact([], [{ put: `${this.#prefix}n/${descriptor.name}`, value }]);
+        await this.#named.transact([], [{ put: `${this.#prefix}n/${descriptor.name}`, value }]);
         this.#refusal = undefined;
       } catch (error) {
         const outcome = outcomeOfError(error);
@@ -318,12 +318,12 @@ export class EtcdLog implements ExternalLog {
   }
 
   async forget(name: string): Promise<void> {
-    await this.#request((client) => client.transact([], [{ remove: `${this.#prefix}n/${name}` }]));
+    await this.#transact([], [{ remove: `${this.#prefix}n/${name}` }]);
   }
 
   async noteMissing(entry: MissingEntry): Promise<void> {
     const put = `${this.#prefix}lost/${entry.node}/${entry.term}`;
-    await this.#request((client) => client.transact([], [{ put, value: JSON.stringify(entry) }]));
+    await this.#transact([], [{ put, value: JSON.stringify(entry) }]);
   }
 
   async missing(): Promise<readonly MissingEntry[]> {
@@ -332,12 +332,26 @@ export class EtcdLog implements ExternalLog {
 
   async forgetMissing(node: string): Promise<void> {
     const key = `${this.#prefix}lost/${node}`;
-    await this.#request((client) => client.transact([], [{ remove: `${key}/`, end: `${key}0` }]));
+    await this.#transact([], [{ remove: `${key}/`, end: `${key}0` }]);
   }
 
   async close(): Promise<void> {
     this.#client.close();
   }
+}
+
+function appendChanges(prefix: string, { body, ...rest }: LogRecord, total: number): readonly Change[] {
+  const head = JSON.stringify({ ...rest, total } satisfies RecordHead);
+  return [
+    { put: `${prefix}r/${keyOf(rest.last)}`, value: Buffer.concat([Buffer.from(`${head}\n`), body]) },
+    { put: `${prefix}end`, value: head },
+    { put: `${prefix}at`, value: formatPosition({ term: rest.term, index: rest.last }) },
+  ];
+}
+
+function firstChanges(prefix: string, anchor: LogPosition): readonly Change[] {
+  const record = anchorRecord(anchor);
+  return appendChanges(prefix, record, record.body.byteLength);
 }
 
 function endsAt({ last, term }: RecordHead, { index, term: expected }: LogPosition): boolean {

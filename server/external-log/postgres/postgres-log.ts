@@ -3,8 +3,8 @@ import { randomBytes } from 'node:crypto';
 import type { LogStore } from '../../../lib/contract/cluster.ts';
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import { assert } from '../../../lib/kernel/assert.ts';
-import { encodeRecord } from '../record.ts';
 import type { ServerIdentity } from '../server-identity.ts';
+import { anchorRecord, endedLogError, succeeding } from '../succession.ts';
 import {
   type AppendResult,
   type LogHead,
@@ -13,7 +13,7 @@ import {
   type MissingEntry,
   type NodeDescriptor,
   type NodeWithAge,
-  type ExternalLog,
+  type ManagedLog,
   type SnapshotDescriptor,
   type SnapshotWithAge,
   READ_BYTES,
@@ -30,12 +30,20 @@ const LOST_RACE_CODES = new Set(['40001', '23505']);
 const FORBIDDEN_CODES = new Set(['42501', '42P01', '3F000', '25006']);
 const FULL_CODES = new Set(['53100', '53200']);
 
-export class PostgresLog implements ExternalLog {
+/** A row of `confman_log`. */
+interface FoundLog {
+  readonly id: string;
+  readonly identity: LogIdentity;
+}
+
+export class PostgresLog implements ManagedLog {
   /** Largest record. PostgreSQL could store more, but a batch of writes has at most 4 MiB. */
   readonly recordBytesMax = 16 * 1024 * 1024;
   readonly #name: string;
   readonly #connection: PrimaryConnection;
   readonly #identities = new IdentityReader();
+  /** The log that was found last. */
+  #followed: FoundLog | null = null;
   /** Why nothing may be written, according to the last `head`. */
   #refusal: string | undefined;
   /** The session and server of the last `head`, and the number of their changes. */
@@ -62,10 +70,23 @@ export class PostgresLog implements ExternalLog {
     }
   }
 
+  /** Runs a statement that may lose a race. @returns whether it has returned a row */
+  async #wins(text: string, values: readonly unknown[]): Promise<boolean> {
+    try {
+      return (await this.#rows(text, values)).length === 1;
+    } catch (error) {
+      if (error instanceof StoreUnreachableError && LOST_RACE_CODES.has(codeOf(error.cause) ?? '')) return false;
+      throw error;
+    }
+  }
+
+  #requireLog(): FoundLog {
+    if (this.#followed === null) throw new StoreUnreachableError(`the log of ${this.#name} has not been found yet`);
+    return this.#followed;
+  }
+
   #requireLogId(): string {
-    const { logId } = this.#connection;
-    if (logId === null) throw new StoreUnreachableError(`the log of ${this.#name} has not been found yet`);
-    return logId;
+    return this.#requireLog().id;
   }
 
   /** Notes on missing entries are rows of `confman_node` under this id. A node's role may not be allowed to add a table. */
@@ -73,11 +94,20 @@ export class PostgresLog implements ExternalLog {
     return `${this.#requireLogId()}/lost`;
   }
 
-  async identity(): Promise<LogIdentity | null> {
+  async #readCurrent(): Promise<FoundLog | null> {
     const [row] = await this.#logRows(SQL.IDENTITY, [this.#name]);
-    if (row === undefined) return null;
-    this.#connection.logId = String(row['log']);
-    return row['identity'] as LogIdentity;
+    return row === undefined ? null : { id: String(row['log']), identity: row['identity'] as LogIdentity };
+  }
+
+  #follow(log: FoundLog): void {
+    this.#followed = log;
+    this.#connection.logId = log.id;
+  }
+
+  async identity(): Promise<LogIdentity | null> {
+    const current = await this.#readCurrent();
+    if (current !== null) this.#follow(current);
+    return current?.identity ?? null;
   }
 
   async names(): Promise<readonly string[]> {
@@ -94,9 +124,38 @@ export class PostgresLog implements ExternalLog {
   async create(identity: LogIdentity, anchor: LogPosition): Promise<'created' | 'exists'> {
     const exists = await this.#rows("SELECT to_regclass('confman_record') IS NOT NULL AS there", []);
     if (exists[0]?.['there'] !== true) await this.#rows(SQL.SCHEMA, []);
-    const { body } = encodeRecord({ term: 0, index: anchor.index - 1 }, anchor.term, '', [new Uint8Array(0)]);
-    const values = [this.#name, randomBytes(8).toString('hex'), JSON.stringify(identity), anchor.index, anchor.term, body];
-    return (await this.#rows(SQL.CREATE, values)).length === 1 ? 'created' : 'exists';
+    return (await this.#begin(SQL.CREATE, [this.#name], identity, anchor)) ? 'created' : 'exists';
+  }
+
+  async replace(identity: LogIdentity, anchor: LogPosition): Promise<boolean> {
+    const old = this.#requireLog();
+    // The seal competes with the appends of a writer that still runs.
+    while (!(await this.#begin(SQL.REPLACE, [this.#name, old.id], succeeding(identity, old.identity), anchor)))
+      if ((await this.#readCurrent())?.id !== old.id) return false;
+    return true;
+  }
+
+  /** Runs a statement that begins a log, and follows that log. @returns false if it has begun none */
+  async #begin(text: string, values: readonly unknown[], identity: LogIdentity, anchor: LogPosition): Promise<boolean> {
+    const id = randomBytes(8).toString('hex');
+    const isBegun = await this.#wins(text, [...values, id, JSON.stringify(identity), anchor.index, anchor.term, anchorRecord(anchor).body]);
+    if (isBegun) this.#follow({ id, identity });
+    return isBegun;
+  }
+
+  async deleteReplaced(): Promise<boolean> {
+    const logs = await this.#logRows(SQL.FORMER_LOGS, [this.#name]);
+    for (const { name, log } of logs) {
+      for (const text of SQL.DELETE_DATA) while ((await this.#rows(text, [log])).length > 0);
+      await this.#rows(SQL.DELETE_NAME, [name]);
+    }
+    return logs.length > 0;
+  }
+
+  async deleteAll(): Promise<boolean> {
+    if (!(await this.#wins(SQL.UNNAME, [this.#name, this.#requireLogId()]))) return false;
+    await this.deleteReplaced();
+    return true;
   }
 
   async head(): Promise<LogHead> {
@@ -104,8 +163,8 @@ export class PostgresLog implements ExternalLog {
     // The wait for the standby was cancelled, so this end of the log may not be replicated.
     if (warnings.length > 0) throw new StandbyMissingError(warnings.join('; '));
     const [row] = rows;
-    if (row === undefined)
-      throw new StoreUnreachableError(`the log of ${this.#name} no longer exists, or the address leads to a server that lacks it`);
+    if (row === undefined || row['writer'] === SQL.SEAL_WRITER)
+      throw endedLogError(this.#name, this.#requireLog().identity, (await this.#readCurrent())?.identity ?? null);
     if (row['standby'] !== false) {
       this.#connection.drop('it is a standby now');
       throw new StoreUnreachableError('the server is a standby now');
@@ -165,9 +224,16 @@ export class PostgresLog implements ExternalLog {
   }
 
   async putSnapshot(descriptor: SnapshotDescriptor): Promise<boolean> {
+    return (await this.#rows(SQL.PUT_SNAPSHOT, this.#snapshotValues(descriptor))).length === 1;
+  }
+
+  async finish(snapshot: SnapshotDescriptor, { last, term, body }: LogRecord): Promise<boolean> {
+    return this.#wins(SQL.FINISH, [...this.#snapshotValues(snapshot), last, term, body]);
+  }
+
+  #snapshotValues(descriptor: SnapshotDescriptor): readonly unknown[] {
     const { index, term } = descriptor.position;
-    const values = [this.#requireLogId(), descriptor.id, index, JSON.stringify(descriptor), descriptor.parts, term];
-    return (await this.#rows(SQL.PUT_SNAPSHOT, values)).length === 1;
+    return [this.#requireLogId(), descriptor.id, index, JSON.stringify(descriptor), descriptor.parts, term];
   }
 
   async snapshots(): Promise<readonly SnapshotWithAge[]> {

@@ -49,9 +49,54 @@ WITH made AS (
 INSERT INTO confman_record (log, first, last, term, writer, body)
 SELECT log, $4::bigint, $4::bigint, $5::bigint, '', $6::bytea FROM made RETURNING first`;
 
+/** Writer of the record that ends a replaced log. No node can have this name. */
+export const SEAL_WRITER = '(replaced)';
+
+/** A log that has lost its name stays in `confman_log` as `NAME/ID` until its data is deleted. No cluster name has a slash. */
+const FORMER_NAME = "$1::text || '/' || $2::text";
+
+/**
+ * Ends the log $2 with a seal, and gives its name to the log $3. Returns no row if the name has another log, or an append came first.
+ *
+ * The seal is a record that cannot be decoded, and that covers all further indexes. So nothing can be appended after it, and a program that
+ * does not know it stops there, instead of taking the end of the log for a loss.
+ */
+export const REPLACE = `
+WITH named AS (
+  SELECT log, identity FROM confman_log WHERE name = $1 AND log = $2 FOR UPDATE
+), sealed AS (
+  INSERT INTO confman_record (log, first, last, term, writer, body)
+  SELECT log, coalesce((SELECT last FROM confman_record WHERE log = $2 ORDER BY first DESC LIMIT 1), 0) + 1,
+         ${2 ** 52}, 0, '${SEAL_WRITER}', '' FROM named
+  ON CONFLICT (log, first) DO NOTHING RETURNING log
+), kept AS (
+  INSERT INTO confman_log (name, log, identity) SELECT ${FORMER_NAME}, log, identity FROM named JOIN sealed USING (log)
+), made AS (
+  UPDATE confman_log SET log = $3, identity = $4 WHERE name = $1 AND log IN (SELECT log FROM sealed) RETURNING log
+)
+INSERT INTO confman_record (log, first, last, term, writer, body)
+SELECT log, $5::bigint, $5::bigint, $6::bigint, '', $7::bytea FROM made RETURNING first`;
+
+/** Takes its name from the log $2. It inserts no record, because the role may not after a move. */
+export const UNNAME = `UPDATE confman_log SET name = ${FORMER_NAME} WHERE name = $1 AND log = $2 RETURNING log`;
+
+export const FORMER_LOGS = "SELECT name, log FROM confman_log WHERE starts_with(name, $1::text || '/')";
+
+/** Each is repeated until it returns no row, so that no transaction takes long. The end of the log goes last, because it may be a seal. */
+export const DELETE_DATA = [
+  'DELETE FROM confman_snapshot WHERE log = $1 RETURNING 1',
+  `DELETE FROM confman_snapshot_part WHERE log = $1 AND (id, part) IN (
+     SELECT id, part FROM confman_snapshot_part WHERE log = $1 LIMIT 50) RETURNING 1`,
+  `DELETE FROM confman_record WHERE log = $1 AND first IN (
+     SELECT first FROM confman_record WHERE log = $1 ORDER BY first LIMIT 500) RETURNING 1`,
+  "DELETE FROM confman_node WHERE log IN ($1::text, $1::text || '/lost') RETURNING 1",
+];
+
+export const DELETE_NAME = 'DELETE FROM confman_log WHERE name = $1';
+
 export const IDENTITY = 'SELECT log, identity FROM confman_log WHERE name = $1';
 
-export const NAMES = 'SELECT name FROM confman_log ORDER BY name';
+export const NAMES = "SELECT name FROM confman_log WHERE strpos(name, '/') = 0 ORDER BY name";
 
 /** For probes. A backend that waits for a lock would outlive its probe, and each further probe would add one. */
 export const LOG_IDS = "SET LOCAL lock_timeout = '100ms'; SELECT name, log FROM confman_log";
@@ -110,6 +155,7 @@ SELECT first, last, term, writer, body FROM (
   SELECT *, sum(octet_length(body)) OVER (ORDER BY first) AS bytes FROM (
     SELECT first, last, term, writer, body FROM confman_record
      WHERE log = $1 AND first >= coalesce((SELECT max(first) FROM confman_record WHERE log = $1 AND first <= $2), 0) AND last >= $2
+       AND writer <> '${SEAL_WRITER}'
      ORDER BY first LIMIT $3) AS next) AS summed
  WHERE bytes <= $4 OR bytes = octet_length(body) ORDER BY first`;
 
@@ -141,6 +187,18 @@ SELECT $1::text, $2::text, $3::bigint, $4::json, now()
    AND (SELECT r.last >= $3::bigint AND r.term = $6::bigint FROM confman_record r
          WHERE r.log = $1 AND r.first <= $3::bigint ORDER BY r.first DESC LIMIT 1)
 RETURNING id`;
+
+/** Adds the first snapshot, $3 of term $6, and the record after it. The key of that record lets only one of two runs do so. */
+export const FINISH = `
+WITH appended AS (
+  INSERT INTO confman_record (log, first, last, term, writer, body)
+  SELECT $1::text, $3::bigint + 1, $7::bigint, $8::bigint, '', $9::bytea
+   WHERE (SELECT count(*) FROM confman_snapshot_part WHERE log = $1 AND id = $2) = $5::bigint
+     AND (SELECT (h.last, h.term) = ($3::bigint, $6::bigint) FROM confman_record h WHERE h.log = $1 ORDER BY h.first DESC LIMIT 1)
+  ON CONFLICT (log, first) DO NOTHING RETURNING log
+)
+INSERT INTO confman_snapshot (log, id, index, card, made)
+SELECT log, $2::text, $3::bigint, $4::json, now() FROM appended RETURNING id`;
 
 export const SNAPSHOTS = `
 SELECT card, (extract(epoch FROM now() - made) * 1000)::float8 AS age FROM confman_snapshot WHERE log = $1 ORDER BY index, id`;

@@ -2,8 +2,8 @@
 import type { LogStore } from '../../../lib/contract/cluster.ts';
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import { must } from '../../../lib/kernel/assert.ts';
-import { encodeRecord } from '../record.ts';
 import type { ServerIdentity } from '../server-identity.ts';
+import { anchorRecord, LogReplacedError, succeeding } from '../succession.ts';
 import {
   type AppendResult,
   type LogHead,
@@ -30,6 +30,7 @@ interface SnapshotState {
 export class MemoryLog implements ExternalLog {
   readonly recordBytesMax = 4 * 1024 * 1024;
   #identity: LogIdentity | null = null;
+  #isReplaced = false;
   #records: readonly LogRecord[] = [];
   #snapshotState: SnapshotState = { from: 0, parts: new Map(), snapshots: [] };
   /** State of `#snapshotState` when each record was appended. */
@@ -77,9 +78,17 @@ export class MemoryLog implements ExternalLog {
   async create(identity: LogIdentity, anchor: LogPosition): Promise<'created' | 'exists'> {
     if (this.#identity !== null) return 'exists';
     this.#identity = identity;
-    this.#records = [encodeRecord({ term: 0, index: anchor.index - 1 }, anchor.term, '', [new Uint8Array(0)])];
+    this.#records = [anchorRecord(anchor)];
     this.#before = [this.#snapshotState];
     return 'created';
+  }
+
+  /** Ends this log. @returns the one that has its name from now on */
+  replace(identity: LogIdentity, anchor: LogPosition): MemoryLog {
+    const successor = new MemoryLog(this.#monotonicMs, this.#epoch, this.server);
+    void successor.create(succeeding(identity, must(this.#identity, 'only a log can be replaced')), anchor);
+    this.#isReplaced = true;
+    return successor;
   }
 
   /** Result of `head`, without a promise. */
@@ -90,6 +99,7 @@ export class MemoryLog implements ExternalLog {
   }
 
   async head(): Promise<LogHead> {
+    if (this.#isReplaced) throw new LogReplacedError();
     return this.last;
   }
 
@@ -97,7 +107,7 @@ export class MemoryLog implements ExternalLog {
     if (record.body.byteLength > this.recordBytesMax)
       return { kind: 'refused', code: 'too-large', detail: `${record.body.byteLength} bytes` };
     const { term, index } = this.last;
-    if (after.index !== index || after.term !== term) return { kind: 'moved' };
+    if (this.#isReplaced || after.index !== index || after.term !== term) return { kind: 'moved' };
     this.#records = [...this.#records, { ...record, body: record.body.slice() }];
     this.#before = [...this.#before, this.#snapshotState];
     return { kind: 'appended' };

@@ -40,6 +40,8 @@ export interface NodeIdentity {
   readonly gone?: readonly string[] | undefined;
   /** Set on nodes with a shared log. `complete`: whether the state has ever been up to date with the log. */
   readonly sharedLog?: { readonly complete: boolean } | undefined;
+  /** Set once the node has learned that its external log was replaced: the cluster and lineage of that log. */
+  readonly replacedLog?: string | undefined;
   /** Reason for the removal of this node. Such a data directory is never used again. */
   readonly removedBecause?: string | undefined;
 }

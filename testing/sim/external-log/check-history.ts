@@ -32,6 +32,13 @@ interface FinalEntry {
   readonly stamp: Stamp | null;
 }
 
+/** @throws InvariantError unless each acknowledged write is in one of the records, at the position that its client was told */
+export function checkAcknowledged(records: readonly LogRecord[], acknowledged: Evidence['acknowledged']): void {
+  const written = new Set(entriesIn(records).map(({ scope, position }) => `${scope} ${position.term}:${position.index}`));
+  for (const [scope, { term, index }] of acknowledged)
+    assert(written.has(`${scope} ${term}:${index}`), () => `the acknowledged write ${scope} is in no log`);
+}
+
 /**
  * @returns number of acknowledged writes that have been lost
  * @throws InvariantError when a promise was broken

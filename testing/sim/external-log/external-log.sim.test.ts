@@ -58,6 +58,12 @@ describe('a shared log', () => {
     expect(counts.refilled).toBeGreaterThan(2);
   });
 
+  test('stops the nodes of a replaced log for good, and keeps them apart from the new one', async ({ annotate }) => {
+    const counts = await expectNoAlarm('replaced', annotate, seedRanges({ from: 1, count: 6 }, { from: 1, count: 60 }));
+    expect(counts.stopped).toBeGreaterThan(1);
+    expect(counts.refilled).toBe(0);
+  });
+
   test('trims the log behind no state that is wrong', async ({ annotate }) => {
     const counts = await expectNoAlarm('wrong-states', annotate);
     expect(counts.parted).toBeGreaterThan(1 / 12);

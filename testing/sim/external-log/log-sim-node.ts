@@ -57,6 +57,12 @@ export class LogSimNode {
   };
   /** Survives every restart, as the file of a real node does. */
   readonly #completeness = { reached: false };
+  readonly #replacedMark = {
+    history: null as string | null,
+    save(history: string): void {
+      this.history = history;
+    },
+  };
   #process: Process | null = null;
 
   constructor(options: LogSimNodeOptions) {
@@ -116,6 +122,7 @@ export class LogSimNode {
       store: stores.connect(name, lifeline),
       storage: this.disk.storage({ scheduler, lifeline, watcher: () => watcher }),
       completeness,
+      replacedMark: this.#replacedMark,
       compression: { pack: (bytes) => Promise.resolve(bytes), unpack: (bytes) => Promise.resolve(bytes) },
       snapshots: { logBytes: 3_000, ageMs: 1e9, pollMs: 700 },
       comparing: { hashes: hashesOf(this.disk), everyMs: 900 },

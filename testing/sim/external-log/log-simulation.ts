@@ -15,16 +15,17 @@ import { Random } from '../random.ts';
 import { Scheduler } from '../scheduler.ts';
 import { Supervisor } from '../supervisor.ts';
 import { LogClient } from './log-client.ts';
-import { checkHistory } from './check-history.ts';
+import { checkAcknowledged, checkHistory } from './check-history.ts';
 import { LogSimNode } from './log-sim-node.ts';
 import { Stores } from './stores.ts';
 import { IDENTITY, Oracle } from './oracle.ts';
+import { Replacement } from './replacement.ts';
 
 /**
  * `honest`: the store loses nothing. `losses`: it loses acknowledged entries. `moves`: it also moves to outdated copies, and back.
- * `wrong-states`: nodes lose entries, from their states.
+ * `wrong-states`: nodes lose entries, from their states. `replaced`: an honest store, whose log is replaced while the nodes run.
  */
-export type LogWorld = 'honest' | 'losses' | 'moves' | 'wrong-states';
+export type LogWorld = 'honest' | 'losses' | 'moves' | 'wrong-states' | 'replaced';
 
 export interface LogSimulationOptions {
   readonly seed: number;
@@ -51,6 +52,8 @@ export interface LogSimulationResult {
     readonly parted: number;
     /** Acknowledged writes that are not in the log in the end. */
     readonly lost: number;
+    /** Nodes that have stopped serving, because their log was replaced. */
+    readonly stopped: number;
   };
 }
 
@@ -76,6 +79,7 @@ class LogSimulation {
   #isActive = true;
   #isHealed = false;
   readonly #oracle = new Oracle();
+  #replacement: Replacement | null = null;
   #discardedStates = 0;
   #lost = 0;
   #powerLosses = 0;
@@ -119,7 +123,7 @@ class LogSimulation {
       discardedState: (node) => {
         this.#discardedStates += 1;
         this.#supervisor.trace(() => `${node.name} gives its state up`);
-        if (this.#options.world === 'honest')
+        if (['honest', 'replaced'].includes(this.#options.world))
           this.#supervisor.failed(new Error(`${node.name} gives its state up, although nothing was lost`));
       },
       trace: (line) => this.#supervisor.trace(line),
@@ -162,6 +166,7 @@ class LogSimulation {
         trimmed: this.#stores.primary.trimmedTo,
         parted: this.#discardedStates,
         lost: this.#lost,
+        stopped: this.#replacement?.stopped.size ?? 0,
       },
     };
   }
@@ -200,6 +205,10 @@ class LogSimulation {
     }
     this.#scheduleFault();
     if (this.#options.world === 'wrong-states') this.#forgetLater();
+    if (this.#options.world !== 'replaced') return;
+    const guarded = (check: () => void): void => this.#supervisor.guarded(check);
+    const parts = { scheduler: this.#scheduler, stores: this.#stores, nodes: this.#nodes };
+    this.#replacement = new Replacement({ ...parts, random: this.#random.fork('replacement'), guarded });
   }
 
   /** Once in the beginning: for a moment, one node forgets what it applies. */
@@ -311,10 +320,11 @@ class LogSimulation {
     });
     assert(this.#acknowledged.size > before, () => `no write was acknowledged within ${SETTLE_MS} ms after everything was healed`);
     this.#isActive = false;
-    await this.#supervisor.pass(SETTLE_MS, () => this.#nodes.every((node) => this.#isCaughtUp(node)));
-    await this.#supervisor.pass(SETTLE_MS, () => this.#nodes.every((node) => this.#hasCorrectState(node)));
-    for (const node of this.#nodes) assert(this.#hasCorrectState(node), () => `the state of ${node.name} is not what the log leads to`);
-    for (const node of this.#nodes)
+    const serving = (): readonly LogSimNode[] => this.#nodes.filter(({ node }) => (node?.abandoned() ?? null) === null);
+    await this.#supervisor.pass(SETTLE_MS, () => serving().every((node) => this.#isCaughtUp(node)));
+    await this.#supervisor.pass(SETTLE_MS, () => serving().every((node) => this.#hasCorrectState(node)));
+    for (const node of serving()) assert(this.#hasCorrectState(node), () => `the state of ${node.name} is not what the log leads to`);
+    for (const node of serving())
       assert(this.#isCaughtUp(node), () => `${node.name} has not come to the end of the log after everything was healed`);
   }
 
@@ -329,7 +339,9 @@ class LogSimulation {
 
   /** Whether a node has the state that the whole log leads to, from its beginning on. */
   #hasCorrectState(node: LogSimNode): boolean {
-    return this.#isCaughtUp(node) && node.machine?.hash() === this.#oracle.hashOf(this.#stores.primary.everything);
+    return (
+      this.#isCaughtUp(node) && node.machine?.hash() === (this.#replacement?.oracle ?? this.#oracle).hashOf(this.#stores.primary.everything)
+    );
   }
 
   #isCaughtUp({ machine }: LogSimNode): boolean {
@@ -340,6 +352,8 @@ class LogSimulation {
     for (const client of this.#clients) client.finish();
     // A node with a wrong state gives wrong responses.
     if (this.#options.world === 'wrong-states') return;
+    if (this.#replacement !== null)
+      return checkAcknowledged([...this.#replacement.oldRecords, ...this.#stores.primary.everything], this.#acknowledged);
     this.#lost = checkHistory({
       nodes: this.#nodes,
       records: this.#stores.primary.everything,

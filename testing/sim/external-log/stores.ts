@@ -8,7 +8,14 @@ import { assert } from '../../../lib/kernel/assert.ts';
 import { type Candidate, chooseServer } from '../../../server/external-log/postgres/choose-server.ts';
 import { MemoryLog } from '../../../server/external-log/testing/memory-log.ts';
 import { decodeRecord } from '../../../server/external-log/record.ts';
-import { type AppendResult, type LogRecord, type ExternalLog, StoreUnreachableError } from '../../../server/external-log/types.ts';
+import { historyId } from '../../../server/external-log/succession.ts';
+import {
+  type AppendResult,
+  type LogIdentity,
+  type LogRecord,
+  type ExternalLog,
+  StoreUnreachableError,
+} from '../../../server/external-log/types.ts';
 import type { Random } from '../random.ts';
 import type { Lifeline, Scheduler } from '../scheduler.ts';
 
@@ -69,6 +76,8 @@ export class Stores {
   readonly #left: MemoryLog[] = [];
   /** Every server that a node has reached. Its index stands for its start time. */
   readonly #instances: MemoryLog[] = [];
+  /** The log that `replaceLog` has ended. Every server keeps it. */
+  #replaced: { readonly log: MemoryLog; readonly history: string } | null = null;
 
   readonly #failed: (error: unknown) => void;
 
@@ -131,6 +140,15 @@ export class Stores {
     for (const node of this.#connectedTo.keys()) if (!this.pinned.has(node)) this.#connectedTo.set(node, this.#primary);
   }
 
+  /** Ends the log, and begins another one with its name on the same server. */
+  replaceLog(old: LogIdentity, identity: LogIdentity, anchor: LogPosition): void {
+    const log = this.#primary;
+    this.#replaced = { log, history: historyId(old) };
+    this.#primary = log.replace(identity, anchor);
+    this.#unreplicatedRecords = 0;
+    for (const [node, server] of this.#connectedTo) if (server === log) this.#connectedTo.set(node, this.#primary);
+  }
+
   /** A node resolves the address again, and decides as it does with PostgreSQL. */
   #find(node: string): void {
     const current = this.#connectedTo.get(node);
@@ -161,11 +179,14 @@ export class Stores {
   connect(node: string, lifeline: Lifeline): ExternalLog {
     if (!this.#connectedTo.has(node)) this.#connectedTo.set(node, this.#primary);
     const at = (): MemoryLog => this.#connectedTo.get(node) ?? this.#primary;
+    let history: string | null = null;
+    const followed = (server: MemoryLog): MemoryLog =>
+      this.#replaced?.history === history && !this.#fenced.has(server) ? this.#replaced.log : server;
     const call = async <T>(request: (log: MemoryLog) => Promise<T>): Promise<T> => {
       const { lostRequests, lostResponses, delayMsMax } = this.conditions;
       const [isDelivered, hasResponse] = [!this.#random.chance(lostRequests), !this.#random.chance(lostResponses)];
       await this.#after(this.#random.between(0, delayMsMax), lifeline);
-      const log = at();
+      const log = followed(at());
       if (isDelivered && hasResponse && !this.isolated.has(node) && !this.#fenced.has(log)) {
         const response = await request(log);
         await this.#after(this.#random.between(0, delayMsMax), lifeline);
@@ -176,7 +197,12 @@ export class Stores {
     };
     return {
       recordBytesMax: 4096,
-      identity: () => call((log) => log.identity()),
+      identity: () =>
+        call(async () => {
+          const identity = await at().identity();
+          history = identity === null ? history : historyId(identity);
+          return identity;
+        }),
       names: () => call((log) => log.names()),
       create: (identity, anchor) => call((log) => log.create(identity, anchor)),
       head: () =>
@@ -200,12 +226,18 @@ export class Stores {
       noteMissing: (entry) => call((log) => log.noteMissing(entry)),
       missing: () => call((log) => log.missing()),
       forgetMissing: (name) => call((log) => log.forgetMissing(name)),
-      append: (after, record) => this.#append(node, lifeline, after, record),
+      append: (after, record) => this.#append(node, lifeline, followed, after, record),
       close: () => Promise.resolve(),
     };
   }
 
-  async #append(node: string, lifeline: Lifeline, after: LogPosition, record: LogRecord): Promise<AppendResult> {
+  async #append(
+    node: string,
+    lifeline: Lifeline,
+    followed: (server: MemoryLog) => MemoryLog,
+    after: LogPosition,
+    record: LogRecord,
+  ): Promise<AppendResult> {
     const { lostRequests, late, lostResponses, unreplicated, delayMsMax } = this.conditions;
     const random = this.#random;
     const roll = random.next();
@@ -219,12 +251,16 @@ export class Stores {
     if (roll < lostRequests + late) {
       // A proxy or a slow connection may also bring it to the successor of the store that it was sent to.
       const isMoved = random.chance(0.3);
-      this.#scheduler.after(random.between(0, LATE_MS_MAX), null, () => void this.#put(isMoved ? this.#primary : log, after, record));
+      this.#scheduler.after(
+        random.between(0, LATE_MS_MAX),
+        null,
+        () => void this.#put(followed(isMoved ? this.#primary : log), after, record),
+      );
       await this.#after(TIMEOUT_MS, lifeline);
       return unknown;
     }
     const isUnreplicated = roll >= 1 - unreplicated;
-    const response = await this.#put(log, after, record, isUnreplicated);
+    const response = await this.#put(followed(log), after, record, isUnreplicated);
     await this.#after(random.between(0, delayMsMax), lifeline);
     if (roll >= lostRequests + late + lostResponses && !isUnreplicated && !this.isolated.has(node)) return response;
     await this.#after(TIMEOUT_MS, lifeline);

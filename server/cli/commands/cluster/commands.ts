@@ -214,6 +214,12 @@ export const backupCommands: readonly Declaration[] = [
   },
 ];
 
+const storeOptions = [
+  ...(['log', 'cluster-name'] as const).map((name) => settingOption([name, logTable[name]])),
+  ['--log-password-file <file>', 'file with the password of the user in --log'],
+] as const;
+const confirmNameOption = ['--confirm <name>', "the cluster's name, as confirmation"] as const;
+
 export const externalLogCommands: readonly Declaration[] = [
   {
     usage: 'log',
@@ -225,13 +231,22 @@ export const externalLogCommands: readonly Declaration[] = [
         description: 'create the log of a cluster; nodes never create one',
         kind: 'server',
         options: [
-          ...(['log', 'cluster-name'] as const).map((name) => settingOption([name, logTable[name]])),
-          ['--log-password-file <file>', 'file with the password of the user in --log'],
+          ...storeOptions,
           ['--from <dir>', 'continue from the data directory of a stopped node, or of a restored backup'],
+          ['--replace', 'with --from: end the existing log, whose nodes stop serving'],
+          confirmNameOption,
           ['--print-sql', 'only print the statements that create the tables in PostgreSQL'],
         ],
         examples: ['log create --log postgres://confman@db.example.com/confman'],
         load: async () => (await import('./external-log.ts')).createLog,
+      },
+      {
+        usage: 'delete',
+        description: 'delete the replaced logs of a cluster',
+        kind: 'server',
+        options: [...storeOptions, ['--current', 'also delete the current log, unless nodes use it'], confirmNameOption],
+        examples: ['log delete --log postgres://confman@db.example.com/confman --confirm confman'],
+        load: async () => (await import('./external-log.ts')).deleteLog,
       },
     ],
   },

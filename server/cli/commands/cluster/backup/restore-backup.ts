@@ -58,6 +58,7 @@ export async function runRestoreBackup([file, ...argv]: readonly string[], io: I
       [
         `${settings.data} holds the backup of ${header.createdAt}, up to version ${versions}. It is NOT in the external log yet.`,
         `1. Load it, with the same log settings: ${COMMAND} log create --from ${pathArgument(settings.data)} --log URL --cluster-name ${pathArgument(name)}`,
+        `   If the store still has the cluster's log, add --replace --confirm ${pathArgument(name)} to end it.`,
         `2. Start nodes with that --log and --cluster-name${keyFlag === '' ? '' : `,${keyFlag}`}, and empty data directories.`,
         ...accessLines(access),
         '',
