@@ -26,6 +26,8 @@ export const helmProgram = async (): Promise<string | null> =>
 export const promtoolProgram = async (): Promise<string | null> =>
   programOf('promtool', 'debian', { ways: () => [...debian('promtool'), ...debian('prometheus')], advice: 'install promtool' });
 
+export const traefikProgram = async (): Promise<string | null> => programOf('traefik', '3.7.1');
+
 export const prometheusProgram = async (): Promise<string | null> =>
   programOf('prometheus', '2.34.0', { ways: () => [...condaForge(), ...debian('prometheus')] });
 

@@ -14,10 +14,10 @@ import { RealCluster } from '../../cluster/cluster.ts';
 import { freePorts } from '../../../testing/harness/ports.ts';
 import { until } from '../../../testing/harness/until.ts';
 import { DEPLOY } from '../manifests.ts';
-import { programOf, prometheusProgram } from '../programs.ts';
+import { programOf, prometheusProgram, traefikProgram } from '../programs.ts';
 
 const consul = await programOf('consul', '1.7.3');
-const traefik = await programOf('traefik', '3.7.1');
+const traefik = await traefikProgram();
 const vault = await programOf('vault', '2.0.1');
 const prometheus = await prometheusProgram();
 
