@@ -24,7 +24,10 @@ interface EtcdOptions {
 
 export const etcdProgram = (): string => join(programsOf(ETCD) ?? '', ETCD.program);
 
-const peerUrl = ({ peerPort }: EtcdMember): string => `http://127.0.0.1:${peerPort}`;
+export const peerUrl = ({ peerPort }: EtcdMember): string => `http://127.0.0.1:${peerPort}`;
+
+export const initialCluster = (members: readonly EtcdMember[]): string =>
+  members.map((member) => `${member.name}=${peerUrl(member)}`).join(',');
 
 /** Chooses the names and ports for a cluster. */
 export async function planEtcdMembers(size: number): Promise<readonly EtcdMember[]> {
@@ -46,7 +49,7 @@ export function launchEtcd(self: EtcdMember, members: readonly EtcdMember[], opt
     'advertise-client-urls': client,
     'listen-peer-urls': peerUrl(self),
     'initial-advertise-peer-urls': peerUrl(self),
-    'initial-cluster': members.map((member) => `${member.name}=${peerUrl(member)}`).join(','),
+    'initial-cluster': initialCluster(members),
     'listen-metrics-urls': `http://127.0.0.1:${self.metricsPort}`,
     ...flags,
   }).map(([name, value]) => `--${name}=${value}`);

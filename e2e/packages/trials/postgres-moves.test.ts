@@ -13,6 +13,7 @@ import { ensureLog } from '../../../server/external-log/testing/ensure-log.ts';
 import { type MovingAddress, movingAddress } from '../../../server/external-log/testing/moving-address.ts';
 import { PostgresServer } from '../../../server/external-log/testing/postgres-server.ts';
 import { until } from '../../../testing/harness/until.ts';
+import { confman } from '../../cluster/cli.ts';
 import { RealCluster } from '../../cluster/cluster.ts';
 import type { NodeProcess } from '../../cluster/node-process.ts';
 
@@ -128,6 +129,12 @@ test.each(['By dump and restore', 'By logical replication'])('%s, a move keeps e
 test('a move keeps every write if the nodes restart one by one with the new address and empty disks', async () => {
   const site = await startSite(2);
   await follow('By dump and restore', site);
+  const { nodes, adminKey, folder } = site.cluster;
+  for (const node of nodes) await until(`${node.id} is stale`, async () => (await site.cluster.api(node, '/health/ready')).status === 503);
+  const env = { CONFMAN_ENDPOINT: nodes.map(({ url }) => url).join(','), CONFMAN_KEY: adminKey, XDG_STATE_HOME: folder };
+  const get = ['get', 'shop', must(site.keys[0], 'there is a key')];
+  expect((await confman(['status'], env)).out).toContain('store-refuses-writes');
+  expect([(await confman(get, env)).code, (await confman([...get, '--allow-stale'], env)).code]).toEqual([5, 0]);
   for (const node of site.cluster.nodes) {
     await replace(node, { '--log': site.next.url });
     await until(`${node.id} is ready`, async () => (await site.cluster.api(node, '/health/ready')).status === 200);

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ETCD } from '../../../scripts/stores.mjs';
 import { programsOf } from '../../../scripts/tools.mjs';
-import { type EtcdMember, etcdProgram, launchEtcd, planEtcdMembers } from '../../../testing/harness/etcd.ts';
+import { type EtcdMember, etcdProgram, initialCluster, launchEtcd, peerUrl, planEtcdMembers } from '../../../testing/harness/etcd.ts';
 import { GrpcEndpoint } from '../etcd/grpc.ts';
 import type { Fields, Message } from '../etcd/protobuf.ts';
 import { STORE_PASSWORD, writeCertificates } from './credentials.ts';
@@ -136,6 +136,13 @@ export class EtcdServer {
     const child = this.#process;
     this.#process = null;
     if (child !== null) await stopProcess(child, signal);
+  }
+
+  /** Deletes the data of a stopped server. @returns what a restore has to know of it */
+  discardData(): Readonly<Record<'DIR' | 'NAME' | 'MEMBERS' | 'PEER_URL', string>> {
+    const data = join(this.#dir, 'data');
+    rmSync(data, { recursive: true });
+    return { DIR: data, NAME: this.#self.name, MEMBERS: initialCluster(this.#members), PEER_URL: peerUrl(this.#self) };
   }
 
   async remove(): Promise<void> {
