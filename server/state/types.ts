@@ -4,7 +4,7 @@
  */
 import type { WallMs } from '../clock/clock.ts';
 import type { ExpiringKeys } from './identity/read/expiring-keys.ts';
-import type { ApiKey, AuditAction, AuditEvent, LogPosition } from '../../lib/contract/model.ts';
+import type { ApiKey, AuditEvent, LogPosition } from '../../lib/contract/model.ts';
 import type { PublishBody, RequestQueries, RequestResult, StepBody } from './change-requests/types.ts';
 import type { IndexProgress } from './search-index/search-index.ts';
 import type { MemberInfo } from './member-info.ts';
@@ -25,6 +25,7 @@ import type { HoldCommandBody, HoldQueries, HoldResult } from './holds/types.ts'
 import type { AgreeBody, LiftBody, LiftResult, StopBody, StopQueries, StopResult } from './stops/types.ts';
 import type { PurgeCommandBody, PurgeQueries } from './purge/types.ts';
 import type { EntryCommandBody, EntryQueries, EntryResult } from './entries/types.ts';
+import type { AuditQueries } from './read/audit-types.ts';
 import type { KeyCommandBody, KeyQueries, Scope } from './identity/key-types.ts';
 
 export type * from './change-requests/authorship.ts';
@@ -254,8 +255,6 @@ export interface StateMachine {
 
 // ---------------------------------------------------------------- queries
 
-export type FoldedEvent = readonly [key: string | null, action: AuditAction, oldRevision: number | null, newRevision: number | null];
-
 /**
  * Queries as data, with the types of their parameters (`q`) and results (`a`). `rowsMax` limits every list, and `after` is the position of
  * the last row on the previous page. A list reads one state: later pages pass `asOf`, and rows that have changed since are read from
@@ -277,61 +276,12 @@ export interface Queries
     DescriptionQueries,
     ShardQueries,
     PeopleQueries,
+    AuditQueries,
     PathQueries {
   /** Subjects of the audit events in `(afterIndex, toIndex]`. Null if they exceed `rowsMax`, or may not name every change. */
   touched: {
     readonly q: { readonly afterIndex: number; readonly toIndex: number; readonly rowsMax: number };
     readonly a: { readonly position: LogPosition; readonly rows: readonly Pick<AuditEvent, 'action' | 'namespace' | 'key'>[] } | null;
-  };
-  /**
-   * Audit events. Times are `[fromMs, toMs)`, `namespace` covers whole segments, and `search` is a text that events contain. A page may be
-   * empty and still have more: continue with `before` = `next`.
-   */
-  audit: {
-    readonly q: {
-      /** Retired group whose events to read; by default the group's own. `asOf` then belongs to that group's log. */
-      readonly of?: string | undefined;
-      readonly scope: Scope;
-      readonly namespace: string | null;
-      /** Whether namespaces below `namespace` count as well; true by default. */
-      readonly subtree?: boolean | undefined;
-      readonly key: string | null;
-      /** Name or id of the actor. */
-      readonly actor: string | null;
-      /** Ids of further actors that match `actor`. */
-      readonly actorAliases?: readonly string[] | undefined;
-      /** Id that the actor must have. It has no index: set `actor` too. */
-      readonly actorId?: string | undefined;
-      readonly action: string | null;
-      /** Id of a change. */
-      readonly change?: string | undefined;
-      readonly search: string | null;
-      /** Ids of actors whose events all match `search`. */
-      readonly searchAliases?: readonly string[] | undefined;
-      readonly fromMs: number | null;
-      readonly toMs: number | null;
-      readonly before: { readonly hlc: string; readonly index: number; readonly ordinal: number } | null;
-      readonly asOf: number | null;
-      readonly rowsMax: number;
-      /**
-       * Whether a page may go on to the end of a large batch, with its entries in `folded`. Not with `key`, `action` or `search`. A node
-       * of 0.9.0 ignores it.
-       */
-      readonly fold?: boolean | undefined;
-      /** A finer `fromMs`: events below this stamp are left out, except by a node of 0.9.0. */
-      readonly fromHlc?: string | undefined;
-    };
-    readonly a: {
-      readonly rows: readonly (AuditEvent & {
-        readonly index: number;
-        readonly ordinal: number;
-        /** The events of entries that follow this one in its command and namespace, newest first. */
-        readonly folded?: readonly FoldedEvent[] | undefined;
-      })[];
-      readonly more: boolean;
-      readonly next: { readonly hlc: string; readonly index: number; readonly ordinal: number } | null;
-      readonly oldestKeptMs: number | null;
-    };
   };
   /** Commands after `afterIndex`, in the order of the log. `compacted`: the history no longer reaches back to it. */
   changes: {

@@ -7,8 +7,8 @@ import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import type { AuditAction } from '../../../lib/contract/model.ts';
 import { prepareEntryIds } from '../audit-ids.ts';
 import type { DisposableIndex } from '../search-index/disposable-index.ts';
-import type { FoldedEvent } from '../types.ts';
 import { type AuditSource, prepareAudit } from './audit.ts';
+import type { FoldedEvent } from './audit-types.ts';
 import { ENTRY_ACTIONS } from './changes.ts';
 
 const p = sql.placeholder;
