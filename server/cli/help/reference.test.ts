@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { COMMANDS, createProgram } from '../program.ts';
 import { runBuiltCli } from '../testing/built-cli.ts';
 import { captureIo } from '../testing/test-io.ts';
@@ -29,17 +30,29 @@ const optionsOf = (name: string): readonly Option[] => commands.get(name)!.optio
 const setOf = (option: Option): string | undefined => option.helpGroupHeading?.slice(0, -1);
 const setsOf = (name: string): readonly string[] => [...new Set(optionsOf(name).flatMap((option) => setOf(option) ?? []))];
 
+const ownOptionsOf = (name: string): readonly Option[] => optionsOf(name).filter((option) => setOf(option) === undefined);
+
+/** An option that this many commands have with the same description is described once. */
+const COMMON_MIN = 10;
+const optionsByRow = groupBy(
+  COMMANDS.flatMap(({ name }) => ownOptionsOf(name)),
+  (option) => optionTable([option]),
+);
+const isCommon = (option: Option): boolean => (optionsByRow.get(optionTable([option]))?.length ?? 0) >= COMMON_MIN;
+const commonOptions = [...optionsByRow.values()].flatMap((same) => same.slice(0, 1)).filter(isCommon);
+
 function commandText({ name, examples, details = '' }: CommandInfo): readonly string[] {
   const command = commands.get(name)!;
   const usage = `confman ${name} ${command.usage().replace(/\[options\] ?/, '')}`.trim();
-  const sets = setsOf(name).map((title) => link(title.toLowerCase()));
+  const common = ownOptionsOf(name).flatMap((option) => (isCommon(option) ? `[\`${option.long}\`](#common-options)` : []));
+  const shared = [...common, ...setsOf(name).map((title) => link(title.toLowerCase()))];
   return [
     `### ${name}`,
     `\`${usage}\`: ${escaped(command.description())}.`,
     examples.map((line) => `    confman ${line}`).join('\n'),
-    optionTable(optionsOf(name).filter((option) => setOf(option) === undefined)),
+    optionTable(ownOptionsOf(name).filter((option) => !isCommon(option))),
     details.replaceAll(/^(?=.)/gm, '    '),
-    sets.length === 0 ? '' : `Also: ${sets.join(', ')}.`,
+    shared.length === 0 ? '' : `Also: ${shared.join(', ')}.`,
   ];
 }
 
@@ -119,7 +132,9 @@ test('the help of a command ends with one line for the global options, which the
 test('docs/reference/cli.md shows every command and option', () => {
   const parts = COMMANDS.flatMap((row, at) => [row.section === COMMANDS[at - 1]?.section ? '' : `## ${row.section}`, ...commandText(row)]);
   const text = readFileSync(page, 'utf8');
-  const shared = ['## Shared options', '### Global options', optionTable(program.options), unusedOptionsTable(), ...sharedOptionsText()];
+  const global = ['### Global options', optionTable(program.options), unusedOptionsTable()];
+  const common = ['### Common options', 'For the commands that name them.', optionTable(commonOptions)];
+  const shared = ['## Shared options', ...global, ...common, ...sharedOptionsText()];
   const generated = [START, ...parts, ...shared].filter((part) => part !== '').join('\n\n');
   const daily = DAILY_COMMANDS.map(([usage, purpose]) => `| [\`${usage}\`](#${anchorOf(usage)}) | ${purpose} |\n`).join('');
   const expected = `${text.split(START)[0]?.replace(/(?<=\| Daily command .*\n.*\n)(?:\|.*\n)*/, daily)}${generated}\n`;
