@@ -32,7 +32,7 @@ test.each([
   const run = async (command: string, variables: Readonly<Record<string, string>>): Promise<unknown> =>
     promisify(execFile)('sh', ['-c', command], {
       cwd: cluster.folder,
-      env: { PATH: `${PROGRAMS}:${process.env['PATH']}`, ...variables },
+      env: { ...process.env, PATH: `${PROGRAMS}:${process.env['PATH']}`, ...variables },
     });
   const writeAll = async (keys: readonly string[]): Promise<void> => {
     for (const key of keys)
