@@ -65,7 +65,7 @@ const CHECKS = [
     command: 'node scripts/test-nodes.mjs',
     needs: [postgres, etcd, ...OTHER_LINES.map(node), ...Object.values(PARSERS).map(tool)],
   },
-  { name: 'stores', command: 'node scripts/test-stores.mjs', needs: [root, ...commands('micromamba', 'debootstrap')] },
+  { name: 'stores', command: 'node scripts/test-stores.mjs', needs: commands('micromamba', 'apt-get', 'dpkg-deb') },
   { name: 'postgres-moves', command: `${TRIALS} postgres-moves`, needs: [postgres, ...commands('micromamba')] },
   { name: 'install', command: `${TRIALS} install`, needs: [node(24)] },
   { name: 'upgrade', command: `${TRIALS} upgrade` },
