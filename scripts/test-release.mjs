@@ -67,6 +67,7 @@ const CHECKS = [
   },
   { name: 'stores', command: 'node scripts/test-stores.mjs', needs: commands('micromamba', 'apt-get', 'dpkg-deb') },
   { name: 'postgres-moves', command: `${TRIALS} postgres-moves`, needs: [postgres, ...commands('micromamba')] },
+  { name: 'etcd-restore', command: `${TRIALS} etcd-restore`, needs: [etcd] },
   { name: 'install', command: `${TRIALS} install`, needs: [node(24)] },
   { name: 'upgrade', command: `${TRIALS} upgrade` },
   { name: 'image', command: `${TRIALS} image`, needs: [root, ...commands('buildah', 'debootstrap')] },
