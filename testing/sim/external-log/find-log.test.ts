@@ -53,6 +53,26 @@ test('a node waits for its log, and never creates one', async () => {
   node.close();
 });
 
+test('an empty node says that its log is unfinished, and then follows the one that replaces it', async () => {
+  const { node, stores, pass } = world();
+  const lineages = [
+    { id: '11110000', forkIndex: 40 },
+    { id: '22220000', forkIndex: null },
+  ];
+  const unfinished = { ...identityOf('c0c0c0c0'), lineages };
+  await stores.primary.create(unfinished, { term: 3, index: 40 });
+  node.boot();
+  await pass(3_000);
+  const [reason] = (await node.node?.status())?.cluster.reasons ?? [];
+  expect(`${reason?.code} ${reason?.text} ${reason?.help}`).toMatch(/^log-awaited .* is unfinished.* repeat it/);
+  const health = JSON.stringify(await node.node?.health());
+  expect([health.includes('is unfinished'), health.includes('store-unreachable')]).toEqual([true, false]);
+  stores.replaceLog(unfinished, identityOf('d0d0d0d0'), LOG_BEGINNING);
+  await pass(5_000);
+  expect([node.machine?.identity.clusterId, node.node?.abandoned()]).toEqual(['d0d0d0d0', null]);
+  node.close();
+});
+
 test('a node follows no log but that of its state, and can be read meanwhile', async () => {
   const { node, stores, pass } = world();
   await stores.primary.create(identityOf('c0c0c0c0'), LOG_BEGINNING);
