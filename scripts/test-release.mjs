@@ -43,6 +43,7 @@ const CHECKS = [
   { name: 'sim-log-losses', command: `${SIM} --seeds 200 --external-log losses` },
   { name: 'sim-log-moves', command: `${SIM} --seeds 200 --external-log moves` },
   { name: 'sim-log-wrong-states', command: `${SIM} --seeds 200 --external-log wrong-states` },
+  { name: 'sim-log-replaced', command: `${SIM} --seeds 200 --external-log replaced` },
   { name: 'sim-rollouts', command: `${SIM} --seeds 500 --rollouts` },
   { name: 'sim-holds', command: 'npm run sim -- --from 10100001 --seeds 200 --rollouts' },
   { name: 'sim-metrics', command: 'npm run sim -- --from 30100001 --seeds 200 --rollouts' },
