@@ -15,6 +15,8 @@ import { TestAuthority } from '../../server/peers/testing/certificates.ts';
 const ROOT = join(import.meta.dirname, '..', '..');
 const GUIDE = readFileSync(join(ROOT, 'docs', 'guides', 'git.md'), 'utf8').split('\n## GitHub Actions\n')[1] ?? '';
 const TOKEN_HOST = 'tokens.invalid';
+/** The first renewal of a job's token fails. */
+const FAILED_TOKEN_REQUEST = 2;
 const TOKEN_TLS = new TestAuthority().issue('tokens', { dnsName: TOKEN_HOST });
 
 interface Step {
@@ -119,6 +121,7 @@ export class Workflow {
     this.tokenCount = 0;
     const service = createHttpsServer(TOKEN_TLS, ({ url = '', headers }, response) => {
       this.tokenCount += 1;
+      if (this.tokenCount === FAILED_TOKEN_REQUEST) return void response.writeHead(503).end();
       if (headers.authorization !== 'Bearer job') return void response.writeHead(401).end();
       const [aud, iat] = [new URLSearchParams(url.split('?')[1]).get('audience'), Math.floor(Date.now() / 1000)];
       const claims = { aud, iat, exp: iat + 300, sub, repository_id: '74', repository_owner_id: '65', event_name: name, ref };

@@ -98,9 +98,9 @@ test('the cluster ends up with the last commit, directly and under review', asyn
   workflow.wait = '30m';
   const waiting = workflow.run(last);
   await until('the request is replaced', async () => (await open()).some(({ number }) => number === 8));
-  await until('the token is renewed', () => workflow.tokenCount > 1);
+  await until('the token is renewed, after one failure', () => workflow.tokenCount > 2);
   await approveAll();
-  expect(await waiting).toContain('published, version');
+  expect(await waiting).toMatch(/^(?=.*::warning::No new token)(?=.*published, version)/s);
   expect(await stored()).toEqual(['size=40']);
   const history = await cluster.history(node, 'shop/prod', 'pool', LATEST);
   expect(history.items.map(({ value }) => value)).toEqual([null, '1', '30', '10']);
