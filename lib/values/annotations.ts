@@ -5,6 +5,7 @@ import { isSecretKey } from '../contract/secrets.ts';
 import type { OnNote, ParsedEntry } from './entry.ts';
 import { valueOfFile } from './file-type.ts';
 import { suggestType } from './suggest-type.ts';
+import { TEXT_NOTE } from './yaml-text.ts';
 
 const ANNOTATION_PREFIX = '# confman: ';
 /** Start of an export's warning about a value. */
@@ -102,7 +103,9 @@ export function withAnnotatedTypes(entries: readonly ParsedEntry[], text: string
     const lineAbove = lines[line - 1] ?? '';
     if (!ANY_ANNOTATION.test(lineAbove)) return entry;
     const { type, key = entry.key } = readAnnotation(lineAbove.replace(ANY_ANNOTATION, '')) ?? {};
-    if (type !== undefined && key === entry.key) return { ...entry, type, explicitType: true, isLiteral: false };
+    const notes = entry.note?.split('; ').filter((note) => note !== TEXT_NOTE) ?? [];
+    if (type !== undefined && key === entry.key)
+      return { ...entry, type, explicitType: true, isLiteral: false, note: notes.join('; ') || undefined };
     onNote({ line, text: type === undefined ? INVALID_NOTE : MISPLACED_NOTE });
     return entry;
   });

@@ -7,8 +7,8 @@ import { type Shape, childKey, flattens, separatorNote } from './shape.ts';
 import { multiDocumentError } from './whole-file.ts';
 import { type ParsedYaml, YAML_LEVELS_MAX, composeYaml, isEmptyDocument, readYamlInput } from './yaml.ts';
 import { CORE_TAG, type YamlPair, hasOwnTag, isMergeKey } from './yaml-merges.ts';
-import { TOO_DEEP, YamlSource } from './yaml-source.ts';
-import { DATE_IN_1_1, TYPED_IN_1_1 } from './yaml-text.ts';
+import { TOO_DEEP, YamlSource, changesInQuotes } from './yaml-source.ts';
+import { DATE_IN_1_1, TEXT_NOTE, TYPED_IN_1_1 } from './yaml-text.ts';
 
 /** Limit on the text copied for aliases, which could make a document many times as long. */
 const COPIED_CHARS_MAX = 64 * 1024 * 1024;
@@ -17,10 +17,8 @@ const COPIED_ENTRIES_MAX = 100_000;
 /** Aliases become references to one object, so their number does not matter. */
 const ANY_ALIASES = { maxAliasCount: -1 } as const;
 
-const TEXT_NOTE = 'it is stored as text, though YAML parsers may read it as a boolean or a number: quote it, or write it as in JSON';
 const NUMBER_NOTE = 'it is stored as a number, though parsers of YAML 1.1 read it as text: quote it, or write it like 1.0e+3';
 const SPACE_NOTE = 'it is stored as text, because a no-break space follows its colon: for a map, replace that with a space';
-const DATE_NOTE = 'it is stored as text, though parsers of YAML 1.1 read it as a date: quote it';
 const KEY_NOTE = 'a name in its key is stored as text, and exported in quotes, though YAML parsers may read it as another type: quote it';
 const TAG_NOTE = 'it is stored as YAML with its tag, which a program gets as part of the value';
 const BARE_TAG = 'YAML reads this as a tag without a value; text that begins with "!" needs quotes';
@@ -204,9 +202,8 @@ function scalarValue({ value, source = '', tag, type }: Scalar): Omit<ParsedEntr
   if (JSON_NUMBER.test(source))
     return { value: source, type: 'number', ...(TYPED_IN_1_1.test(source) || tag !== undefined ? {} : { note: NUMBER_NOTE }) };
   if (source.includes(':\u00a0')) return { value: source, type: 'text', note: SPACE_NOTE };
-  if (DATE_IN_1_1.test(source)) return { value: source, type: 'text', note: DATE_NOTE };
   // 0644, 0x1F and .5 are numbers in YAML, but not valid values of type number.
-  return { value: source, type: 'text', ...(typeof value !== 'string' || TYPED_IN_1_1.test(source) ? { note: TEXT_NOTE } : {}) };
+  return { value: source, type: 'text', ...(typeof value !== 'string' || changesInQuotes(source) ? { note: TEXT_NOTE } : {}) };
 }
 
 /** Whether a tagged scalar is a number that only YAML 1.1 has, such as `!!int 1_000`. */

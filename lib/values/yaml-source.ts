@@ -21,10 +21,14 @@ export function readStoredYaml(value: string): ParsedYaml | ValueViolation {
   return readYaml(value.replace(/^\ufeff/, '').replaceAll('\r\n', '\n'));
 }
 
+/** Whether some parser reads a plain scalar as another type than text. */
+export function changesInQuotes(source: string): boolean {
+  return [TYPED_IN_1_1, DATE_IN_1_1, TYPED_ELSEWHERE].some((form) => form.test(source));
+}
+
 /** Returns a string or a number on one line, if writing only its value would change it for some parser; otherwise null. */
 export function scalarText({ tag, type, source = '' }: Scalar): string | null {
-  if (tag === undefined)
-    return type === 'PLAIN' && [TYPED_IN_1_1, DATE_IN_1_1, TYPED_ELSEWHERE].some((form) => form.test(source)) ? source : null;
+  if (tag === undefined) return type === 'PLAIN' && changesInQuotes(source) ? source : null;
   return tag === `${CORE_TAG}str`
     ? null
     : `${tagText(tag)} ${/^[-+.]?\w[\w.+-]*$/.test(source) && type === 'PLAIN' ? source : yamlString(source, null)}`;

@@ -91,6 +91,16 @@ test.each([
   expect(render(template, [yaml('k', stored)])).toBe(expected);
 });
 
+test.each(['no', 'n', '0644', '12:30', '2026-03-01', ':info'])(
+  'an import says that %s gets quotes, and how to keep them off',
+  async (word) => {
+    const parsed = await parseDocument('yaml', `a: ${word}\n# confman: {"type":"yaml"}\nb: ${word}\n`);
+    const entries = parsed.kind === 'error' ? [] : parsed.entries;
+    expect(entries.map(({ note }) => note)).toEqual([expect.stringContaining('write in quotes'), undefined]);
+    expect(render('{{ config | yaml }}', entries)).toBe(`a: "${word}"\nb: ${word}`);
+  },
+);
+
 test('JSON is written so that parsers of YAML 1.1 read the same data', () => {
   const settings: readonly Setting[] = [{ key: 'k', type: 'json', value: '{"no": [1e3, 2.5E-7, "\\ud83d\\ude00\u2028", {"a": {}}]}' }];
   const text = '"no":\n  - 1.0e+3\n  - 2.5E-7\n  - "😀\\u2028"\n  - a: {}';
