@@ -145,7 +145,7 @@ function Row({
       <td className={cx(cell, 'tnum text-right text-ink-soft max-lg:hidden')}>
         {event.newRevision === null ? '' : event.oldRevision === null ? event.newRevision : `${event.oldRevision} → ${event.newRevision}`}
       </td>
-      <td id={messageId} className={cx(cell, 'text-ink-soft max-lg:hidden')} title={messageText(event)}>
+      <td id={messageId} dir="auto" className={cx(cell, 'text-ink-soft max-lg:hidden')} title={messageText(event)}>
         {messageText(event)}
       </td>
     </tr>

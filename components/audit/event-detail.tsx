@@ -37,7 +37,9 @@ export function EventDetail({ event, filter, onFilter }: EventDetailProps): Reac
         <dl className="grid min-w-64 flex-1 grid-cols-[auto_1fr] gap-x-4 gap-y-1 text-xs">
           {event.message === '' ? null : (
             <Line term="Message">
-              <span className="text-sm whitespace-pre-wrap">{messageText(event)}</span>
+              <span dir="auto" className="text-sm whitespace-pre-wrap">
+                {messageText(event)}
+              </span>
             </Line>
           )}
           <Line term="Time">

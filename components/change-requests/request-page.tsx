@@ -107,7 +107,7 @@ function LoadedRequest({ request, notices }: { readonly request: ChangeRequest; 
         <Effects resolution={resolution} />
         {related.description === '' ? null : (
           <Panel>
-            <p className="text-sm break-words whitespace-pre-wrap">
+            <p dir="auto" className="text-sm break-words whitespace-pre-wrap">
               <LinkedText text={related.description} />
             </p>
           </Panel>

@@ -29,7 +29,7 @@ export function Comment({ step: { actor, time, text } }: { readonly step: Step }
       <p className="text-xs text-ink-soft">
         <span className="font-medium text-ink">{actor.name}</span> · <Ago time={time} />
       </p>
-      <p className="whitespace-pre-wrap">
+      <p dir="auto" className="whitespace-pre-wrap">
         <LinkedText text={text} />
       </p>
     </div>
@@ -72,7 +72,7 @@ export function RequestTimeline({ request: { steps, changes, iteration } }: { re
               · <Ago time={step.time} />
             </p>
             {step.text === '' || step.kind === 'rollout-stage' || isInlineComment(step) ? null : (
-              <p className="mt-1 rounded-md border bg-ground px-3 py-2 whitespace-pre-wrap">
+              <p dir="auto" className="mt-1 rounded-md border bg-ground px-3 py-2 whitespace-pre-wrap">
                 <LinkedText text={step.text} />
               </p>
             )}

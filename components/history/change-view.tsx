@@ -67,7 +67,9 @@ export function ChangeView({ change, path, isService, isLatest, isSelected }: Ch
     <section aria-label="Change" className="scroll-thin relative flex min-h-0 flex-1 flex-col gap-3 overflow-auto bg-ground p-4">
       <div className="flex flex-wrap items-start gap-2">
         <div className="min-w-56 flex-1">
-          <h2 className="text-base font-semibold break-words">{changeTitle(change)}</h2>
+          <h2 dir="auto" className="text-base font-semibold break-words">
+            {changeTitle(change)}
+          </h2>
           <p className="text-sm text-ink-soft">
             {change.author} · <Ago time={change.time} />
           </p>

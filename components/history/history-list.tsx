@@ -88,7 +88,9 @@ export function HistoryItem({ title, author, time, href, side, tag, summary, act
         />
         <span className="min-w-0 flex-1 text-xs whitespace-nowrap text-ink-soft">
           <span className="flex items-center gap-2">
-            <span className="flex-1 truncate text-sm font-medium text-ink">{title}</span>
+            <span dir="auto" className="flex-1 truncate text-sm font-medium text-ink">
+              {title}
+            </span>
             {tag}
           </span>
           {summary ? <span className="block truncate font-mono text-ink">{summary}</span> : null}

@@ -59,7 +59,9 @@ export function RevisionHeading({
 }): ReactElement {
   return (
     <div>
-      <h2 className="text-base font-semibold break-words">{titleOf(revision)}</h2>
+      <h2 dir="auto" className="text-base font-semibold break-words">
+        {titleOf(revision)}
+      </h2>
       <p className="text-sm text-ink-soft">
         {revision.author} · <Ago time={revision.time} /> · Version {revision.version}
         {revision.deleted ? null : ` · ${TYPE_LABELS[revision.type]}`}

@@ -36,7 +36,7 @@ export function DescriptionPanel({ entry }: { readonly entry: Entry }): ReactEle
       }
     >
       {opened === null ? (
-        <p className={cx('text-sm break-words whitespace-pre-wrap', description === '' && 'text-ink-faint')}>
+        <p dir="auto" className={cx('text-sm break-words whitespace-pre-wrap', description === '' && 'text-ink-faint')}>
           {description || 'No description yet.'}
         </p>
       ) : (

@@ -67,7 +67,11 @@ export function InheritedEntry({ namespace, entry }: { readonly namespace: strin
             <Button onClick={() => override(isSecret ? '' : value)}>Override</Button>
           )}
         </div>
-        {description === undefined ? null : <p className="text-sm break-words whitespace-pre-wrap">{description}</p>}
+        {description === undefined ? null : (
+          <p dir="auto" className="text-sm break-words whitespace-pre-wrap">
+            {description}
+          </p>
+        )}
         {unsavedValue !== undefined ? (
           editor
         ) : value === undefined ? (
