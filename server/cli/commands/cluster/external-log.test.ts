@@ -38,10 +38,11 @@ async function startPostgres(): Promise<TestStore & { readonly server: PostgresS
   return { server, url: server.url, size: async () => Number(server.sql(`SELECT ${counts.join(' + ')}`)), remove: () => server.remove() };
 }
 
-async function startEtcd(): Promise<TestStore & { readonly client: EtcdClient }> {
+async function startEtcd(): Promise<TestStore & { readonly server: EtcdServer; readonly client: EtcdClient }> {
   const server = await EtcdServer.start();
   const client = new EtcdClient({ urls: [server.url], password: () => STORE_PASSWORD }, 'confman/probe');
   return {
+    server,
     client,
     url: server.url,
     size: async () => (await client.range({ key: 'confman/', end: 'confman0', keysOnly: true })).length,
@@ -301,7 +302,18 @@ describe.runIf(hasEtcd)('with an etcd (apt-get install etcd-server)', () => {
   });
   afterAll(() => store.remove());
   logCommandSuite(() => store, EtcdLog);
-  const { succeeds } = commandsOn(() => store);
+  const { succeeds, fails, connect } = commandsOn(() => store);
+
+  test('the current log is kept while etcd is full, because nodes cannot say that they use it', async () => {
+    await succeeds('create --from a');
+    const [ACTIVATE, DEACTIVATE, NO_SPACE] = [1, 2, 1];
+    const alarm = async (action: number): Promise<void> =>
+      void (await store.server.admin('Maintenance/Alarm', { 1: action, 2: 1, 3: NO_SPACE }));
+    await alarm(ACTIVATE);
+    onTestFinished(() => alarm(DEACTIVATE));
+    await expect((await connect()).announce(CARD)).rejects.toThrow('space exceeded');
+    expect(await fails('delete --current --confirm NAME')).toMatch(/nodes may use the log.*space exceeded.*nothing was deleted/);
+  });
 
   test('a node of 0.9.0 finds the first log of a name, and nothing to follow or append to after a replacement', async () => {
     const read = async (key: string): Promise<string | undefined> => (await store.client.get(`confman/${name}/${key}`))?.toString();

@@ -140,6 +140,10 @@ export async function deleteLog(run: Run): Promise<undefined> {
     throw new CommandError(
       `the log of ${clusterName} is in use by ${deletion.nodes.join(', ')}; nothing was deleted. Check --log. A node that has crashed or switched to another server counts for two more minutes`,
     );
+  if (deletion.kind === 'maybe-in-use')
+    throw new CommandError(
+      `nodes may use the log of ${clusterName}, and cannot say so while the store refuses writes (${deletion.refusal}); nothing was deleted. Let it accept writes, wait a minute, and try again`,
+    );
   if (deletion.kind === 'unfinished')
     throw new CommandError(`the new log of ${clusterName} is unfinished; nothing was deleted. First repeat the command that began it`);
   if (deletion.kind === 'deleted') return void (await run.io.stdout.write(`Deleted ${subject}.\n`));
