@@ -100,8 +100,8 @@ export class ReplicaHost implements NodeGroups {
   readonly #snapshots: readonly [voters: SnapshotSender, readReplicas: SnapshotSender];
   readonly #checkpointer: Checkpointer;
   readonly #compactor: LogCompactor;
-  /** Number of the write, by group, that moves the start of the log to an installed snapshot. */
   readonly #keptPeers = new Set<MemberInfo>();
+  /** Number of the write, by group, that moves the start of the log to an installed snapshot. */
   readonly #installWrites = new Map<string, number>();
   /** Groups with input since the last turn, in the order of its arrival. */
   readonly #dueGroups = new Set<string>();
