@@ -7,10 +7,10 @@ import { yamlString } from '../../lib/values/yaml-text.ts';
 
 const TEXT_TAG = 'tag:yaml.org,2002:str';
 /**
- * Matches texts that some parsers refuse or change in the form in which the package writes them: a tab without quotes, line breaks of
- * Unicode, a byte order mark, `=`, and empty lines at the end.
+ * Matches texts that some parsers refuse or change in the form in which the package writes them: a tab without quotes, control
+ * characters above ASCII, line breaks of Unicode, a byte order mark, `=`, only white space, and empty lines at the end.
  */
-const NEEDS_QUOTING = /^[^\n]*\t[^\n]*$|[\u0085\u2028\u2029\ufeff]|^=$|(?:^|\n)\n$/;
+const NEEDS_QUOTING = /^[^\n]*\t[^\n]*$|[\u007f-\u009f\u2028\u2029\ufeff\ufffe\uffff]|^=$|^\s+$|(?:^|\n)\n$/;
 
 /** Writes data so that parsers of every version of YAML read the same data. Texts that YAML 1.1 would read as another type are quoted. */
 export function stringify(data: unknown): string {
