@@ -1,4 +1,5 @@
 /** Formats tables and other texts for people. */
+import { startOf } from '../../lib/contract/preview.ts';
 import { visible } from './output.ts';
 
 type Rows = readonly (readonly string[])[];
@@ -28,7 +29,7 @@ export function printable(text: string): string {
 /** Returns the start of a text, on one line. */
 export function preview(text: string, charsMax: number): string {
   const line = printable(text.slice(0, charsMax * 2));
-  return line.length <= charsMax && text.length <= charsMax * 2 ? line : `${line.slice(0, charsMax - 1)}…`;
+  return line.length <= charsMax && text.length <= charsMax * 2 ? line : `${startOf(line, charsMax - 1)}…`;
 }
 
 /** Formats a past time relative to now, such as `3 s ago` or `5 min ago`. */
