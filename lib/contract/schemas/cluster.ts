@@ -79,6 +79,7 @@ export const LogStore = z
     replicated: z.boolean(),
     membersHidden: z.boolean().optional(),
     hidden: z.array(z.enum(['system', 'timeline'])).optional(),
+    format: count.optional(),
     from: count,
     snapshotIndex: count.nullable(),
   })

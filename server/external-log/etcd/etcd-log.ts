@@ -289,10 +289,12 @@ export class EtcdLog implements ManagedLog {
   async facts(): Promise<LogStore> {
     const { version, members } = await this.#request((client) => client.clusterInfo());
     const [[first], snapshots] = [await this.#readRecords(0, 1), await this.snapshots()];
+    const { format } = this.#named;
     return {
       name: `etcd ${version}`,
       replicated: (members ?? 0) > 1,
       ...(members === null ? { membersHidden: true } : {}),
+      ...(format === undefined ? {} : { format }),
       from: first?.head.first ?? 0,
       snapshotIndex: snapshots.at(-1)?.position.index ?? null,
     };

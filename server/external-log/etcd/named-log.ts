@@ -10,8 +10,9 @@ import { endedLogError, historyId, succeeding } from '../succession.ts';
 import { type LogIdentity, StoreUnreachableError } from '../types.ts';
 import type { Change, Condition, EtcdClient } from './etcd-client.ts';
 
+const OWN_FOLDER_FORMAT = 2;
 /** Precedes the identity of a log that has its own folder. It is no JSON, so a program that would look in the wrong folder fails. */
-const OWN_FOLDER = 'format 2\n';
+const OWN_FOLDER = `format ${OWN_FOLDER_FORMAT}\n`;
 
 /** A log, with the folder of its keys and the value of its key `log`. */
 interface Location {
@@ -45,6 +46,11 @@ export class NamedLog {
   /** Folder of the log that is followed. */
   get prefix(): string {
     return this.#followed?.prefix ?? this.#root;
+  }
+
+  /** Format of the log that is followed, unless it is the first one. */
+  get format(): number | undefined {
+    return this.prefix === this.#root ? undefined : OWN_FOLDER_FORMAT;
   }
 
   #locate(identity: LogIdentity): Location {

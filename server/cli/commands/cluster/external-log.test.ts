@@ -319,7 +319,9 @@ describe.runIf(hasEtcd)('with an etcd (apt-get install etcd-server)', () => {
     const read = async (key: string): Promise<string | undefined> => (await store.client.get(`confman/${name}/${key}`))?.toString();
     await succeeds('create --from a');
     expect([JSON.parse((await read('log')) ?? ''), await read('at')]).toMatchObject([{ clusterId: 'c0c0c0c0' }, expect.any(String)]);
+    expect(await (await connect()).facts()).not.toHaveProperty('format');
     await succeeds('create --from b --replace --confirm NAME');
+    expect(await (await connect()).facts()).toHaveProperty('format', 2);
     expect([await read('log'), await read('at'), await read('end')]).toEqual([expect.stringMatching(/^format 2/), undefined, undefined]);
   });
 });
