@@ -26,8 +26,7 @@ describe.each(STORES)('in $name', ({ isInstalled, startStore }) => {
     await cluster.makeLeader(forgotten);
     await cluster.put(forgotten, 'shop', 'k', 'bad');
     await renewed.terminate();
-    // A command without a store refuses the store's password, which this operator has in the environment.
-    await shell(`env -u CONFMAN_LOG_PASSWORD ${printedBlock(PAGE, '--replace')}`);
+    expect(await shell(printedBlock(PAGE, '--replace'))).toContain('It is NOT in the external log yet');
 
     const expectStopped = async (node: NodeProcess): Promise<void> => {
       await until(`${node.id} stops serving`, async () => (await cluster.get(node, 'shop', 'k')).text.includes('log-replaced'));
