@@ -54,6 +54,10 @@ test('if it has formed a cluster, programs pass it by, and the runbook rescues i
   const endpoints = cluster.nodes.map(({ url }) => url).join();
   expect(await shell(`CONFMAN_KEY=${key} confman run -n shop --endpoint ${endpoints} --ca prod/ca.pem -- printenv K`)).toBe('v\n');
   expect(await run(['status'])).toMatch(/is unavailable[^]*\(accidental-cluster\)/);
+  expect(await run(['status', '--endpoint', endpoints, ...connection.slice(2)])).not.toContain('(accidental-cluster)');
+  expect(await run(['backup', join(cluster.folder, 'scheduled'), '--endpoint', endpoints, ...connection.slice(2)])).toMatch(
+    /made by n[23]/,
+  );
 
   await shell(printedBlock('operating/troubleshooting.md', 'accident.backup'));
   await n1.kill();

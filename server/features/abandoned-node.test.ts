@@ -14,14 +14,14 @@ async function startAbandoned() {
   return app;
 }
 
-test('every route is refused, but those that diagnose the node and rescue its writes', async () => {
+test('by default every route is refused, but those that diagnose the node or confirm a backup', async () => {
   const app = await startAbandoned();
   const served: string[] = [];
   for (const { id, method, path } of routeTable(false)) {
     const response = await sendRequest(app, method, path.replaceAll(/:[a-z]+/g, 'a'));
     if (response.statusCode !== 503 || !response.body.includes('(accidental-cluster): ask another node')) served.push(id);
   }
-  expect(served.toSorted().join(' ')).toBe('backup clusterStatus confirmBackup health metrics readability readiness');
+  expect(served.toSorted().join(' ')).toBe('clusterStatus confirmBackup health metrics readability readiness');
   for (const path of ['/v1/kv/a/k', '/v1/status/leader'])
     expect((await sendRequest(app, 'GET', path)).body).toContain('has stopped serving');
   const { body } = await app.relay({ method: GROUP_METHOD, url: '/', headers: {}, body: null, principal: '' });
@@ -32,6 +32,20 @@ test.each([ENTRY, '/api/v1/cluster', '/metrics'])('a key that the node does not 
   const app = await startAbandoned();
   const response = await app.inject({ url, headers: { 'x-api-key': `confman_${'a'.repeat(32)}` } });
   expect([response.statusCode, codeOf(response)]).toEqual([503, 'node-not-ready']);
+});
+
+test('a scheduled backup is sent to another node, and only an eventual one is made', async () => {
+  const app = await startAbandoned();
+  const refused = await sendRequest(app, 'POST', '/api/v1/backup');
+  expect([refused.statusCode, codeOf(refused)]).toEqual([503, 'node-not-ready']);
+  const made = await sendRequest(app, 'POST', '/api/v1/backup?consistency=eventual');
+  expect([made.statusCode, made.headers['x-confman-replica']]).toEqual([200, expect.stringContaining(';stale=?1')]);
+});
+
+test('the status is marked as stale, and has no token that a client could take to the real cluster', async () => {
+  const response = await sendRequest(await startAbandoned(), 'GET', '/api/v1/cluster');
+  expect(response.headers).not.toHaveProperty('x-confman-token');
+  expect([response.statusCode, response.headers['x-confman-replica']]).toEqual([200, expect.stringContaining(';stale=?1')]);
 });
 
 test('the node is neither ready nor readable, but alive', async () => {

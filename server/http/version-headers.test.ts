@@ -6,7 +6,7 @@ const VIEW = { group: 'default', role: 'follower', stale: false, contactMs: null
 const IDENTITY = { group: 'default', clusterId: '0123abcd', lineages: [{ id: 'e1', forkIndex: null }] };
 
 test('a response from an older state than the replica has by now says how old it is', () => {
-  const engine = { nodeId: 'n1', view: () => VIEW, identity: () => IDENTITY } as unknown as Engine;
+  const engine = { nodeId: 'n1', abandoned: new AbortController().signal, view: () => VIEW, identity: () => IDENTITY } as unknown as Engine;
   const headers = new VersionHeaders(engine, { epoch: 0 });
   const replicaOf = (mode: 'eventual' | null, index: number): string | undefined => {
     const list: string[] = [];

@@ -89,7 +89,10 @@ export class VersionHeaders {
     // The registry's epoch in the token makes a node with an older registry wait before it routes the next request.
     const { epoch } = this.#map;
     if (epoch > 0) add(formatVersion(REGISTRY_GROUP, { term: 0, index: epoch }));
-    target.push('x-confman-version', version, 'x-confman-token', token, 'x-confman-replica', replica);
+    target.push('x-confman-version', version);
+    // Clients keep the token, and the real cluster would refuse it.
+    if (!this.#engine.abandoned.aborted) target.push('x-confman-token', token);
+    target.push('x-confman-replica', replica);
     if (facts.mode !== null) target.push('x-confman-consistency', facts.mode);
   }
 
@@ -103,7 +106,7 @@ export class VersionHeaders {
     const appliedIndex = Math.min(view.appliedIndex, readIndex ?? view.appliedIndex);
     // Without contact to the leader, the lag is unknown.
     if (!view.cutOff) member += `;lag=${Math.max(0, view.commitIndex - appliedIndex)}`;
-    if (view.stale) member += STALE_PARAMETER;
+    if (view.stale || this.#engine.abandoned.aborted) member += STALE_PARAMETER;
     // Clients take this for the age of a stale response.
     const contactMs = view.stale ? ageMsOf(view) : view.contactMs;
     if (contactMs !== null) member += `;contact-ms=${Math.round(contactMs)}`;

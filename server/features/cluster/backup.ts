@@ -2,6 +2,7 @@
 import type { NodeRow } from '../../../lib/contract/cluster.ts';
 import { keysOnlyInMemory } from '../../../lib/contract/encryption-warnings.ts';
 import type { Backup } from '../../engine/types.ts';
+import { abandonedError } from '../../services/abandoned-node.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { CLUSTER_GROUP, tokenOfRead } from '../../services/routing/placement.ts';
@@ -23,6 +24,9 @@ export async function startBackup(services: Services, call: Call, signal: AbortS
   if (call.principal.backupOnly !== true) requireCluster(call.principal);
   const { engine, placements, replicas, waits } = services;
   const { mode, onTimeout } = call.consistency;
+  // A scheduled backup must not take this node's data for the cluster's, and then delete good backups in favour of it.
+  const refusal = mode === 'eventual' ? null : abandonedError(engine);
+  if (refusal !== null) throw refusal;
   const consistency = {
     ...call.consistency,
     mode: mode ?? 'linearizable',

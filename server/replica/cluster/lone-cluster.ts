@@ -50,7 +50,7 @@ export class LoneCluster {
     const { claimedBy } = identity.current;
     if (claimedBy === undefined) return [];
     const text = `Node ${node} has formed this cluster alone, from an empty disk, but ${claimedBy} counts it as a member of another one. It serves only its status and backups.`;
-    const help = sentence`Save its writes with "${cliCommand('backup FILE')}" at this node, and replace it in the cluster of ${claimedBy}. See docs/operating/troubleshooting.md, "An accidental cluster".`;
+    const help = sentence`Save its writes with "${cliCommand('backup FILE --consistency eventual')}" at this node, and replace it in the cluster of ${claimedBy}. See docs/operating/troubleshooting.md, "An accidental cluster".`;
     return [{ code: 'accidental-cluster', node, text, ...helpFields(help) }];
   }
 
