@@ -48,10 +48,3 @@ export async function prepare(options: RealClusterOptions, onEnd: (stop: () => P
 }
 
 export const addressesOf = ({ url, spec }: NodeProcess): readonly string[] => ['--peer', spec.peer, '--url', url];
-
-/** Replaces `initial-cluster` by `join` for the later starts of a node. */
-export function joinInstead(node: NodeProcess, members: readonly NodeProcess[]): void {
-  const { flags } = node.spec;
-  const joinFlags = ['--join', members.map(({ url }) => url).join(), '--advertise-peer', node.spec.peer];
-  node.spec = { ...node.spec, flags: flags.toSpliced(flags.indexOf('--initial-cluster'), 2, ...joinFlags) };
-}

@@ -1,7 +1,7 @@
 /** The status reports a listed peer that belongs to another cluster. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { joinInstead, prepare } from '../cluster/advice.ts';
+import { prepare } from '../cluster/advice.ts';
 import { confman } from '../cluster/cli.ts';
 
 test('duplicate-cluster, after a restore on every machine', async () => {
@@ -23,7 +23,8 @@ test('duplicate-cluster, after a restore on every machine', async () => {
   await n2.kill();
   await cleared();
 
-  joinInstead(n2, [n1]);
+  const { flags } = n2.spec;
+  n2.spec = { ...n2.spec, flags: flags.toSpliced(flags.indexOf('--initial-cluster'), 2, '--join', n1.url) };
   n2.start();
   expect((await reports(n2, 'duplicate-cluster')).text).toContain(`${n1.id} at`);
 });
@@ -31,12 +32,14 @@ test('duplicate-cluster, after a restore on every machine', async () => {
 test('duplicate-cluster, at a later join address of a node that has peers', async () => {
   const { cluster, nodes, reports } = await prepare({ nodes: 3, joining: 1 });
   const [n1, n2, n3] = nodes;
-  const { flags } = n3.spec;
-  n3.spec = { ...n3.spec, flags: flags.toSpliced(flags.indexOf('--join'), 2, '--initial-cluster', `${n3.id}=${n3.spec.peer}`) };
+  const replaceFlag = (node: typeof n1, old: string, ...flag: readonly string[]): void => {
+    node.spec = { ...node.spec, flags: node.spec.flags.toSpliced(node.spec.flags.indexOf(old), 2, ...flag) };
+  };
+  replaceFlag(n3, '--join', '--initial-cluster', `${n3.id}=${n3.spec.peer}`);
   for (const node of nodes) node.start();
   await cluster.ready();
   await n2.kill();
-  joinInstead(n2, [n1, n3]);
+  replaceFlag(n2, '--initial-cluster', '--join', `${n1.url},${n3.url}`);
   n2.start();
   expect((await reports(n2, 'duplicate-cluster')).text).toContain(`${n3.id} at`);
 });

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { until } from '../../testing/harness/until.ts';
-import { addressesOf, joinInstead, prepare } from '../cluster/advice.ts';
+import { addressesOf, prepare } from '../cluster/advice.ts';
 import { confman } from '../cluster/cli.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
@@ -135,11 +135,12 @@ test('every node warns of a founder that would form alone, until it has join ins
   expect(await codes()).toEqual(['member-awaited']);
   n2.start();
   await cleared();
-  expect(await reports(n2, 'would-form-alone')).toMatchObject({ node: n1.id, help: expect.stringContaining(`set join to ${n2.url}`) });
+  const { node, help } = await reports(n2, 'would-form-alone');
+  expect([node, help]).toEqual([n1.id, expect.stringContaining(`set join to ${n2.url}`)]);
   expect((await cluster.status(n2)).cluster.verdict).toBe('healthy');
 
   await n1.kill();
-  joinInstead(n1, [n2]);
+  n1.joinBy([n2.url]);
   n1.start();
   await cleared();
   expect(await codes()).toEqual([]);

@@ -143,12 +143,7 @@ function runtimeOf(
   const { monotonicMs } = sources;
   const routing = createRouting(engine, settings, monotonicMs, valueGate(readAudit), sources);
   const sealer = new SessionSealer(options.sessionSecret, sources.randomBytes, () => sessionLineages(engine), options.acceptedSecrets);
-  const issuers = new TrustedIssuers({
-    file: settings.trustedIssuersFile,
-    clientId: settings.oidc?.clientId ?? null,
-    monotonicMs,
-    failed: (error) => options.logger.error({ err: error, file: settings.trustedIssuersFile }, 'trusted-issuers-not-read'),
-  });
+  const issuers = issuersOf(options, monotonicMs);
   const accessRules = new RuleTable(engine, () => routing.rules.epoch(), settings.localUsers);
   const keys = new KeyTable(engine);
   const authenticator = new Authenticator({
@@ -231,6 +226,15 @@ function runtimeOf(
       return openapi;
     },
   };
+}
+
+function issuersOf({ settings, logger }: ApiOptions, monotonicMs: Sources['monotonicMs']): TrustedIssuers {
+  return new TrustedIssuers({
+    file: settings.trustedIssuersFile,
+    clientId: settings.oidc?.clientId ?? null,
+    monotonicMs,
+    failed: (error) => logger.error({ err: error, file: settings.trustedIssuersFile }, 'trusted-issuers-not-read'),
+  });
 }
 
 function nodeMethodsOf(services: RolloutServices): ApiRuntime['nodeMethods'] {

@@ -1,5 +1,5 @@
 /** Warns of API keys that are in use and expire soon. It names none, because everybody with read access sees the status. */
-import type { Reason, Warning } from '../../lib/contract/cluster.ts';
+import type { Warning } from '../../lib/contract/cluster.ts';
 import { cliCommand, helpFields, sentence } from '../../lib/contract/sentence.ts';
 import type { WallMs } from '../clock/clock.ts';
 import type { StateMachine } from '../state/types.ts';
@@ -10,7 +10,7 @@ const CACHE_MS = { calm: 60_000, warning: 5_000 };
 
 export class KeyExpiryWatch {
   readonly #runtime: Pick<Runtime, 'monotonicMs' | 'wallMs'>;
-  #reasons: readonly Reason[] = [];
+  #reasons: readonly Warning[] = [];
   #nextCheckMs = -Infinity;
 
   constructor(runtime: Pick<Runtime, 'monotonicMs' | 'wallMs'>) {
@@ -28,7 +28,7 @@ export class KeyExpiryWatch {
   }
 }
 
-function reasonsOf(machine: Pick<StateMachine, 'expiringKeys'>, wallMs: WallMs): readonly Reason[] {
+function reasonsOf(machine: Pick<StateMachine, 'expiringKeys'>, wallMs: WallMs): readonly Warning[] {
   try {
     const found = machine.expiringKeys(wallMs);
     if (found === null) return [];

@@ -3,11 +3,10 @@ import { match } from 'node:assert/strict';
 import { onTestFinished } from 'vitest';
 import { WebhookReceiver } from '../../../server/features/webhooks/testing/webhook-receiver.ts';
 import { freePorts } from '../../../testing/harness/ports.ts';
-import { joinInstead } from '../../cluster/advice.ts';
 import { makeNearlyFull } from '../../cluster/nearly-full.ts';
 import { Fleet } from '../../rollouts/fleet.ts';
 import { incident, instanceOf, restart, roles } from './alert-incidents.ts';
-import { configure, onPostgres, threeVoters, twoVoters, withReadReplica } from './alert-sites.ts';
+import { onPostgres, threeVoters, twoVoters, withReadReplica } from './alert-sites.ts';
 
 export const receiverFails = incident('the receiver of a webhook responds with 500', twoVoters, async ({ nodes: [n1], run }) => {
   const receiver = await WebhookReceiver.start();
@@ -64,12 +63,12 @@ export const memberNeverStarts = incident('an added node is never started', thre
 
 export const founderKeepsSettings = incident('a cluster has grown from one node', withReadReplica, ({ nodes: [n1, n2] }) => ({
   labels: { member: n1.id },
-  fix: async () => restart(n1, () => joinInstead(n1, [n2])),
+  fix: async () => restart(n1, () => n1.joinBy([n2.url])),
 }));
 
 export const proxyMissing = incident('webhook-proxy is set without HTTPS_PROXY', twoVoters, async ({ nodes: [, n2] }) => {
   const { spec } = n2;
-  await restart(n2, () => configure(n2, '--webhook-proxy'));
+  await restart(n2, () => (n2.spec = { ...spec, env: { ...spec.env, CONFMAN_WEBHOOK_PROXY: 'true' } }));
   return { labels: { member: n2.id }, fix: async () => restart(n2, () => (n2.spec = spec)) };
 });
 

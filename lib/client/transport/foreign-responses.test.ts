@@ -9,6 +9,7 @@ import { Listing } from '../listing.ts';
 
 interface Schema {
   readonly $ref?: string;
+  readonly description?: string;
   readonly required?: readonly string[];
   readonly anyOf?: readonly Schema[];
   readonly oneOf?: readonly Schema[];
@@ -114,9 +115,10 @@ describe('behind a proxy that drops the headers', () => {
   afterAll(async () => apis.close());
 
   /** The required fields of each kind of success. */
-  function fieldsOf({ $ref, required = [], anyOf, oneOf }: Schema): readonly (readonly string[])[] {
+  function fieldsOf({ $ref, required = [], anyOf, oneOf, description = '' }: Schema): readonly (readonly string[])[] {
     if ($ref !== undefined) return fieldsOf(document.components.schemas[$ref.split('/').at(-1) ?? ''] ?? {});
-    return (anyOf ?? oneOf)?.flatMap(fieldsOf) ?? [required];
+    const merged = /^Has the fields of (.+)/.exec(description)?.[1]?.split(', or those of ');
+    return (anyOf ?? oneOf ?? merged?.map((name) => ({ $ref: name })))?.flatMap(fieldsOf) ?? [required];
   }
 
   function successesOf(method: string, target: string): readonly (readonly string[])[] {

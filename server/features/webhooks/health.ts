@@ -2,7 +2,7 @@
  * Reports webhooks that deliver nothing, from the replicated state, so that every node knows them under any leader. It names none: only
  * administrators may list webhooks, and everybody with read access sees the status and the metrics.
  */
-import type { Reason, Warning } from '../../../lib/contract/cluster.ts';
+import type { Warning } from '../../../lib/contract/cluster.ts';
 import type { Webhook } from '../../../lib/contract/schemas/webhooks.ts';
 import { cliCommand, helpFields, sentence } from '../../../lib/contract/sentence.ts';
 import type { MonotonicMs } from '../../clock/clock.ts';
@@ -15,21 +15,21 @@ import { tryDecodeWebhook } from './storage.ts';
 
 type State = Webhook['state'];
 
-const FAILING: Reason = {
+const FAILING: Warning = {
   code: 'webhook-failing',
   text: 'The deliveries of a webhook fail.',
   ...helpFields(
     sentence`An administrator finds it with "${cliCommand('webhooks list')}", and the error with "${cliCommand('webhooks deliveries NAME')}".`,
   ),
 };
-const PAUSED: Reason = {
+const PAUSED: Warning = {
   code: 'webhook-paused',
   text: 'A webhook has paused after failures or a restore, and delivers nothing.',
   ...helpFields(
     sentence`An administrator finds it with "${cliCommand('webhooks list')}". Remove the cause, and run "${cliCommand('webhooks resume NAME')}".`,
   ),
 };
-const REASONS: Readonly<Record<State, Reason | null>> = {
+const REASONS: Readonly<Record<State, Warning | null>> = {
   active: null,
   failing: FAILING,
   paused: null,

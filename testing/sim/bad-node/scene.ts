@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { type ConfmanClient, createClient } from '../../../lib/client/create-client.ts';
 import type { Fetch } from '../../../lib/client/transport/fetch.ts';
 import type { ClientOptions } from '../../../lib/client/types.ts';
-import type { Io } from '../../../server/cli/io.ts';
+import { createOutputs, type Sink } from '../../../server/cli/output.ts';
 import { runCli } from '../../../server/cli/run-cli.ts';
 import { TEST_ADMIN_SECRET } from '../../../server/engine/testing/test-cluster.ts';
 import { Process, kernel } from '../rollouts/system/kernel.ts';
@@ -51,7 +51,7 @@ export function cli(
 ): { out: string; err: string; readonly exited: Promise<number> } {
   const process = new Process(kernel().world.random.fork(line), disk);
   containers.set(process, { fetch: scene.connect(), ...container } as Container);
-  const to = (stream: 'out' | 'err'): Io['stdout'] => ({
+  const to = (stream: 'out' | 'err'): Sink => ({
     isTerminal: false,
     columns: 80,
     write: async (text) => {
@@ -63,7 +63,14 @@ export function cli(
   const defaults = /^(?:promote|plan)/.test(line) ? { CONFMAN_CONSISTENCY: 'read-your-writes' } : {};
   const env = { ...defaults, XDG_STATE_HOME: '/state', CONFMAN_ENDPOINT: scene.endpoints.join(), CONFMAN_KEY: TEST_ADMIN_SECRET };
   const stdin = { isTerminal: false, readAll: async () => Buffer.from('v=new\n'), readLine: async () => null };
-  const io = { env, cwd: '/', programs: '/', interrupted: new AbortController().signal, stdin, stdout: to('out'), stderr: to('err') };
+  const io = {
+    env,
+    cwd: '/',
+    programs: '/',
+    interrupted: new AbortController().signal,
+    stdin,
+    ...createOutputs({ stdout: to('out'), stderr: to('err') }, env),
+  };
   const exited = new Promise<number>((resolve) => void kernel().after(0, process, () => resolve(runCli(line.split(' '), io))));
   const command = { out: '', err: '', exited };
   return command;

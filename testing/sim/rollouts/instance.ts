@@ -10,6 +10,7 @@ import type { ProgramOptions } from '../../../server/cli/commands/applications/r
 import { runProgram } from '../../../server/cli/commands/applications/run/run.ts';
 import { type Connection, connect } from '../../../server/cli/connect.ts';
 import type { Run } from '../../../server/cli/declaration.ts';
+import { createOutputs } from '../../../server/cli/output.ts';
 import { TEST_ADMIN_SECRET } from '../../../server/engine/testing/test-cluster.ts';
 import type { Random } from '../random.ts';
 import { ENDPOINTS } from './cluster.ts';
@@ -67,7 +68,14 @@ export function commandOf(
   const connections: Connection[] = [];
   const to = (stream: 'out' | 'err') => ({ isTerminal: false, columns: 80, write: async (text: unknown) => onText(stream, String(text)) });
   const stdin = { isTerminal: false, readAll: async () => new Uint8Array(), readLine: async () => null };
-  const io = { env: { XDG_STATE_HOME: '/state' }, cwd: '/', programs: '/', interrupted, stdin, stdout: to('out'), stderr: to('err') };
+  const io = {
+    env: { XDG_STATE_HOME: '/state' },
+    cwd: '/',
+    programs: '/',
+    interrupted,
+    stdin,
+    ...createOutputs({ stdout: to('out'), stderr: to('err') }, {}),
+  };
   return {
     io,
     flags: { endpoint: endpoints.join(), key: TEST_ADMIN_SECRET },

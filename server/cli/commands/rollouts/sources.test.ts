@@ -61,7 +61,11 @@ test('the progress of a source says why its first stage bakes twice', async () =
   await Promise.all([consumerOf(r, 'web'), consumerOf(r, 'api')]);
   await r.start();
   let written = '';
-  const progress = new Progress({ isTerminal: false, columns: 80, write: (text) => Promise.resolve(void (written += String(text))) });
+  const progress = new Progress({
+    isTerminal: false,
+    showStatus: () => Promise.resolve(),
+    write: (text) => Promise.resolve(void (written += text)),
+  });
   await progress.show(await r.until({ counts: { selected: 1 } }));
   expect(written).toMatch(/^stage 1 of 2: 1 of 4 instances\n.*\n {2}a shared value bakes on one instance first/);
 });
