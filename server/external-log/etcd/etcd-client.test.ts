@@ -103,7 +103,8 @@ test.each(REFUSALS)(
   'after status %i, "%s", the next member is tried: %s, and an append is %s',
   async (status, message, movesOn, outcome) => {
     const end = JSON.stringify({ term: LOG_BEGINNING.term, last: LOG_BEGINNING.index, total: 0 });
-    const served = { fields: { 2: [{ 5: end }] } };
+    // It also stands for the identity of the log, which is read together with its end.
+    const served = { fields: { 2: [{ 5: end }, { 5: end }] } };
     const calls: string[] = [];
     const healthy = await scriptedMember((method) => {
       calls.push(method);
@@ -118,13 +119,14 @@ test.each(REFUSALS)(
       return log;
     };
     const log = await logRefusing('Txn');
+    await log.identity();
     const result = await log.append(LOG_BEGINNING, encodeRecord(LOG_BEGINNING, 5, 'n1', [Buffer.from('a')]));
     expect(result.kind === 'refused' ? result.code : result.kind).toBe(outcome);
     await log.head();
     expect(calls, 'a transaction is never repeated elsewhere').not.toContain('Txn');
     expect(calls.includes('Range')).toBe(movesOn);
     for (const refused of ['Authenticate', 'Range'])
-      expect(await (await logRefusing(refused)).head().then(() => 'served', String)).toContain(movesOn ? 'served' : message);
+      expect(await (await logRefusing(refused)).identity().then(() => 'served', String)).toContain(movesOn ? 'served' : message);
   },
 );
 
