@@ -142,7 +142,8 @@ async function announce(namespace: string, name: string, process: string, report
     authorization: `Bearer ${TEST_ADMIN_SECRET}`,
     'content-type': 'application/json',
     'x-confman-client': name,
-    'x-confman-service': 'web',
+    // In the service `web`, an instance that reports its start a moment later would take the place of a failed one.
+    'x-confman-service': 'worker',
     'x-confman-instance': process.repeat(32),
   };
   const body = JSON.stringify({ values: '-', namespaces: [{ namespace }], ...report });
