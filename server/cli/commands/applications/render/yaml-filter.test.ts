@@ -34,7 +34,8 @@ const scalar = fc.constantFrom(
   '*m',
   '*s',
   '{<<: *m, 404: no}',
-  '!!set {a, 1}',
+  // Python prints a set with a string in an order that differs between processes.
+  '!!set {010, 1}',
   '!!omap [a: no]',
   '{}',
 );
