@@ -126,8 +126,12 @@ export function laggingMatrix(role: Role, only?: readonly string[]): void {
       await trial.check(id, 'with a token', call, { ...as, ...token, ...BRIEFLY }, isCurrent);
       const isRefused = (response: Response): boolean => response.status === 401 || response.status === 403 || isBehind(response, id);
       await trial.check(id, 'revoked', call, { ...revokedFor(row), ...token, ...BRIEFLY }, isRefused);
-      // Consul's protocol has none of these headers.
-      if (id.startsWith('consul ')) return call;
+      // Consul's protocol has none of the other headers, and its clients send no token.
+      if (id.startsWith('consul ')) {
+        await trial.check(id, 'without a token', call, as, isCurrent);
+        await trial.check(id, 'revoked, without a token', call, revokedFor(row), isRefused);
+        return call;
+      }
       if (isRelayed && role === 'read replica') await trial.forwardedRead(id, call, { ...as, ...forward });
       else await trial.check(id, 'forwarded', call, { ...as, ...forward }, isRelayed ? (one) => succeeds(one, call) : isCurrent);
       for (const headers of [forward, { ...BRIEFLY, 'x-confman-consistency': 'linearizable' }])

@@ -41,7 +41,9 @@ const BEHIND = /"code":"(?:version-not-reached|rules-not-reached|read-index-time
 
 /** Whether the node says that it is behind. Consul's protocol has its own status and text for that. */
 export const isBehind = ({ status, text }: Response, id: string): boolean =>
-  id.startsWith('consul ') ? status === 500 && text.endsWith(' No cluster leader') : status === 503 && BEHIND.test(text);
+  id.startsWith('consul ')
+    ? status === 500 && / No cluster leader$|, but \S+ was asked for/.test(text)
+    : status === 503 && BEHIND.test(text);
 
 export class Trial {
   /** What went wrong, one line each. */
