@@ -71,18 +71,18 @@ const timers = {
 
 const http = {
   /** A POST reloads the container's program, and every other request is its health check. */
-  request: (_url: URL, { method }: { readonly method: string }, onResponse: (response: EventEmitter) => void): EventEmitter => {
+  request: (_url: URL, { method }: { readonly method: string }): EventEmitter => {
     const request = new EventEmitter();
     if (method === 'POST') container().reload();
     const result = method === 'POST' ? 200 : container().check();
     const respond = (): void => {
       if (result === 'refused') return void request.emit('error', new Error('ECONNREFUSED'));
       const response = Object.assign(new EventEmitter(), { statusCode: result, headers: {} });
-      onResponse(response);
+      request.emit('response', response);
       response.emit('end');
     };
     if (result !== 'hangs') setTimeout(respond, 1);
-    return Object.assign(request, { end: () => request, destroy: noop });
+    return Object.assign(request, { end: () => request });
   },
   createServer: (_options: object, handler: Handler): EventEmitter => {
     const server = new EventEmitter();
