@@ -42,11 +42,15 @@ async function expectStrangerRefused(formed: RealCluster, node: NodeProcess): Pr
   const savedData = `${node.spec.data}-kept`;
   await node.terminate();
   await rename(node.spec.data, savedData);
-  node.start({ '--initial-cluster': own, '--cluster-name': 'elsewhere', '--form-alone-after': '0s' });
+  const elsewhere = { '--initial-cluster': own, '--cluster-name': 'elsewhere', '--form-alone-after': '0s' };
+  // It serves only until a member reaches it.
+  node.start({ ...elsewhere, '--cluster-secret': 'a-secret-of-somewhere-else' });
   await formed.ready([node]);
   const foreign = await formed.put(node, 'forming', 'k', 'foreign');
   expect(foreign.status).toBe(201);
   expect((await formed.status(node)).cluster.id).not.toBe((await formed.status(others[0] as NodeProcess)).cluster.id);
+  await node.kill();
+  node.start(elsewhere);
   for (const other of others)
     await until(`${other.id} refuses it`, () => other.logged('peer-refused').some((line) => line['reason'] === 'wrong-cluster'));
   await formed.leader(others);
