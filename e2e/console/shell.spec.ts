@@ -40,12 +40,15 @@ test.describe('while nothing can be loaded', () => {
   test.use({ tolerated: /ERR_FAILED/ });
 
   test('says when a part of the page cannot be loaded, and tries again', async ({ as }) => {
-    const page = await as('viewer', { at: paths.home });
+    const page = await as('viewer');
     const shell = new Shell(page);
-    await expect(shell.strip).toContainText('live');
-    // The route stays, so that it settles every request, also one that is under way when the outage ends.
-    let isDown = true;
+    // A route turns off the cache, which has the palette of earlier tests. It stays, so that it settles every request.
+    let isDown = false;
     await page.route('**/_next/static/**', async (route) => (isDown ? route.abort() : route.continue()));
+    await page.goto(paths.home);
+    await expect(shell.strip).toContainText('live');
+    await expect(page.getByRole('heading', { level: 1 })).toBeVisible();
+    isDown = true;
     const missing = page.getByRole('alert').filter({ hasText: 'A part of this page could not be loaded' });
     await page.keyboard.press('ControlOrMeta+k');
     await expect(missing.getByRole('button', { name: 'Reload the page' })).toBeVisible();
