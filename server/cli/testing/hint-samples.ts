@@ -35,6 +35,7 @@ const IN_FILE: Readonly<Record<string, Samples>> = {
     before: [{ version: '1:3' }],
     others: [[], KEYS],
   },
+  'cluster/external-log.ts': { clusterName: ['prod'] },
   'features/change-requests/check-stops.ts': { failed: REQUESTS },
   'features/change-requests/propose.ts': { exposed: [KEYS.map((key) => ({ key }))], redescribed: KEYS.map((key) => ({ key })) },
   'features/change-requests/submit.ts': { body: REQUESTS },

@@ -134,7 +134,7 @@ function logCommandSuite(store: () => TestStore, driver: { readonly prototype: M
     const node = await connect();
     await appendTo(node, await node.head());
     expect(await succeeds('create --from a')).toContain('nodes have written to it since');
-    expect(await fails('create --from b')).toMatch(/already; nothing was changed.*add --replace/);
+    expect(await fails('create --from b')).toMatch(new RegExp(`already; nothing was changed.*add --replace --confirm '${name}'`));
     expect(await currentHistory()).toBe(history);
   });
 
@@ -191,7 +191,7 @@ function logCommandSuite(store: () => TestStore, driver: { readonly prototype: M
     expect(await fails('create --from b --replace')).toContain(`add --confirm '${name}'`);
     expect(await fails('create --from b --replace --confirm other')).toContain('names another cluster');
     expect(await fails('create --replace --confirm NAME')).toContain('needs --from');
-    expect(await succeeds(REPLACE)).toContain('log delete');
+    expect(await succeeds(REPLACE)).toContain(`log delete --confirm ${name} with the same --log and --cluster-name`);
     const expectEnded = async (): Promise<void> => {
       await expect(old.head()).rejects.toThrow(LogReplacedError);
       for (const after of [end, FORK, await (await connect()).head()]) expect(await appendTo(old, after)).not.toBe('appended');

@@ -81,7 +81,7 @@ function nameTakenError({ clusterName }: StoreSettings, taken: NameTaken, from: 
       : `the log of ${clusterName} is unfinished, so nodes cannot start with it`;
   const advice = [
     ...(taken === 'taken' ? [] : ['To complete it, repeat the command that began it, with the same --from.']),
-    ...(from === undefined ? [] : [`To end it, and continue from ${from} instead, add --replace.`]),
+    ...(from === undefined ? [] : [`To end it, and continue from ${from} instead, add --replace --confirm ${shellWord(clusterName)}.`]),
   ];
   return new CommandError([`${found}; nothing was changed.`, ...advice].join(' '));
 }
@@ -98,7 +98,11 @@ function movedLines({ clusterName }: StoreSettings, from: string, moved: MovedLo
           `The cluster in ${from} is named "${formerName}". Nodes with that cluster-name will NOT find this log, and keep using any log of that name. To restore that cluster, repeat this command with --cluster-name "${formerName}".`,
         ]),
     'Start nodes with the same --log and --cluster-name and empty data directories. Never start the old ones again.',
-    ...(hasReplaced ? [`The replaced log has ended. Its data stays in the store until you run ${hint('log delete')}.`] : []),
+    ...(hasReplaced
+      ? [
+          `The replaced log has ended. To delete its data, run ${hint('log delete', '--confirm', clusterName)} with the same --log and --cluster-name.`,
+        ]
+      : []),
   ];
 }
 
