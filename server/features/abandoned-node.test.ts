@@ -38,6 +38,7 @@ test('a scheduled backup is sent to another node, and only an eventual one is ma
   const app = await startAbandoned();
   const refused = await sendRequest(app, 'POST', '/api/v1/backup');
   expect([refused.statusCode, codeOf(refused)]).toEqual([503, 'node-not-ready']);
+  expect(refused.body).toContain('consistency eventual');
   const made = await sendRequest(app, 'POST', '/api/v1/backup?consistency=eventual');
   expect([made.statusCode, made.headers['x-confman-replica']]).toEqual([200, expect.stringContaining(';stale=?1')]);
 });

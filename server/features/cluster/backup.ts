@@ -26,7 +26,8 @@ export async function startBackup(services: Services, call: Call, signal: AbortS
   const { mode, onTimeout } = call.consistency;
   // A scheduled backup must not take this node's data for the cluster's, and then delete good backups in favour of it.
   const refusal = mode === 'eventual' ? null : abandonedError(engine);
-  if (refusal !== null) throw refusal;
+  if (refusal !== null)
+    throw new ServiceError(refusal.code, `${refusal.message}, or rescue this one's own data with the consistency eventual`, refusal.extras);
   const consistency = {
     ...call.consistency,
     mode: mode ?? 'linearizable',
