@@ -6,7 +6,7 @@ import { JSON_NUMBER } from './plain-violation.ts';
 import { type Shape, childKey, flattens, separatorNote } from './shape.ts';
 import { multiDocumentError } from './whole-file.ts';
 import { type ParsedYaml, YAML_LEVELS_MAX, composeYaml, isEmptyDocument, readYamlInput } from './yaml.ts';
-import { CORE_TAG, type YamlPair, hasOwnTag, isMergeKey } from './yaml-merges.ts';
+import { CORE_TAG, TYPE_TAG, type YamlPair, hasOwnTag, isMergeKey } from './yaml-merges.ts';
 import { TOO_DEEP, YamlSource, changesInQuotes } from './yaml-source.ts';
 import { DATE_IN_1_1, TEXT_NOTE, TYPED_IN_1_1 } from './yaml-text.ts';
 
@@ -23,8 +23,6 @@ const KEY_NOTE = 'a name in its key is stored as text, and exported in quotes, t
 const TAG_NOTE = 'it is stored as YAML with its tag, which a program gets as part of the value';
 const BARE_TAG = 'YAML reads this as a tag without a value; text that begins with "!" needs quotes';
 const WRONG_TAG = 'its value does not have the type that its tag states: correct the value, or remove the tag';
-/** The standard tags that only state a type which a value can also have without them. */
-const TYPE_TAG = /^tag:yaml\.org,2002:(?:str|int|float|bool|null|timestamp|map|seq)$/;
 
 /** A member of a map or an item of a list. */
 interface Child {

@@ -2,6 +2,8 @@
 import { type Node, type Pair, type Scalar, type YAMLMap, isAlias, isMap, isScalar, isSeq } from 'yaml';
 
 export const CORE_TAG = 'tag:yaml.org,2002:';
+/** The standard tags that only state a type which a value can also have without them. */
+export const TYPE_TAG = /^tag:yaml\.org,2002:(?:str|int|float|bool|null|timestamp|map|seq)$/;
 
 const REPEATED = 'the key "<<" occurs twice in this map: merge a list instead, as in <<: [*a, *b], where the first one wins';
 const NO_MAP = '"<<" needs a map, the alias of one, or a list of those: write <<: *name, with the "*" and without quotes';

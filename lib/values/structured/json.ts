@@ -4,13 +4,12 @@ import { isViolation } from '../violation.ts';
 import { formatJson } from '../format-json.ts';
 import { JSON_NUMBER } from '../plain-violation.ts';
 import { composeYaml, YAML_LEVELS_MAX } from '../yaml.ts';
-import { isMergeKey } from '../yaml-merges.ts';
+import { TYPE_TAG, isMergeKey } from '../yaml-merges.ts';
 import type { ParsedEntry } from '../entry.ts';
 import type { Members, Tree } from './tree.ts';
 
 /** Limit on the text of one entry, which aliases could make many times as long. */
 const CHARS_MAX = 16 * 1024 * 1024;
-const PLAIN_TAG = /^tag:yaml\.org,2002:(?:str|int|float|bool|null|timestamp|map|seq)$/;
 
 export function writeJson(members: Members): string {
   return formatJson(jsonOf({ kind: 'map', members })) ?? '';
@@ -34,7 +33,7 @@ function yamlAsJson({ key, value }: ParsedEntry): string {
   // Each scalar is replaced by its JSON text, which passes through the resolution of aliases and merge keys.
   visit(document, (role, node) => {
     if (role === 'key' && isMergeKey(node)) return;
-    if (isNode(node) && node.tag !== undefined && !PLAIN_TAG.test(node.tag)) throw refusal('has a tag');
+    if (isNode(node) && node.tag !== undefined && !TYPE_TAG.test(node.tag)) throw refusal('has a tag');
     if (!isScalar(node)) {
       if (role === 'key') throw refusal('has a key that is not text');
     } else node.value = scalarJson(node.value, node.source ?? '', role === 'key');
