@@ -53,11 +53,24 @@ export function handleVote(raft: Raft, message: VoteMessage): void {
   raft.send({ type: 'vote-resp', to: message.from, granted, commit: commitHint(raft) });
 }
 
-/** Answers a pre-vote, which changes nothing. A request with a higher term has passed leader stickiness before it gets here. */
+/** Answers a pre-vote, which changes neither term nor vote. A request with a higher term has passed leader stickiness before it gets here. */
 export function handlePreVote(raft: Raft, message: PreVoteMessage): void {
   const canVote = message.term > raft.term || (raft.vote === null && raft.leader === null);
   const granted = (canVote || raft.vote === message.from) && raft.log.isUpToDate(lastEntryIdOf(message));
   raft.send({ type: 'pre-vote-resp', to: message.from, granted, term: granted ? message.term : raft.term, commit: commitHint(raft) });
+  if (granted) giveWay(raft, message);
+}
+
+/**
+ * Leaves an early election to the node that has got this node's pre-vote, because two that win theirs would split the vote (E12). Of two
+ * pre-candidates with equal logs, the earlier one in the order goes on.
+ */
+function giveWay(raft: Raft, { from, lastIndex, lastTerm }: PreVoteMessage): void {
+  if (raft.earlyElection === null) return;
+  const hasEqualLog = lastIndex === raft.log.lastIndex() && lastTerm === raft.log.lastTerm();
+  if (hasEqualLog && raft.role === 'pre-candidate' && !raft.earlyElection.predecessors.includes(from)) return;
+  raft.earlyElection = null;
+  if (raft.role === 'pre-candidate') raft.becomeFollower(raft.term, null);
 }
 
 export function handleVoteResp(raft: Raft, message: VoteRespMessage): void {

@@ -1,5 +1,6 @@
 import { assert } from '../../lib/kernel/assert.ts';
 import { isMember, isVoter } from './confchange.ts';
+import { type EarlyElection, tickEarlyElection } from './early-election.ts';
 import { commitHint, hup, takeCommitHint } from './election.ts';
 import { handleLateSnap } from './follower.ts';
 import { handlers } from './handlers.ts';
@@ -51,6 +52,8 @@ export class Raft {
   electionTimeout = 0;
   /** Ticks that the host adds to it. */
   electionDelay = 0;
+  /** Set while this node stands for election before that timeout. */
+  earlyElection: EarlyElection | null = null;
 
   /** For a leader: index that has to be applied before the next configuration change can be proposed (M1). */
   pendingConfIndex = 0;
@@ -110,6 +113,7 @@ export class Raft {
   tick(sendsIdleHeartbeats: boolean): void {
     this.electionElapsed += 1;
     this.readsLost.push(...this.forwardedReads.tick());
+    if (this.earlyElection !== null) tickEarlyElection(this, this.earlyElection);
     if (this.role === 'leader') this.#tickLeader(sendsIdleHeartbeats);
     else if (this.electionElapsed >= this.electionTimeout + this.electionDelay) this.#electionTimedOut();
   }

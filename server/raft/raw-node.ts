@@ -1,6 +1,7 @@
 import { assert } from '../../lib/kernel/assert.ts';
 import { assertConfState } from './confchange.ts';
 import { validateConfig } from './config.ts';
+import { reportDown } from './early-election.ts';
 import { hup } from './election.ts';
 import { appliedTo, applyConfChange, reportSnapshot, reportUnreachable, selfPersisted } from './leader.ts';
 import { assertMessage } from './message-check.ts';
@@ -125,6 +126,11 @@ export class RawNode {
   /** Reports that messages to `id` were lost. */
   reportUnreachable(id: PeerId): void {
     reportUnreachable(this.#raft, id);
+  }
+
+  /** Reports that the process of `id` has ended. If it was this node's leader, an election need not wait for the timeout (E12). */
+  reportDown(id: PeerId): void {
+    reportDown(this.#raft, id);
   }
 
   /**

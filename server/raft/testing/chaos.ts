@@ -35,6 +35,7 @@ export const stepWeights = {
   'release-disk': 3,
   campaign: 1,
   unreachable: 1,
+  'leader-down': 2,
   'report-snapshot': 1,
 } as const;
 
@@ -188,6 +189,8 @@ export class Chaos {
         return node.raw.campaign();
       case 'unreachable':
         return node.raw.reportUnreachable(other);
+      case 'leader-down':
+        return node.raw.reportDown(node.raw.leader ?? other);
       case 'report-snapshot':
         return node.raw.reportSnapshot(other, b % 2 === 0);
       default:
