@@ -27,7 +27,7 @@ export function clientOptions(host: string, tls: PeerTls): ConnectionOptions {
 /** A handshake that has ended, or a connection that was never established. */
 type Dialled =
   | (GreetingOutcome & { readonly socket: Socket })
-  | { readonly kind: 'failed'; readonly reason: string; readonly socket: null; readonly isUntrusted: boolean };
+  | { readonly kind: 'failed'; readonly reason: string; readonly socket: null; readonly error: ConnectError };
 
 /**
  * Connects to a peer and makes the handshake. `done` is called once. The socket is closed unless the outcome is `established`.
@@ -42,10 +42,15 @@ export function dial(options: DialOptions, done: (outcome: Dialled) => void): ()
     return () => timers.clearTimeout(timer);
   };
   let cancel = openSocket({ ...address, tls, limitMs, timers: { after } }, (result) => {
-    if (result instanceof ConnectError) done({ kind: 'failed', reason: result.message, socket: null, isUntrusted: result.isUntrusted });
+    if (result instanceof ConnectError) done({ kind: 'failed', reason: result.message, socket: null, error: result });
     else cancel = greet(result, options.greeting(), (outcome) => done({ ...outcome, socket: result }));
   });
   return () => cancel();
+}
+
+/** Whether the machine at the address has responded that nothing listens there. */
+export function isPortClosed(outcome: Dialled): boolean {
+  return outcome.socket === null && outcome.error.code === 'ECONNREFUSED';
 }
 
 /** Like `dial`, but tries `fallback` if the first address fails. If both fail, `done` gets the outcome of the first. */
@@ -66,7 +71,7 @@ export interface ProbeResult {
 }
 
 function tlsErrorOf(outcome: Dialled): string | null {
-  if (outcome.socket === null) return outcome.isUntrusted ? outcome.reason : null;
+  if (outcome.socket === null) return outcome.error.isUntrusted ? outcome.reason : null;
   if (outcome.kind !== 'failed' || !(outcome.socket instanceof TLSSocket)) return null;
   // In TLS 1.3 the client finishes first. A server that refuses its certificate then closes the connection without a reason.
   return outcome.reason === GREETING_TIMEOUT ? null : 'the peer closes it after receiving the certificate';

@@ -101,6 +101,26 @@ describe('dialling', () => {
     expect(all.timers.delays).toEqual([50]);
   });
 
+  test('hurries three attempts past backoff and head start, but not twice within the longest pause', () => {
+    const all = fixture(1, 200);
+    const lose = (): number[] => {
+      all.attempts.at(-1)?.('connected');
+      all.dialler.pause();
+      all.dialler.onConnectionLost(60_000);
+      all.dialler.hurry();
+      all.dialler.start();
+      return all.timers.delays;
+    };
+    expect(lose()).toEqual([0]);
+    all.timers.advance(0);
+    expect([pause(all), pause(all), pause(all)]).toEqual([10, 30, 250]);
+    expect(lose()).toEqual([250]);
+    all.timers.advance(1_000);
+    expect(lose()).toEqual([0]);
+    all.timers.advance(0);
+    expect(pause(all, 'refused')).toBe(1_200);
+  });
+
   test('dials at once when the reason for earlier failures is gone', () => {
     const all = fixture();
     all.dialler.start();

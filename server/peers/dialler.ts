@@ -4,6 +4,9 @@ import type { PeerLimits, Timers } from './types.ts';
 /** Outcome of one attempt to connect. */
 export type DialOutcome = 'connected' | 'failed' | 'refused';
 
+/** Pauses before the first attempts after `hurry`. The port of a dying process may accept for a moment after its connections have closed. */
+const HURRIED_PAUSES_MS: readonly number[] = [0, 10, 30];
+
 export interface DiallerOptions {
   readonly timers: Timers;
   readonly random: () => number;
@@ -20,6 +23,8 @@ export class Dialler {
   #isActive = false;
   /** Number of attempts since the last success. */
   #attempts = 0;
+  #hurriedPausesMs: number[] = [];
+  #hurriedAtMs = -Infinity;
   #timer: unknown = null;
   #cancel: (() => void) | null = null;
 
@@ -39,6 +44,7 @@ export class Dialler {
    */
   pause(): void {
     this.#isActive = false;
+    this.#hurriedPausesMs = [];
     this.#options.timers.clearTimeout(this.#timer);
     this.#timer = null;
   }
@@ -46,6 +52,12 @@ export class Dialler {
   /** Resets the backoff if the lost connection had lasted for a while. */
   onConnectionLost(lastedMs: number): void {
     if (lastedMs >= this.#options.limits.reconnectMsMax) this.#attempts = 1;
+  }
+
+  /** Makes the next attempts without backoff or head start, unless that was done within the longest pause. To be called before `start`. */
+  hurry(): void {
+    const { timers, limits } = this.#options;
+    if (timers.now() - this.#hurriedAtMs >= limits.reconnectMsMax) this.#hurriedPausesMs = [...HURRIED_PAUSES_MS];
   }
 
   /** Tries again now, because the reason for earlier failures is gone. */
@@ -66,11 +78,14 @@ export class Dialler {
     const { timers, limits, random, headStartMs } = this.#options;
     const pauseMsMax = backoffMs(this.#attempts - 1, limits.reconnectMsMin, limits.reconnectMsMax);
     const pauseMs = this.#attempts === 0 ? 0 : pauseMsMax * (0.5 + random() / 2);
-    this.#timer = timers.setTimeout(() => {
+    const hurriedPauseMs = this.#hurriedPausesMs.shift();
+    const attempt = (): void => {
       this.#timer = null;
-      this.#attempts = Math.min(this.#attempts + 1, 30);
+      if (hurriedPauseMs === undefined) this.#attempts = Math.min(this.#attempts + 1, 30);
+      else this.#hurriedAtMs = timers.now();
       this.#dial();
-    }, headStartMs + pauseMs);
+    };
+    this.#timer = timers.setTimeout(attempt, hurriedPauseMs ?? headStartMs + pauseMs);
   }
 
   #dial(): void {
@@ -79,7 +94,7 @@ export class Dialler {
       isDone = true;
       this.#cancel = null;
       // A refusal lasts until somebody changes a setting or the cluster, so the next attempt can wait.
-      if (outcome === 'refused') this.#attempts = 30;
+      if (outcome === 'refused') [this.#attempts, this.#hurriedPausesMs] = [30, []];
       if (this.#isActive && outcome !== 'connected') this.#schedule();
     });
     if (!isDone) this.#cancel = cancel;

@@ -178,6 +178,8 @@ export class Peer {
     }
     log('info', 'peer-disconnected', { peer: this.name, channel, reason });
     this.#diallers[channel].onConnectionLost(timers.now() - connection.openedMs);
+    // The next attempt shows whether the peer's process has ended, and an election may wait for that.
+    if (channel === 'raft') this.#diallers.raft.hurry();
     this.#dialIfMissing(channel);
     this.#options.onChange(this);
   }

@@ -4,7 +4,7 @@ import { assert } from '../../lib/kernel/assert.ts';
 import type { Message } from '../raft/types.ts';
 import { type HostPort, parseHostPort } from './address.ts';
 import type { ConnectionContext } from './connection.ts';
-import { dialEither, type DialOptions, probe } from './dial.ts';
+import { dialEither, type DialOptions, isPortClosed, probe } from './dial.ts';
 import type { DialOutcome } from './dialler.ts';
 import { greet, type GreetingOptions, type GreetingOutcome } from './greeting.ts';
 import { type Channel, handshakeKey } from './handshake.ts';
@@ -355,6 +355,7 @@ class TcpPeerTransport implements PeerTransport {
       if (outcome.kind !== 'established') {
         this.#noteFailure(peer.address ?? '?', outcome, peer);
         done(outcome.kind === 'refused' ? 'refused' : 'failed');
+        if (isPortClosed(outcome) && !peer.connectedAtAll) this.#options.handlers.onPeerDown?.(peer.name);
       } else if (this.#peers.get(peer.name) !== peer || this.#droppedPeers.has(peer.name) || helloVersion !== this.#helloVersion) {
         outcome.socket.destroy();
         done('failed');

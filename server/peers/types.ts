@@ -216,6 +216,11 @@ export interface PeerHandlers {
   onStream(from: RemotePeer, stream: IncomingStream, context: IncomingContext): Promise<Uint8Array>;
   /** Called when a connection was made, lost or refused. */
   onPeerChange(name: string, state: PeerState): void;
+  /**
+   * Called whenever the port of a peer refuses this node, and no connection to it is left. Its process has ended then, unless a firewall
+   * refuses for it. A machine that is silent, or a proxy that accepts for it, causes no call.
+   */
+  onPeerDown?(name: string): void;
   /** Called at each such attempt, whether or not that node is listed here. Probes do not count. */
   onRefusedDialler?(dialler: RefusedDialler): void;
 }

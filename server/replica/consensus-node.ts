@@ -195,6 +195,7 @@ export class ConsensusNode implements NodeServices {
         this.host?.onRaft(group, peerMessages);
       },
       onRaftDropped: (to, group) => this.host?.onRaftDropped(to, group),
+      onPeerDown: (name) => this.host?.onPeerDown(name),
       onRequest: (from, method, body, context) => this.#onRequest(from, method, body, context.timeoutMs ?? 0),
       onStream: async (_from, stream) => {
         if (this.host === null) throw new PeerReplyError('not-ready', 'this node does not serve yet');

@@ -115,7 +115,7 @@ export function noLeader(why = 'no leader was found in time'): ServiceError {
 
 export function writeOutcomeUnknown(reason: string, advice: string, extras: ProblemExtras): ServiceError {
   const detail = `${reason}: ${advice}${extras.partial === true ? '' : `; the change ${UNKNOWN_OUTCOME}`}`;
-  return new ServiceError('write-outcome-unknown', detail, { ...extras, reason, retryAfterMs: 250 });
+  return new ServiceError('write-outcome-unknown', detail, { retryAfterMs: 250, ...extras, reason });
 }
 
 /** Sends the caller to the leader's public address (307). */

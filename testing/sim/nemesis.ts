@@ -131,6 +131,12 @@ export class Nemesis {
       const other = this.#context.random.pick(this.#context.nodes);
       this.#partition((a, b) => (a === node && b === other) || (a === other && b === node));
     },
+    'false-refusal': (node) => {
+      const { random, nodes, network } = this.#context;
+      const { name } = nodes.find(({ leads }) => leads) ?? node;
+      for (const other of nodes)
+        if (random.chance(0.7)) other.run(() => network.transport(other.name)?.handlers.onPeerDown?.(name), random.between(0, 20));
+    },
     'slow-disk': (node) => {
       const { random } = this.#context;
       node.diskMs = { min: 1, max: random.between(20, 400) };

@@ -61,11 +61,23 @@ export class SimNetwork {
     this.#transports.set(transport.name, transport);
   }
 
-  /** The process has ended: its peers will notice. */
-  detach(transport: SimTransport): void {
+  /** The process has ended: its peers will notice. If its machine runs on, they do so at once, and find its port closed. */
+  detach(transport: SimTransport, machine: 'runs' | 'silent' = 'silent'): void {
     if (this.#transports.get(transport.name) === transport) this.#transports.delete(transport.name);
-    for (const link of this.#links.values())
-      if (link.sides.includes(transport)) this.scheduler.after(this.random.between(0.5, SILENCE_MS), null, () => this.breakLink(link));
+    for (const link of this.#links.values()) {
+      if (!link.sides.includes(transport)) continue;
+      if (machine === 'runs') this.scheduler.after(this.delayMs(), null, () => this.#close(link, transport));
+      this.scheduler.after(this.random.between(0.5, SILENCE_MS), null, () => this.breakLink(link));
+    }
+  }
+
+  /** Ends a link of a dead process. The other side dials again, and may learn of the refusal only after a restart. */
+  #close(link: Link, { name }: SimTransport): void {
+    const peer = link.sides[0].name === name ? link.sides[1] : link.sides[0];
+    if (!this.passes(name, peer.name) || !this.passes(peer.name, name)) return;
+    this.breakLink(link);
+    if (this.#transports.has(name)) return;
+    this.scheduler.after(2 * this.delayMs(), peer.lifeline, () => this.link(peer, name) === null && peer.handlers.onPeerDown?.(name));
   }
 
   transport(name: string): SimTransport | null {

@@ -332,7 +332,7 @@ export class SimNode {
     if (process !== null) {
       this.crashes += 1;
       process.lifeline.alive = false;
-      this.#options.network.detach(process.transport);
+      this.#options.network.detach(process.transport, mode === 'keep-all' ? 'runs' : 'silent');
     }
     this.disk.crash(mode, (n) => this.#random.int(n));
     this.stateDisk.crash(mode === 'keep-all' ? 'kill' : 'power');

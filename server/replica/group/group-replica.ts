@@ -30,6 +30,7 @@ import { Freshness } from './freshness.ts';
 import { LeaderContact } from './leader-contact.ts';
 import { stampsAfter } from './log-stamps.ts';
 import { admitProposals } from '../../node/admission.ts';
+import { nameOfPeer } from '../../node/peer-name.ts';
 import { type Proposal, ProposalQueue } from '../../node/proposal-queue.ts';
 import { type PendingRead, ReadIndexQueue } from '../../node/read-index-queue.ts';
 import { ReplicaRaftStorage } from './raft-storage.ts';
@@ -327,6 +328,12 @@ export class GroupReplica {
 
   reportUnreachable(peer: PeerId): void {
     if (this.serving) this.#core.reportUnreachable(peer);
+  }
+
+  /** Records that the process of the node `name` has ended. */
+  reportDown(name: string): void {
+    const { leader } = this.#core;
+    if (this.serving && leader !== null && nameOfPeer(leader) === name) this.#core.reportDown(leader);
   }
 
   reportSnapshot(peer: PeerId, ok: boolean): void {

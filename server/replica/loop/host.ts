@@ -396,6 +396,13 @@ export class ReplicaHost implements NodeGroups {
     if (replica !== undefined && peer !== undefined) this.#runStep(group, () => replica.reportUnreachable(peer.id));
   }
 
+  onPeerDown(name: string): void {
+    for (const [group, replica] of this.#replicas) {
+      this.#runStep(group, () => replica.reportDown(name));
+      this.#wakeIfDue(group);
+    }
+  }
+
   propose(group: string, proposal: Proposal): void {
     const replica = this.#replicas.get(group);
     if (replica === undefined || this.#isStopped) proposal.settle({ kind: 'refused', code: this.#isStopped ? 'stopping' : 'not-ready' });

@@ -253,7 +253,8 @@ function proposalErrorOf(outcome: Exclude<ProposeOutcome, { kind: 'applied' | 'k
       return writeOutcomeUnknown(
         UNKNOWN_REASONS[outcome.reason],
         'repeat the request with the Idempotency-Key in this problem to learn what became of it, or to have it done',
-        { idempotencyKey },
+        // The retry waits for the next leader at the node, which knows first when there is one.
+        outcome.reason === 'connection-lost' ? { idempotencyKey, retryAfterMs: 0 } : { idempotencyKey },
       );
     case 'refused':
       return outcome.byStore === true ? storeRefusalError(outcome.code === 'storage-full') : nodeRefusalError(outcome.code);
