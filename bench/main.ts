@@ -10,7 +10,7 @@ import { measureCatchUp } from './parts/catch-up.ts';
 import { expectBlockingQueries, measureBlockingQueries } from './parts/blocking-queries.ts';
 import type { Context, Expectation } from './parts/context.ts';
 import { measureEngines } from './parts/engines.ts';
-import { measureFailover } from './parts/failover.ts';
+import { expectFailover, measureFailover } from './parts/failover.ts';
 import { expectGroups, measureGroups } from './parts/groups.ts';
 import { measureHop } from './parts/gateway-hop.ts';
 import { expectIdleGroups, measureIdleGroups } from './parts/idle-groups.ts';
@@ -88,6 +88,7 @@ async function measure(context: Context): Promise<Report> {
       ...expected(writes, expectWrites),
       ...expected(addedWait, expectAddedWait),
       ...expected(lateness, expectLateness),
+      ...expected(failover, expectFailover),
       ...expected(largeCopy, expectLargeSnapshot),
       ...expected(groups, expectGroups),
       ...expected(idleGroups, expectIdleGroups),

@@ -7,7 +7,7 @@ import type { BlockingQueries } from './parts/blocking-queries.ts';
 import type { CatchUp } from './parts/catch-up.ts';
 import type { Expectation } from './parts/context.ts';
 import type { Engines } from './parts/engines.ts';
-import type { Failover } from './parts/failover.ts';
+import type { Failover, Pauses } from './parts/failover.ts';
 import type { Hop } from './parts/gateway-hop.ts';
 import type { Idle } from './parts/idle-groups.ts';
 import type { LargeSnapshot } from './parts/large-snapshot.ts';
@@ -207,9 +207,10 @@ function latenessText({ connections, seconds, pagesPerSecond, pageP99Ms, errors,
   return `${connections} connections for ${seconds} s: ${figure(pagesPerSecond)} pages/s, p99 ${figure(pageP99Ms)} ms, ${errors} errors; ticks late by ${figure(p99Ms)} ms at p99, ${figure(maxMs)} ms at most`;
 }
 
-function failoverText({ kills, leaderMs, gapMs }: Failover): string {
-  const text = ({ p50, p99, max }: Failover['leaderMs']): string => `${figure(p50)} p50, ${figure(p99)} p99, ${figure(max)} at most`;
-  return `  ${kills} kills; ms to a new leader: ${text(leaderMs)}; ms without an acknowledged write: ${text(gapMs)}`;
+function failoverText({ kills, confman, client, etcd }: Failover): string {
+  const line = (name: string, pauses: Pauses | null): string =>
+    pauses === null ? '' : `\n  ${name}: ${figure(pauses.p50)} p50, ${figure(pauses.p90)} p90, ${figure(pauses.max)} at most`;
+  return `  ms without an acknowledged write, in ${kills} kills${line('confman', confman)}${line('its client', client)}${line('etcd', etcd)}`;
 }
 
 function catchUpText({ way, missed, ms, startMs, elections }: CatchUp): string {

@@ -1,89 +1,111 @@
-/** The cost of a leader's death: the time until there is a new leader, and until a write is acknowledged again. */
+/** The pause of writes after the leader's process is killed, beside etcd's. */
 import { RealCluster } from '../../e2e/cluster/cluster.ts';
-import type { NodeProcess } from '../../e2e/cluster/node-process.ts';
+import { rawRequest } from '../../e2e/cluster/http.ts';
+import { createNodeClient } from '../../lib/client/node/create-node-client.ts';
+import { must } from '../../lib/kernel/assert.ts';
 import { until } from '../../testing/harness/until.ts';
 import { percentile } from '../stats.ts';
-import { metricOf } from '../subjects/metrics.ts';
-import { metricsOf } from '../subjects/faulty-cluster.ts';
-import type { Context } from './context.ts';
+import { type EtcdCluster, etcdVersion, startEtcd } from '../subjects/etcd.ts';
+import { type Context, type Expectation, expectation } from './context.ts';
 
-const WARM_UP_WRITES = 50;
-const POLL_MS = 5;
+/** Writes that are acknowledged before a kill, and after it. */
+const WRITES = 50;
+/** etcd holds a write that went to the dead leader for 7 s. A plain writer gives up sooner, so that the election is measured. */
+const ATTEMPT_MS = 100;
+const ETCD_PUT = { key: btoa('k'), value: btoa('v') };
 
+export interface Pauses {
+  readonly p50: number;
+  readonly p90: number;
+  readonly max: number;
+}
+
+/** The longest time between two acknowledged writes, in milliseconds. */
 export interface Failover {
   readonly kills: number;
-  /** Time from `kill -9` until a survivor leads. */
-  readonly leaderMs: { readonly p50: number; readonly p99: number; readonly max: number };
-  /**
-   * Time between the last acknowledged write before the kill and the first one after it, for a client that writes to a survivor without
-   * pauses.
-   */
-  readonly gapMs: { readonly p50: number; readonly p99: number; readonly max: number };
+  /** Of a plain writer at a follower. */
+  readonly confman: Pauses;
+  readonly etcd: Pauses | null;
+  /** Of the TypeScript client with its default retries, whose first endpoint is the leader. */
+  readonly client: Pauses;
 }
 
-function summary(values: readonly number[]): Failover['leaderMs'] {
-  const sorted = values.toSorted((a, b) => a - b);
-  return { p50: percentile(sorted, 0.5), p99: percentile(sorted, 0.99), max: percentile(sorted, 1) };
-}
+/** Returns whether the write was acknowledged. */
+type Write = () => Promise<boolean>;
 
-/** A client that writes to one node without pauses, and records the times of the responses. */
-class Writer {
-  readonly acknowledgedMs: number[] = [];
-  readonly #done: Promise<void>;
-  readonly #ended = new AbortController();
-
-  constructor(cluster: RealCluster, node: NodeProcess) {
-    this.#done = this.#run(cluster, node);
-  }
-
-  async #run(cluster: RealCluster, node: NodeProcess): Promise<void> {
-    for (let n = 0; !this.#ended.signal.aborted; n += 1) {
-      const { status } = await cluster.put(node, 'bench', 'k', String(n), { headers: { 'x-confman-max-wait': '10s' } });
-      if (status === 200 || status === 201) this.acknowledgedMs.push(performance.now());
-    }
-  }
-
-  async end(): Promise<void> {
-    this.#ended.abort();
-    await this.#done;
-  }
-}
-
-async function kill(cluster: RealCluster): Promise<{ readonly leaderMs: number; readonly gapMs: number }> {
-  const old = await cluster.leader();
-  const others = cluster.others(old);
-  const writer = new Writer(cluster, others[0] as NodeProcess);
-  await until('writes are under way', () => writer.acknowledgedMs.length > WARM_UP_WRITES);
-  const startMs = performance.now();
-  await old.kill();
-  let leaderMs = Number.NaN;
-  while (Number.isNaN(leaderMs)) {
-    const leads = await Promise.all(others.map(async (node) => metricOf(await metricsOf(cluster, node), 'confman_raft_is_leader')));
-    if (leads.includes(1)) leaderMs = performance.now() - startMs;
-    await new Promise((resolve) => {
-      setTimeout(resolve, POLL_MS);
-    });
-  }
-  const before = writer.acknowledgedMs.length;
-  await until('writes go on', () => writer.acknowledgedMs.length > before + WARM_UP_WRITES);
-  await writer.end();
-  const times = writer.acknowledgedMs;
-  const gapMs = Math.max(...times.slice(1).map((ms, at) => ms - (times[at] ?? ms)));
-  old.start();
-  await cluster.ready();
-  return { leaderMs, gapMs };
-}
-
-export async function measureFailover({ options, log }: Context): Promise<Failover> {
-  const cluster = await RealCluster.start({ productDefaults: true, compares: true });
-  const found: { readonly leaderMs: number; readonly gapMs: number }[] = [];
+/** Runs each writer without pauses through a kill, and returns the longest pause of each. */
+async function pausesOf(writers: readonly Write[], kill: () => Promise<void>): Promise<readonly number[]> {
+  const ended = new AbortController();
+  const acknowledgedMs = writers.map((): number[] => []);
+  const running = writers.map(async (write, at) => {
+    while (!ended.signal.aborted) if (await write().catch(() => false)) acknowledgedMs[at]?.push(performance.now());
+  });
+  const writeMore = async (): Promise<void> => {
+    const sinceMs = performance.now();
+    await until('writes are acknowledged', () => acknowledgedMs.every((times) => (times.at(-WRITES) ?? 0) > sinceMs));
+  };
   try {
-    for (let round = 0; round < options.kills; round += 1) {
-      log(`(failover) kill -9 of the leader, ${round + 1} of ${options.kills}`);
-      found.push(await kill(cluster));
+    await writeMore();
+    await kill();
+    await writeMore();
+  } finally {
+    ended.abort();
+    await Promise.all(running);
+  }
+  return acknowledgedMs.map((times) => Math.max(...times.slice(1).map((ms, at) => ms - (times[at] ?? ms))));
+}
+
+async function killConfman(cluster: RealCluster, round: number): Promise<readonly number[]> {
+  const leader = await cluster.leader();
+  const followers = cluster.others(leader);
+  const follower = must(followers[round % followers.length], 'a follower');
+  const opened = createNodeClient({ endpoints: [leader, ...followers].map(({ url }) => url), key: cluster.adminKey });
+  const plain: Write = async () => (await cluster.put(follower, 'bench', 'plain', 'v', { timeoutMs: ATTEMPT_MS })).status < 300;
+  const retrying: Write = async () => opened.client.config.put('bench', 'client', { value: 'v' }).then(() => true);
+  const pauses = await pausesOf([plain, retrying], async () => leader.kill());
+  await opened.close();
+  leader.start();
+  await cluster.ready();
+  return pauses;
+}
+
+async function killEtcd(etcd: EtcdCluster, round: number): Promise<readonly number[]> {
+  const leader = await etcd.leaderPort();
+  const followers = etcd.nodes.filter(({ port }) => port !== leader);
+  const put = async (port: number | undefined): Promise<boolean> =>
+    (await rawRequest(`http://127.0.0.1:${port}/v3/kv/put`, { method: 'POST', body: ETCD_PUT, timeoutMs: ATTEMPT_MS })).status === 200;
+  const pauses = await pausesOf([async () => put(followers[round % followers.length]?.port)], async () => etcd.kill(leader));
+  etcd.restart(leader);
+  await until('the killed member takes writes', async () => put(leader));
+  return pauses;
+}
+
+function summary(kills: readonly (readonly number[])[], writer: number): Pauses {
+  const sorted = kills.map((pauses) => pauses[writer] ?? Number.NaN).toSorted((a, b) => a - b);
+  return { p50: percentile(sorted, 0.5), p90: percentile(sorted, 0.9), max: percentile(sorted, 1) };
+}
+
+export async function measureFailover({ options: { kills }, processes, log }: Context): Promise<Failover> {
+  const version = await etcdVersion();
+  const etcd = version === null ? null : await startEtcd(processes, version);
+  const cluster = await RealCluster.start({ productDefaults: true, compares: true });
+  const [ofConfman, ofEtcd]: [(readonly number[])[], (readonly number[])[]] = [[], []];
+  try {
+    for (let round = 0; round < kills; round += 1) {
+      log(`(failover) kill -9 of the leader, ${round + 1} of ${kills}`);
+      ofConfman.push(await killConfman(cluster, round));
+      if (etcd !== null) ofEtcd.push(await killEtcd(etcd, round));
     }
   } finally {
-    await cluster.stop();
+    await Promise.all([cluster.stop(), etcd?.stop()]);
   }
-  return { kills: found.length, leaderMs: summary(found.map(({ leaderMs }) => leaderMs)), gapMs: summary(found.map(({ gapMs }) => gapMs)) };
+  return { kills, confman: summary(ofConfman, 0), client: summary(ofConfman, 1), etcd: etcd === null ? null : summary(ofEtcd, 0) };
+}
+
+export function expectFailover({ confman, client, etcd }: Failover): Expectation[] {
+  if (etcd === null) return [];
+  return [
+    ...expectation('failover', "pause in nine of ten kills, to etcd's median", confman.p90 / etcd.p50, 'most', 0.25),
+    ...expectation('failover', 'the same with the TypeScript client', client.p90 / etcd.p50, 'most', 0.25),
+  ];
 }

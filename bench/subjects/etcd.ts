@@ -1,6 +1,8 @@
 /** Three etcd nodes on loopback, if `etcd` is on the path or the tests have installed it. */
-import { execFile } from 'node:child_process';
+import { type ChildProcess, execFile } from 'node:child_process';
+import { once } from 'node:events';
 import { promisify } from 'node:util';
+import { must } from '../../lib/kernel/assert.ts';
 import { etcdProgram, launchEtcd, planEtcdMembers } from '../../testing/harness/etcd.ts';
 import { until } from '../../testing/harness/until.ts';
 import type { Processes } from '../processes.ts';
@@ -17,6 +19,10 @@ export interface EtcdCluster {
   leaderPort(): Promise<number>;
   /** Returns the leader's metrics as Prometheus text. */
   metrics(): Promise<string>;
+  /** Sends `kill -9` to the member with this client port. */
+  kill(port: number): Promise<void>;
+  /** Starts a killed member again. `nodes` keeps its first process id. */
+  restart(port: number): void;
   stop(): Promise<void>;
 }
 
@@ -38,9 +44,11 @@ export async function startEtcd(processes: Processes, version: string): Promise<
   const env = { ...process.env, ETCD_UNSUPPORTED_ARCH: process.arch };
   const program = processes.inOwnSession(etcdProgram());
   // etcd has two loggers, and one of them ignores the log level.
-  const children = members.map((self) =>
-    processes.keep(launchEtcd(self, members, { dir: processes.tempDir(), program, flags, env, stderr: 'ignore' })),
-  );
+  const launchers = members.map((self) => {
+    const dir = processes.tempDir();
+    return (): ChildProcess => processes.keep(launchEtcd(self, members, { dir, program, flags, env, stderr: 'ignore' }));
+  });
+  const children = launchers.map((launch) => launch());
   const findLeader = async (): Promise<number | null> => {
     for (const port of ports) if (await leads(client(port))) return port;
     return null;
@@ -53,6 +61,14 @@ export async function startEtcd(processes: Processes, version: string): Promise<
     nodes: ports.map((port, at) => ({ port, pid: children[at]?.pid ?? 0 })),
     leaderPort,
     metrics: async () => (await fetch(`${client(await leaderPort())}/metrics`)).text(),
+    kill: async (port) => {
+      const child = must(children[ports.indexOf(port)], 'a member');
+      child.kill('SIGKILL');
+      await once(child, 'exit');
+    },
+    restart: (port) => {
+      children[ports.indexOf(port)] = must(launchers[ports.indexOf(port)], 'a member')();
+    },
     stop: async () => {
       await Promise.all(children.map(async (child) => processes.stop(child)));
     },
