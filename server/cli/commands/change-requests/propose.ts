@@ -13,6 +13,7 @@ import type { Connection } from '../../connect.ts';
 import { CommandError, EXIT, UsageError, exitCodeOf, explain } from '../../exit.ts';
 import type { Run } from '../../declaration.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
+import { isProposing } from './proposing.ts';
 import { type Proposed, type ProposedRequest, reportAll, reportOne } from './report.ts';
 import type { Skipped } from '../../plan/skipped.ts';
 import { skippedError } from '../../plan/stops.ts';
@@ -28,6 +29,8 @@ import type { Plan } from '../../plan/plan.ts';
 import { type Batches, type Changes, batchesFor, requireOneBatch } from '../../plan/batches.ts';
 import { hint, requestHint } from '../../hints.ts';
 
+export { isProposing };
+
 interface ProposeOptions {
   /** What `apply` has done with the requests of its earlier runs. */
   readonly earlier?: Omit<SupersedeResult, 'overtaken'>;
@@ -41,15 +44,6 @@ interface ProposeOptions {
 const NAMED_MAX = 5;
 /** Refusals of a start that end without a change of the request. */
 const CURABLE: ReadonlySet<string> = new Set(['no-instances', 'health-check-required', 'unhealthy', 'rollout-in-progress']);
-
-export function isProposing(run: Run): boolean {
-  return (
-    flagOption(run, 'propose') ||
-    flagOption(run, 'rollout') ||
-    flagOption(run, 'whenApproved') ||
-    textOption(run, 'emergency') !== undefined
-  );
-}
 
 /** Whether a request from an earlier run is already being published in the way that this run specifies. */
 function needsNoPublication(run: Run, { whenApproved, rollout }: RequestSummary): boolean {

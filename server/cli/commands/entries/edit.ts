@@ -8,7 +8,8 @@ import { resolvedEntry } from '../../inherited.ts';
 import type { Entry, EntryType } from '../../../../lib/contract/model.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
-import { isProposing, propose } from '../change-requests/propose.ts';
+import { propose } from '../change-requests/propose.ts';
+import { isProposing } from '../change-requests/proposing.ts';
 
 /** Opens the value in an editor, and stores the result unless somebody else has changed the entry meanwhile. */
 export async function edit(run: Run, [namespaceText, keyText]: readonly string[]): Promise<undefined> {

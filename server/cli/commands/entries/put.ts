@@ -12,7 +12,7 @@ import type { FullEntry } from '../../../../lib/client/resources/config.ts';
 import type { WriteOptions } from '../../../../lib/client/types.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
-import { isProposing, propose } from '../change-requests/propose.ts';
+import { isProposing, loadProposals } from '../change-requests/proposing.ts';
 import { hint } from '../../hints.ts';
 
 export async function put(run: Run, [namespaceText, keyText, valueText]: readonly string[]): Promise<void> {
@@ -49,7 +49,7 @@ async function setDescription(run: Run, namespace: string, key: string, descript
   refuseOptions(run, ['type', 'create'], 'needs a value');
   const operations = [{ op: 'describe' as const, key, description, ifMatch: versionOption(run, 'ifMatch') }];
   const connection = await run.connect();
-  if (isProposing(run)) return propose(run, connection, namespace, operations);
+  if (isProposing(run)) return (await loadProposals()).propose(run, connection, namespace, operations);
   const { client, write, print } = connection;
   const dryRun = flagOption(run, 'dryRun');
   const { data, meta } = await client.config[dryRun ? 'dryRunBatch' : 'batch'](
@@ -106,7 +106,9 @@ async function store(target: Target, body: PutEntryRequest): Promise<void> {
   }
   if (isProposing(run)) {
     const { message: _, ...fields } = body;
-    return propose(run, connection, namespace, [{ op: 'put', key, ...fields, ifMatch: options.ifMatch, ifNoneMatch: options.ifNoneMatch }]);
+    return (await loadProposals()).propose(run, connection, namespace, [
+      { op: 'put', key, ...fields, ifMatch: options.ifMatch, ifNoneMatch: options.ifNoneMatch },
+    ]);
   }
   const response = await client.config.put(namespace, key, body, options);
   const { type, created, revision, previousRevision } = response.data;

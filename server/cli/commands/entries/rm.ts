@@ -5,7 +5,7 @@ import { failWithSource, inheritedOrigins } from '../../inherited.ts';
 import { requireConsent } from '../../confirm.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
-import { isProposing, propose, proposeAll } from '../change-requests/propose.ts';
+import { isProposing, loadProposals } from '../change-requests/proposing.ts';
 
 export async function rm(run: Run, [namespaceText, ...keyTexts]: readonly string[]): Promise<void> {
   const namespace = namespaceArgument(namespaceText);
@@ -18,7 +18,9 @@ export async function rm(run: Run, [namespaceText, ...keyTexts]: readonly string
   const connection = await run.connect();
   if (recursive) return removeNamespace(run, connection, namespace);
   const operations = keys.map((key) => ({ op: 'delete' as const, key, ifMatch: versionOption(run, 'ifMatch') }));
-  const removal = isProposing(run) ? propose(run, connection, namespace, operations) : removeKeys(run, connection, namespace, keys);
+  const removal = isProposing(run)
+    ? (await loadProposals()).propose(run, connection, namespace, operations)
+    : removeKeys(run, connection, namespace, keys);
   await removal.catch(async (error: unknown) => failWithSource(connection, namespace, keys, error));
 }
 
@@ -27,7 +29,9 @@ async function removeNamespace(run: Run, connection: Connection, namespace: stri
   await requireConsent(run, `Delete the namespace ${namespace} with all its entries?`, 'nothing was deleted', 'deleting a namespace');
   if (isProposing(run)) {
     const stored = await client.config.list(namespace, { ...write, consistency: 'linearizable', values: false, limit: 1000 }).all();
-    await proposeAll(run, connection, [[namespace, stored.map(({ key, version }) => ({ op: 'delete', key, ifMatch: version }))]]);
+    await (
+      await loadProposals()
+    ).proposeAll(run, connection, [[namespace, stored.map(({ key, version }) => ({ op: 'delete', key, ifMatch: version }))]]);
     return run.io.stderr.write(`confman: a change request deletes only entries; once ${namespace} is empty, delete it without one\n`);
   }
   const { data, meta } = await client.namespaces.delete(namespace, { ...write, confirm: confirmOption(run, namespace) });

@@ -4,7 +4,7 @@ import { UsageError } from '../../exit.ts';
 import { checkNewNamespaces } from '../../new-namespace.ts';
 import { requireOneBatch } from '../../plan/batches.ts';
 import { readNamespace } from '../../plan/plan.ts';
-import { isProposing, propose } from '../change-requests/propose.ts';
+import { isProposing, loadProposals } from '../change-requests/proposing.ts';
 import { isPair } from './pair-as-key.ts';
 import { mayStayUnchanged } from './pending.ts';
 import { put } from './put.ts';
@@ -36,7 +36,7 @@ export async function set(run: Run, [namespaceText, ...words]: readonly string[]
   if (equal.length === values.size && (await mayStayUnchanged(run, connection, namespace, [...values.keys()])))
     return printUnchanged(connection, namespace, equal);
   const operations = [...values].map(([key, value]): BatchOperation => ({ op: 'put', key, value, type }));
-  if (isProposing(run)) return propose(run, connection, namespace, operations);
+  if (isProposing(run)) return (await loadProposals()).propose(run, connection, namespace, operations);
   await requireOneBatch(connection, namespace, operations);
   const { client, write } = connection;
   const body = { operations, message: textOption(run, 'message') };

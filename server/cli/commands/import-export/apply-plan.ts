@@ -13,7 +13,7 @@ import type { Skipped } from '../../plan/skipped.ts';
 import { stopCondition, withoutSkipped } from '../../plan/stops.ts';
 import { checkNewNamespaces, reportCreated } from '../../new-namespace.ts';
 import { Progress } from '../../progress.ts';
-import { isProposing } from '../change-requests/propose.ts';
+import { isProposing } from '../change-requests/proposing.ts';
 import { refusalsOf } from './plan-errors.ts';
 import { REQUIREMENT_NOTES } from './validate-locally.ts';
 import { lineFinderIn } from './value-line.ts';

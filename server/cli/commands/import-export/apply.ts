@@ -34,7 +34,8 @@ import { warnOfPruneOptions } from '../../plan/prune.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
 import { nameOf } from '../rollouts/attempt.ts';
-import { batchesOf, isProposing, proposeAll } from '../change-requests/propose.ts';
+import { batchesOf, proposeAll } from '../change-requests/propose.ts';
+import { isProposing } from '../change-requests/proposing.ts';
 import {
   type OpenRequest,
   type SupersedeResult,

@@ -19,7 +19,8 @@ import type { Run } from '../../declaration.ts';
 import type { Origin } from '../../plan/source.ts';
 import { type Skipped, withDependents } from '../../plan/skipped.ts';
 import { agree, skippedData, skippedError, stopNotes, stopsOfPlan, withoutSkipped } from '../../plan/stops.ts';
-import { isProposing, proposeAll } from '../change-requests/propose.ts';
+import { proposeAll } from '../change-requests/propose.ts';
+import { isProposing } from '../change-requests/proposing.ts';
 import { connectToSupported } from '../../supported-cluster.ts';
 
 const LINES_MAX = 20;

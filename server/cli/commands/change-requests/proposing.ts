@@ -1,0 +1,14 @@
+/** What a plain write needs of change requests. The rest brings zod and a parser for YAML, which take longer to load than the write. */
+import { flagOption, textOption } from '../../arguments.ts';
+import type { Run } from '../../declaration.ts';
+
+export function isProposing(run: Run): boolean {
+  return (
+    flagOption(run, 'propose') ||
+    flagOption(run, 'rollout') ||
+    flagOption(run, 'whenApproved') ||
+    textOption(run, 'emergency') !== undefined
+  );
+}
+
+export const loadProposals = () => import('./propose.ts');
