@@ -2,6 +2,12 @@
 import type { Failure } from './instances.ts';
 import type { Restarts } from './schemas/restarts.ts';
 
+/** Allowed names of readers, which they send in the header `X-Confman-Client`. */
+export const READER_NAME = /^[\w.:@/+-]{1,128}$/;
+
+/** Maximum number of key patterns in one list of a report. */
+export const READER_KEYS_MAX = 256;
+
 /** On a report: what the program has now, as the JSON of `ReportedRunning`. */
 export const RUNNING_HEADER = 'x-confman-running';
 

@@ -1,5 +1,5 @@
 /** Handles a request after authentication: reads parameters and body, calls the route or relays to another node, and sends the response. */
-import { READER_NAME } from '../../lib/contract/schemas/readers.ts';
+import { READER_NAME } from '../../lib/contract/client-status.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import type { Call } from '../services/call.ts';
 import { ClientGone, LeaderForward, LeaderRedirect, ServiceError } from '../services/errors.ts';

@@ -2,19 +2,13 @@
 import * as z from 'zod';
 import { KeyName, NamespaceName, Version } from './common.ts';
 import { InstanceFailure, RolloutId } from './rollouts.ts';
-import { CLIENT_STATUSES } from '../client-status.ts';
+import { CLIENT_STATUSES, READER_KEYS_MAX } from '../client-status.ts';
 import { SOURCES_MAX } from '../inheritance.ts';
 import { FILTER_PATHS_MAX } from '../policy-selection.ts';
 import { CONDITIONS } from '../restarts.ts';
 import { FINAL_STATUSES, LIVE_STATUSES, REJECTION_REASONS } from '../rollouts.ts';
 
 export const READER_STATES = ['has', 'told', 'behind'] as const;
-
-/** Allowed names of readers, which they send in the header `X-Confman-Client`. */
-export const READER_NAME = /^[\w.:@/+-]{1,128}$/;
-
-/** Maximum number of key patterns in one list of a report. */
-export const READER_KEYS_MAX = 256;
 
 export const Rejection = z.object({ first: Version, last: Version, failure: InstanceFailure }).meta({
   id: 'Rejection',

@@ -10,7 +10,7 @@ import { header } from '../../http/request-context.ts';
 import type { ApiRuntime } from '../../http/runtime.ts';
 import type { Call } from '../../services/call.ts';
 import type { ApiRequest } from '../../http/exchange.ts';
-import { RUNNING_HEADER } from '../../../lib/contract/client-status.ts';
+import { READER_NAME, RUNNING_HEADER } from '../../../lib/contract/client-status.ts';
 import { ACCEPTED_HEADER, INSTANCE_HEADER } from '../../../lib/contract/rollouts.ts';
 import { FIRST_KEY_HEADER, SERVICE_HEADER } from '../../../lib/contract/instances.ts';
 import { REVISIONS_MAX, WAS_HELD_HEADER } from '../../../lib/contract/restarts.ts';
@@ -43,7 +43,7 @@ export function ownerOf(api: ApiRuntime, request: ApiRequest, { principal }: Cal
 /** Name of the reader: its own if that is valid, otherwise that of its API key. A bad name never fails a read. */
 export function readerName(request: ApiRequest, call: Call): string {
   const clientName = header(request.raw, 'x-confman-client');
-  return clientName !== undefined && schemas.READER_NAME.test(clientName) ? clientName : call.principal.name;
+  return clientName !== undefined && READER_NAME.test(clientName) ? clientName : call.principal.name;
 }
 
 function runningOf(request: ApiRequest): schemas.ReportedRunning | undefined {

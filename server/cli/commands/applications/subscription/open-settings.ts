@@ -3,7 +3,7 @@ import { hostname } from 'node:os';
 import { join, resolve } from 'node:path';
 import { acceptsCached } from '../../../../../lib/client/transport/request.ts';
 import { type Failure, SERVICE_NAME, failureText } from '../../../../../lib/contract/instances.ts';
-import { READER_NAME } from '../../../../../lib/contract/schemas/readers.ts';
+import { READER_NAME } from '../../../../../lib/contract/client-status.ts';
 import { onAbort } from '../../../../../lib/kernel/on-abort.ts';
 import { parseDurationMs } from '../../../../libraries/config/units.ts';
 import { flagOption, listOption, namespaceArgument, textOption } from '../../../arguments.ts';

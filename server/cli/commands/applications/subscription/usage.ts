@@ -1,5 +1,5 @@
 /** Describes what a program or a set of files really uses, for the last known good state and the list of readers. */
-import { READER_KEYS_MAX } from '../../../../../lib/contract/schemas/readers.ts';
+import { READER_KEYS_MAX } from '../../../../../lib/contract/client-status.ts';
 import type { UsageReport } from '../../../../../lib/client/view/reporter.ts';
 import { completeUpTo } from '../../../../../lib/client/view/merge.ts';
 import type { Snapshot } from '../../../../../lib/client/view/state.ts';
