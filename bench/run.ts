@@ -11,6 +11,7 @@ interface Benchmark {
 const BENCHMARKS = new Map<string, Benchmark>([
   ['agent', { needs: 'server', run: async () => import('./agent.ts') }],
   ['batches', { needs: 'server', run: async () => import('./batches.ts') }],
+  ['cli', { needs: 'server', run: async () => import('./cli.ts') }],
   ['console', { needs: 'all', run: async () => import('./console.ts') }],
   ['encrypted-search', { needs: 'server', run: async () => import('./encrypted-search.ts') }],
   ['frozen-endpoint', { needs: 'server', run: async () => import('./frozen-endpoint.ts') }],
