@@ -13,7 +13,7 @@ FROM node:24-trixie-slim
 # Any user id may write to the volumes. Values and secrets in them are readable only by their owner.
 RUN rm -rf /usr/local/lib/node_modules /usr/local/bin/npm /usr/local/bin/npx /usr/local/bin/corepack /opt/yarn* \
   && mkdir -m 1777 /var/lib/confman /var/lib/confman-cli && chown 10001:10001 /var/lib/confman \
-  && ln -s /opt/confman/scripts/installed.mjs /usr/local/bin/confman
+  && ln -s /opt/confman/scripts/installed.cjs /usr/local/bin/confman
 COPY --from=build /usr/bin/tini /usr/bin/tini
 COPY --from=build /product /opt/confman
 COPY --from=build /confman /confman

@@ -6,6 +6,7 @@ import { dirname, join, relative } from 'node:path';
 
 import { entryPoints, stampFile } from './build.mjs';
 import { bundleServer } from './bundle.mjs';
+import { withCommonJs } from './commonjs.mjs';
 import { ROOT } from './install.mjs';
 import { whenOrphaned } from './orphan.mjs';
 import { dropStamp, filesUnder, readStamp, writeStamp } from './stamp.mjs';
@@ -17,7 +18,9 @@ const SETTINGS = [
   'scripts/entry-points.json',
   'scripts/build-server.mjs',
   'scripts/bundle.mjs',
+  'scripts/commonjs.mjs',
   'package.json',
+  'package-lock.json',
   'tsconfig.json',
   'tsconfig.base.json',
 ];
@@ -40,9 +43,11 @@ for (const [importer, { imports }] of Object.entries(result.metafile.inputs)) {
   process.exit(1);
 }
 
+const outputFiles = await withCommonJs(ROOT, result, `${OUT_DIR}/cli.mjs`);
+
 // Chunks are written first and entry points last, each with a rename. A process that starts meanwhile finds either the old program or the
 // new one, and never a mixture.
-const files = result.outputFiles.map(({ path, contents }) => ({ path: relative(ROOT, path), contents }));
+const files = outputFiles.map(({ path, contents }) => ({ path: relative(ROOT, path), contents }));
 const isChunk = (/** @type {string} */ path) => path.startsWith(`${OUT_DIR}/chunk-`);
 files.push({ path: join(OUT_DIR, 'build-id'), contents: Buffer.from(idOf(files)) });
 files.sort((a, b) => Number(isChunk(b.path)) - Number(isChunk(a.path)));
@@ -61,7 +66,9 @@ const keep = new Set([...outputs, ...previous]);
 rmSync(join(ROOT, OUT_DIR, 'node_modules'), { recursive: true, force: true });
 for (const file of filesUnder(ROOT, OUT_DIR)) if (!keep.has(file)) rmSync(join(ROOT, file));
 
-const inputs = [...Object.keys(result.metafile.inputs), ...SETTINGS].filter((input) => existsSync(join(ROOT, input)));
+// `./confman` looks at every input before each command, so the lockfile stands for the files of packages.
+const sources = Object.keys(result.metafile.inputs).filter((input) => !input.includes('node_modules/'));
+const inputs = [...sources, ...SETTINGS].filter((input) => existsSync(join(ROOT, input)));
 writeStamp(ROOT, stampFile('server'), { inputs: [...new Set(inputs)], outputs, startedAtMs });
 
 /**

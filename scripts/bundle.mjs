@@ -1,7 +1,7 @@
 // Bundles the server's entry points for Node. It does not decide where the bundles are written.
 
 import { createRequire } from 'node:module';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 
 import { build } from 'esbuild';
 
@@ -12,7 +12,7 @@ import { build } from 'esbuild';
 const EXTERNAL_PACKAGES = ['better-sqlite3', '@node-rs/crc32', 'pino', 'next', 'react', 'react-dom'];
 
 /** Code that defines `require`. Packages in CommonJS call it to load built-in modules. */
-const REQUIRE = "import { createRequire as confmanRequire } from 'node:module'; const require = confmanRequire(import.meta.url);";
+export const REQUIRE = "import { createRequire as confmanRequire } from 'node:module'; const require = confmanRequire(import.meta.url);";
 
 /**
  * Loads some modules with `require`, because an `import` of them takes too long. For CommonJS packages, Node.js searches the text for
@@ -63,10 +63,33 @@ const UNUSED = {
 };
 
 /**
- * Entry points that share chunks. Every other entry point becomes one file with only the code that it uses, because a thread needs longer
- * to find and link dozens of files than to compile them.
+ * Keeps all that a module imports in one chunk. esbuild makes a chunk for each set of `import()` targets that share code, which gives
+ * dozens. Here each target imports the whole module.
+ * @param {string} core the module, which is always loaded first
+ * @returns {import('esbuild').Plugin}
  */
-const SHARING = new Set(['cli', 'run-cli', 'embedded', 'web-thread']);
+const inOneChunk = (core) => ({
+  name: 'one-chunk',
+  setup(bundler) {
+    const root = bundler.initialOptions.absWorkingDir ?? '';
+    bundler.onResolve({ filter: /^\..*\.ts$/ }, ({ path, kind, resolveDir }) =>
+      kind === 'dynamic-import' ? { path: relative(root, join(resolveDir, path)), namespace: 'after-core' } : undefined,
+    );
+    bundler.onLoad({ filter: /./, namespace: 'after-core' }, ({ path }) => ({
+      contents: `import ${JSON.stringify(`./${core}`)}; export * from ${JSON.stringify(`./${path}`)};`,
+      resolveDir: root,
+    }));
+  },
+});
+
+/**
+ * Groups of entry points that share chunks. Every other entry point becomes one file with only the code that it uses, because a thread
+ * needs longer to find and link dozens of files than to compile them.
+ */
+const SHARING = [
+  ['cli', 'run-cli'],
+  ['embedded', 'web-thread'],
+];
 
 /**
  * Bundles entry points in memory, without writing files. With `sharesAll`, the build takes a third of the time, and threads start later.
@@ -75,9 +98,15 @@ const SHARING = new Set(['cli', 'run-cli', 'embedded', 'web-thread']);
  */
 export async function bundleServer({ root, entries, outDir, plugins = [], sharesAll = false }) {
   const all = Object.entries(entries);
-  const alone = all.filter(([name]) => !SHARING.has(name)).map((entry) => [entry]);
-  const groups = sharesAll ? [all] : [all.filter(([name]) => SHARING.has(name)), ...alone].filter((group) => group.length > 0);
-  const results = await Promise.all(groups.map((group) => bundle({ root, entries: Object.fromEntries(group), outDir, plugins })));
+  const sharing = SHARING.map((names) => all.filter(([name]) => names.includes(name))).filter((group) => group.length > 0);
+  const alone = all.filter(([name]) => !SHARING.flat().includes(name)).map((entry) => [entry]);
+  const results = await Promise.all(
+    (sharesAll ? [all] : [...sharing, ...alone]).map((group) => {
+      const own = Object.fromEntries(group);
+      const core = sharesAll ? undefined : own['run-cli'];
+      return bundle({ root, entries: own, outDir, plugins: core === undefined ? plugins : [...plugins, inOneChunk(core)] });
+    }),
+  );
   return {
     // Two bundles may contain the same chunk, so each path is taken only once.
     outputFiles: [...new Map(results.flatMap(({ outputFiles }) => outputFiles.map((file) => [file.path, file]))).values()],

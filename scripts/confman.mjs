@@ -1,6 +1,7 @@
 // Program behind ./confman. It installs and builds what is missing, and then runs the command line client in the same process.
 
 import { realpathSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
@@ -36,9 +37,9 @@ async function main() {
     process.exit(1);
   }
   const startsNodes = parts.includes('web') || process.argv.includes('--no-web');
-  const program = join(startsNodes ? await buildFolder(parts) : ROOT, 'dist', 'cli.mjs');
+  const program = join(startsNodes ? await buildFolder(parts) : ROOT, 'dist', 'cli.cjs');
   process.argv[1] = program;
-  await import(pathToFileURL(program).href);
+  createRequire(import.meta.url)(program);
 }
 
 if (import.meta.url === pathToFileURL(realpathSync(process.argv[1] ?? '.')).href) await main();

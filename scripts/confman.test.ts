@@ -34,7 +34,7 @@ const PROGRAM = `
     process.on('SIGTERM', () => process.exit(7));
     setInterval(() => {}, 1_000);
   }
-  if (args[0] === 'node') process.stdin.once('data', () => import(import.meta.url + '?thread').then(() => process.exit()));
+  if (args[0] === 'node') process.stdin.once('data', () => import('./late.ts').then(() => process.exit()));
   console.log(JSON.stringify({ greeting, args }));
   if (args[0] === 'fail') process.exitCode = Number(args[1]);
 `;
@@ -55,6 +55,7 @@ beforeEach(() => {
   mkdirSync(join(root, 'server', 'cli'), { recursive: true });
   put('scripts/entry-points.json', '{"cli":"server/cli/main.ts"}');
   put('server/cli/greeting.ts', "export const greeting: string = 'hello';\n");
+  put('server/cli/late.ts', "import { greeting } from './greeting.ts';\nconsole.log(greeting);\n");
   put('server/cli/main.ts', PROGRAM);
   confman = join(root, 'confman');
 });
@@ -101,7 +102,7 @@ describe('./confman', () => {
       expect((await run(['node', '--no-web'])).stdout).toContain(greeting);
     }
     expect(readdirSync(join(root, '.build', 'builds'))).toHaveLength(2);
-    node.stdin.end('load the program again');
+    node.stdin.end('load another chunk');
     expect(await text(node.stdout)).toContain('hello');
   });
 

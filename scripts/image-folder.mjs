@@ -48,7 +48,7 @@ const whole = [
   'package.json',
   'LICENSE',
   'THIRD-PARTY-NOTICES',
-  'scripts/installed.mjs',
+  'scripts/installed.cjs',
   'scripts/healthy.mjs',
   ...filesUnder(ROOT, 'dist'),
   ...pages,

@@ -2,7 +2,7 @@
 // modification time are unchanged. Otherwise their contents decide.
 
 import { createHash } from 'node:crypto';
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 /**
@@ -93,11 +93,12 @@ export function dropStamp(file) {
 export function whyStale(root, file, present) {
   const stamp = readStamp(file);
   if (stamp === null) return 'not built yet';
-  for (const output of stamp.outputs) if (statOf(join(root, output)) === undefined) return `${output} is missing`;
+  // This runs before every command of a checkout, where `join` and needless `stat` calls on thousands of files show.
+  for (const output of stamp.outputs) if (!existsSync(`${root}/${output}`)) return `${output} is missing`;
   for (const input of present) if (stamp.inputs[input] === undefined) return `${input} is new`;
   let touched = '';
   for (const [input, [sizeBytes, mtimeMs]] of Object.entries(stamp.inputs)) {
-    const stat = statOf(join(root, input));
+    const stat = statOf(`${root}/${input}`);
     if (stat === undefined) return `${input} is gone`;
     if (stat[0] !== sizeBytes) return `${input} has changed`;
     if (stat[1] !== mtimeMs) touched = input;

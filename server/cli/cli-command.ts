@@ -17,6 +17,20 @@ export function usageText(command: Command): string {
 
 /** A command whose messages repeat no value, and tell where an option belongs that it does not have. */
 export class CliCommand extends Command {
+  readonly #deferred: (() => void)[] = [];
+
+  /** Leaves the definition of a subcommand to `complete`. Defining all takes longer than a request. */
+  defer(define: () => void): void {
+    this.#deferred.push(define);
+  }
+
+  /** Defines the whole program, for code that looks at other commands than the running one. */
+  complete(): this {
+    if (this.parent instanceof CliCommand) this.parent.complete();
+    for (const define of this.#deferred.splice(0)) define();
+    return this;
+  }
+
   override createCommand(name?: string): CliCommand {
     return new CliCommand(name);
   }
@@ -59,6 +73,7 @@ export class CliCommand extends Command {
   }
 
   override error(message: string, options?: ErrorOptions): never {
+    this.complete();
     if (this.parent !== null && this.#isMistypedSubcommand()) refuseSubcommand(this.parent);
     const removed = message.startsWith('error: unknown option') ? removedOptionHint(this.#path(), this.args) : null;
     const hint = this.#hint(message);

@@ -42,8 +42,8 @@ export interface CommandDeclaration extends DocumentedCommand {
   readonly details?: string;
   /** Command lines without the name of the program. Tests run the first one. */
   readonly examples: readonly [string, ...string[]];
-  /** Imports the action, so that a command loads only its own code. */
-  readonly load: (program: Command) => Promise<Action>;
+  /** Imports the action, so that a command loads only its own code. `program` defines all commands. */
+  readonly load: (program: () => Command) => Promise<Action>;
 }
 
 export interface GroupDeclaration extends DocumentedCommand {

@@ -1,7 +1,8 @@
-/** Entry point of the command line. */
+/** Entry point of the command line. It is built as CommonJS, so it has no `await` at the top level. */
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ignoreDebugSignal } from '../main/debug-signal.ts';
+import { EXIT } from './exit.ts';
 import { processIo } from './io.ts';
 import { runCli } from './run-cli.ts';
 
@@ -15,6 +16,14 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
 process.stderr.on('error', () => undefined);
 ignoreDebugSignal();
 
-if (process.argv[2] === 'agent') (await import('../main/v8-tuning.ts')).keepHeapSmall();
+// A command that waits for something that can no longer happen has not succeeded.
+process.once('beforeExit', () => {
+  process.exitCode ??= EXIT.other;
+});
 
-process.exitCode = await runCli(process.argv.slice(2), io);
+async function main(): Promise<void> {
+  if (process.argv[2] === 'agent') (await import('../main/v8-tuning.ts')).keepHeapSmall();
+  process.exitCode = await runCli(process.argv.slice(2), io);
+}
+
+void main();

@@ -16,12 +16,12 @@ import { policyCommands } from './commands/policies/commands.ts';
 import { rolloutCommands } from './commands/rollouts/commands.ts';
 import { shardCommands } from './commands/shards/commands.ts';
 import { webhookCommands } from './commands/webhooks/commands.ts';
+import { type Connection, type Flags, connect } from './connect.ts';
 import { UsageError } from './exit.ts';
-import { addHelp } from './help/add-help.ts';
+import { addCommandHelp, addOverview } from './help/add-help.ts';
 import { type CommandInfo, listCommands } from './help/list-commands.ts';
 import { unescapeValue } from './hidden-values.ts';
 import { commaSeparated, optionText } from './shared-options.ts';
-import type { Connection, Flags } from './connect.ts';
 import type { CommandDeclaration, Declaration, GroupDeclaration, Run } from './declaration.ts';
 import type { CommandKind } from './help/global-options.ts';
 import type { Io } from './io.ts';
@@ -56,7 +56,8 @@ export interface Outcome {
   kind?: CommandKind;
 }
 
-export function createProgram(io: Io, outcome: Outcome): Command {
+/** @param words of the command line. Commands that they do not name get their options and subcommands only on demand */
+export function createProgram(io: Io, outcome: Outcome, words?: readonly string[]): CliCommand {
   const program = new CliCommand(COMMAND).description('Distributed configuration with version tokens that every node honours.');
   program.exitOverride().configureOutput({
     writeOut: (text) => void io.stdout.write(text),
@@ -64,12 +65,7 @@ export function createProgram(io: Io, outcome: Outcome): Command {
   });
   addGlobalOptions(program);
 
-  const addCommand = (
-    parent: Command,
-    { usage, alias, description, kind, isDefault = false, options = [], load }: CommandDeclaration,
-  ): void => {
-    const subcommand = parent.command(usage, { isDefault }).description(description);
-    if (alias !== undefined) subcommand.alias(alias);
+  const defineCommand = (subcommand: Command, { kind, options = [], load }: CommandDeclaration): void => {
     for (const option of options) {
       if (option instanceof Option) subcommand.addOption(option);
       else subcommand.option(...option);
@@ -80,7 +76,7 @@ export function createProgram(io: Io, outcome: Outcome): Command {
       const args = subcommand.args.map(unescapeValue);
       if (args.length > subcommand.registeredArguments.length && subcommand.registeredArguments.at(-1)?.variadic !== true)
         throw new UsageError('too many arguments');
-      const action = await load(program);
+      const action = await load(() => program.complete());
       const connections: Connection[] = [];
       const run: Run = {
         io,
@@ -89,7 +85,7 @@ export function createProgram(io: Io, outcome: Outcome): Command {
         options: unhideOptions(subcommand.opts()),
         explicit: (option) => subcommand.getOptionValueSource(option) === 'cli',
         async connect() {
-          const connection = await (await import('./connect.ts')).connect(this);
+          const connection = await connect(this);
           connections.push(connection);
           return connection;
         },
@@ -103,18 +99,29 @@ export function createProgram(io: Io, outcome: Outcome): Command {
   };
 
   for (const declaration of DECLARATIONS) {
-    if ('commands' in declaration) {
-      const group = addGroup(program, declaration);
-      for (const command of declaration.commands) addCommand(group, command);
-    } else addCommand(program, declaration);
+    const command = addName(program, declaration);
+    const define = (): void => {
+      if ('commands' in declaration) {
+        checkSubcommand(command, declaration);
+        for (const member of declaration.commands) defineCommand(addName(command, member), member);
+      } else defineCommand(command, declaration);
+      addCommandHelp(program, command, COMMANDS, io, () => flagsOf(program));
+    };
+    if (words?.some((word) => word === command.name() || command.aliases().includes(word)) === false) program.defer(define);
+    else define();
   }
-  addHelp(program, COMMANDS, io, () => flagsOf(program));
+  addOverview(program, COMMANDS);
   return program;
 }
 
-function addGroup(program: Command, { usage, description, isCommandName }: GroupDeclaration): Command {
-  const group = program.command(usage).description(description);
-  return group.hook('preSubcommand', (_, chosen) => {
+function addName(parent: Command, declaration: CommandDeclaration | GroupDeclaration): Command {
+  const { alias, isDefault = false } = 'commands' in declaration ? {} : declaration;
+  const command = parent.command(declaration.usage, { isDefault }).description(declaration.description);
+  return alias === undefined ? command : command.alias(alias);
+}
+
+function checkSubcommand(group: Command, { isCommandName }: GroupDeclaration): void {
+  group.hook('preSubcommand', (_, chosen) => {
     const [word = '', next = ''] = group.args;
     if (word !== chosen.name() && isCommandName?.(word, next) === true) refuseSubcommand(group);
   });

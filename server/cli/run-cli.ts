@@ -1,6 +1,7 @@
 /** Runs one command, and returns its exit code. */
 import { type Command, CommanderError } from 'commander';
 import { usageText } from './cli-command.ts';
+import { staleAdvice } from './current-reads.ts';
 import { ConsentError, exitCodeOf, EXIT, explain, NOT_STARTED, UsageError } from './exit.ts';
 import { examplesText } from './help/add-help.ts';
 import { escapeValues, unescapeValue } from './hidden-values.ts';
@@ -16,14 +17,14 @@ import { pathOf } from './option-hint.ts';
 /** @param argv arguments without the program and the script */
 export async function runCli(argv: readonly string[], io: Io): Promise<number> {
   const outcome: Outcome = { exitCode: EXIT.ok };
-  const program = createProgram(io, outcome);
+  const program = createProgram(io, outcome, argv);
   const invocation: Invocation = {
     commands: COMMANDS,
     given: () => ({ flags: flagsOf(program), kind: outcome.kind }),
     options: (name) => {
       const target = name
         .split(' ')
-        .reduce<Command | undefined>((parent, word) => parent?.commands.find((one) => one.name() === word), program);
+        .reduce<Command | undefined>((parent, word) => parent?.commands.find((one) => one.name() === word), program.complete());
       return outcome.command === undefined || target === undefined ? new Map() : optionWords(outcome.command, target);
     },
   };
@@ -82,10 +83,8 @@ async function reportFailure(error: unknown, argv: readonly string[], io: Io, { 
         const name = pathOf(command).split(' ').slice(1).join(' ');
         await io.stderr.write(`  to go on: ${repeatedWith(name, command.args.map(unescapeValue), '--yes')}\n`);
       }
-      if (command?.options.some(({ long }) => long === '--allow-stale') === true) {
-        const { staleAdvice } = await import('./current-reads.ts');
+      if (command?.options.some(({ long }) => long === '--allow-stale') === true)
         await io.stderr.write(staleAdvice(error, command.name(), command.args.map(unescapeValue)));
-      }
     }
     if (error instanceof UsageError) await io.stderr.write(`${command === undefined ? 'confman: try --help' : usageText(command)}\n`);
   } catch {

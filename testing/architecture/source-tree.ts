@@ -16,7 +16,7 @@ export type SourceTree = ReadonlyMap<string, string>;
 
 const CODE = /\.(?:ts|tsx|mts|mjs)$/;
 const TEXT =
-  /\.(?:ts|tsx|mts|mjs|json|md|css|sh|yml|yaml|txt|html|svg)$|^confman$|^\.ci\/run$|(?:^|\/)\.[a-z]+(?:rc|ignore|attributes|config)$/;
+  /\.(?:ts|tsx|mts|mjs|cjs|json|md|css|sh|yml|yaml|txt|html|svg)$|^confman$|^\.ci\/run$|(?:^|\/)\.[a-z]+(?:rc|ignore|attributes|config)$/;
 
 /** Whether a file is code, which the import rules parse. */
 export function isCode(path: string): boolean {

@@ -44,9 +44,13 @@ const referToRolloutOptions: Help['formatItemList'] = (heading, items, help) =>
 const ownOptionsFirst: Help['groupItems'] = (all, visible, groupOf) =>
   new Map([['Options:', []], ...defaultHelp.groupItems(all, visible, groupOf)]);
 
-export function addHelp(program: Command, commands: readonly CommandInfo[], io: Io, flags: () => Flags): void {
+export function addOverview(program: Command, commands: readonly CommandInfo[]): void {
   program.helpCommand('help [command]').configureHelp({ formatHelp: (_, help) => overviewText(program, help, commands) });
-  for (const [name, command] of commandsByName(program)) {
+}
+
+/** @param top a command of the program, with all its subcommands */
+export function addCommandHelp(program: Command, top: Command, commands: readonly CommandInfo[], io: Io, flags: () => Flags): void {
+  for (const [name, command] of [[top.name(), top] as const, ...commandsByName(top, `${top.name()} `)]) {
     const row = commands.find(isRowOf(name));
     if (row === undefined) continue;
     command.configureHelp({ formatItemList: name === 'rollout start' ? listItems : referToRolloutOptions, groupItems: ownOptionsFirst });

@@ -1,4 +1,5 @@
 /** Flattens declarations to the list of commands that the help and the reference show. */
+import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { SECTIONS, type Section } from './sections.ts';
 import type { CommandDeclaration, Declaration, DocumentedCommand } from '../declaration.ts';
 
@@ -14,13 +15,14 @@ export function listCommands(declarations: readonly Declaration[]): readonly Com
       ? inDocumentedOrder(top.commands).map((command) => ({ ...command, name: `${nameOf(top)} ${nameOf(command)}`, section: top.section }))
       : [{ ...top, name: nameOf(top) }],
   );
-  return SECTIONS.flatMap((section) => all.filter((command) => command.section === section));
+  const bySection = groupBy(all, ({ section }) => section);
+  return SECTIONS.flatMap((section) => bySection.get(section) ?? []);
 }
 
-function inDocumentedOrder<T extends DocumentedCommand>(siblings: readonly T[], after?: string): readonly T[] {
-  return siblings
-    .filter(({ documentedAfter }) => documentedAfter === after)
-    .flatMap((sibling) => [sibling, ...inDocumentedOrder(siblings, nameOf(sibling))]);
+function inDocumentedOrder<T extends DocumentedCommand>(siblings: readonly T[]): readonly T[] {
+  const followers = groupBy(siblings, ({ documentedAfter }) => documentedAfter);
+  const after = (name?: string): readonly T[] => (followers.get(name) ?? []).flatMap((sibling) => [sibling, ...after(nameOf(sibling))]);
+  return after();
 }
 
 function nameOf({ usage }: DocumentedCommand): string {

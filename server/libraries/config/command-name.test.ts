@@ -8,7 +8,7 @@ test('is a command where Confman is installed, and a file in a checkout', () => 
   const root = mkdtempSync(join(tmpdir(), 'confman-name-'));
   try {
     mkdirSync(join(root, 'scripts'));
-    writeFileSync(join(root, 'scripts', 'installed.mjs'), '');
+    writeFileSync(join(root, 'scripts', 'installed.cjs'), '');
     expect(commandName(join(root, 'dist'))).toBe('confman');
     writeFileSync(join(root, 'scripts', 'confman.mjs'), '');
     expect(commandName(join(root, 'dist'))).toBe('./confman');

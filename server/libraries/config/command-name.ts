@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
  */
 export function commandName(programs: string): string {
   const has = (script: string): boolean => existsSync(join(programs, '..', 'scripts', script));
-  return has('installed.mjs') && !has('confman.mjs') ? 'confman' : './confman';
+  return has('installed.cjs') && !has('confman.mjs') ? 'confman' : './confman';
 }
 
 /** What people type to call this program. */

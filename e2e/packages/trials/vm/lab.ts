@@ -99,7 +99,8 @@ export class Lab {
   /** Makes the package in a folder the computer's `confman`. */
   install(folder: string): void {
     rmSync(join(this.home, 'bin', 'confman'), { force: true });
-    symlinkSync(join(folder, 'scripts', 'installed.mjs'), join(this.home, 'bin', 'confman'));
+    const { bin } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as { readonly bin: { readonly confman: string } };
+    symlinkSync(join(folder, bin.confman), join(this.home, 'bin', 'confman'));
   }
 
   /** The shell of the administrator's computer. */

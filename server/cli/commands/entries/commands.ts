@@ -13,6 +13,7 @@ import {
   yesOption,
 } from '../../shared-options.ts';
 import { proposeOptions } from '../change-requests/commands.ts';
+import { get } from './get.ts';
 import type { Declaration } from '../../declaration.ts';
 
 const typeOption = new Option('--type <type>', 'type of the value; without it an entry keeps its type').choices(ENTRY_TYPES);
@@ -37,7 +38,8 @@ export const entryCommands: readonly Declaration[] = [
       allowStaleOption,
     ],
     examples: ['get shop/prod db/pool', 'get shop/prod db/pool --min-version 4:464'],
-    load: async () => (await import('./get.ts')).get,
+    // Scripts call it in loops, and another file to load would cost more than its code costs other commands.
+    load: () => Promise.resolve(get),
   },
   {
     usage: 'put <namespace> <key> [value]',

@@ -54,7 +54,7 @@ export const localToolCommands: readonly Declaration[] = [
     section: 'Local tools',
     kind: 'local',
     examples: ['completion bash'],
-    load: async (program) => (await import('./completion.ts')).completion(program),
+    load: async (program) => (await import('./completion.ts')).completion(program()),
   },
   {
     usage: 'version',
