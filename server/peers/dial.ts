@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import { type ConnectionOptions, TLSSocket } from 'node:tls';
+import { socketErrorOf } from '../../lib/client/connection-errors.ts';
 import { ConnectError, openSocket } from '../../lib/client/node/open-socket.ts';
 import { identityOptions } from '../../lib/client/node/server-identity.ts';
 import type { HostPort } from './address.ts';
@@ -17,6 +18,8 @@ export interface DialOptions {
   greeting(): GreetingOptions;
   readonly timers: GreetingOptions['timers'];
   readonly timeoutMs: number;
+  /** Called before `done` if the machine at this address responds that nothing listens there. */
+  readonly onPortClosed?: (address: HostPort) => void;
 }
 
 /** Options of TLS for the node that dials. The certificate of the other one has to name the host or address that is dialled. */
@@ -27,7 +30,13 @@ export function clientOptions(host: string, tls: PeerTls): ConnectionOptions {
 /** A handshake that has ended, or a connection that was never established. */
 type Dialled =
   | (GreetingOutcome & { readonly socket: Socket })
-  | { readonly kind: 'failed'; readonly reason: string; readonly socket: null; readonly error: ConnectError };
+  | { readonly kind: 'failed'; readonly reason: string; readonly socket: null; readonly isUntrusted: boolean };
+
+/** A name may also have addresses that cannot be reached at all. After a timeout, one that is silent could be the peer's. */
+function isPortClosed({ code, cause }: ConnectError): boolean {
+  const errors: readonly unknown[] = cause instanceof AggregateError ? cause.errors : [cause];
+  return code !== 'ETIMEDOUT' && errors.some((error) => socketErrorOf(error).code === 'ECONNREFUSED');
+}
 
 /**
  * Connects to a peer and makes the handshake. `done` is called once. The socket is closed unless the outcome is `established`.
@@ -42,15 +51,11 @@ export function dial(options: DialOptions, done: (outcome: Dialled) => void): ()
     return () => timers.clearTimeout(timer);
   };
   let cancel = openSocket({ ...address, tls, limitMs, timers: { after } }, (result) => {
-    if (result instanceof ConnectError) done({ kind: 'failed', reason: result.message, socket: null, error: result });
+    if (result instanceof ConnectError && isPortClosed(result)) options.onPortClosed?.(address);
+    if (result instanceof ConnectError) done({ kind: 'failed', reason: result.message, socket: null, isUntrusted: result.isUntrusted });
     else cancel = greet(result, options.greeting(), (outcome) => done({ ...outcome, socket: result }));
   });
   return () => cancel();
-}
-
-/** Whether the machine at the address has responded that nothing listens there. */
-export function isPortClosed(outcome: Dialled): boolean {
-  return outcome.socket === null && outcome.error.code === 'ECONNREFUSED';
 }
 
 /** Like `dial`, but tries `fallback` if the first address fails. If both fail, `done` gets the outcome of the first. */
@@ -71,7 +76,7 @@ export interface ProbeResult {
 }
 
 function tlsErrorOf(outcome: Dialled): string | null {
-  if (outcome.socket === null) return outcome.error.isUntrusted ? outcome.reason : null;
+  if (outcome.socket === null) return outcome.isUntrusted ? outcome.reason : null;
   if (outcome.kind !== 'failed' || !(outcome.socket instanceof TLSSocket)) return null;
   // In TLS 1.3 the client finishes first. A server that refuses its certificate then closes the connection without a reason.
   return outcome.reason === GREETING_TIMEOUT ? null : 'the peer closes it after receiving the certificate';

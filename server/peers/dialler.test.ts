@@ -6,6 +6,7 @@ import { ManualTimers } from './testing/fixtures.ts';
 function fixture(
   random = 1,
   headStartMs = 0,
+  hurries = false,
 ): { readonly timers: ManualTimers; readonly dialler: Dialler; readonly attempts: ((outcome: DialOutcome) => void)[]; given: number } {
   const timers = new ManualTimers();
   const attempts: ((outcome: DialOutcome) => void)[] = [];
@@ -13,6 +14,7 @@ function fixture(
   all.dialler = new Dialler({
     timers,
     headStartMs,
+    hurries,
     random: () => random,
     limits: { ...PEER_LIMITS, reconnectMsMin: 50, reconnectMsMax: 1_000 },
     dial: (done) => {
@@ -101,22 +103,20 @@ describe('dialling', () => {
     expect(all.timers.delays).toEqual([50]);
   });
 
-  test('hurries three attempts past backoff and head start, but not twice within the longest pause', () => {
-    const all = fixture(1, 200);
-    const lose = (): number[] => {
+  test('hurries three attempts past backoff and head start, unless the connection ended at once', () => {
+    const all = fixture(1, 200, true);
+    const loseAfter = (lastedMs: number): number[] => {
       all.attempts.at(-1)?.('connected');
       all.dialler.pause();
-      all.dialler.onConnectionLost(60_000);
-      all.dialler.hurry();
+      all.dialler.onConnectionLost(lastedMs);
       all.dialler.start();
       return all.timers.delays;
     };
-    expect(lose()).toEqual([0]);
+    expect(loseAfter(60_000)).toEqual([0]);
     all.timers.advance(0);
     expect([pause(all), pause(all), pause(all)]).toEqual([10, 30, 250]);
-    expect(lose()).toEqual([250]);
-    all.timers.advance(1_000);
-    expect(lose()).toEqual([0]);
+    expect(loseAfter(49)).toEqual([300]);
+    expect(loseAfter(50)).toEqual([0]);
     all.timers.advance(0);
     expect(pause(all, 'refused')).toBe(1_200);
   });

@@ -4,7 +4,7 @@ import type { PeerLimits, Timers } from './types.ts';
 /** Outcome of one attempt to connect. */
 export type DialOutcome = 'connected' | 'failed' | 'refused';
 
-/** Pauses before the first attempts after `hurry`. The port of a dying process may accept for a moment after its connections have closed. */
+/** Pauses before the hurried attempts. The port of a dying process may accept for a moment after its connections have closed. */
 const HURRIED_PAUSES_MS: readonly number[] = [0, 10, 30];
 
 export interface DiallerOptions {
@@ -13,6 +13,8 @@ export interface DiallerOptions {
   readonly limits: PeerLimits;
   /** Extra pause before each attempt. The peer with the higher name has one, so that both seldom dial at the same time. */
   readonly headStartMs: number;
+  /** Whether the first attempts after a lost connection skip backoff and head start. */
+  readonly hurries?: boolean;
   /** Makes one attempt and calls `done` once. The returned function gives the attempt up, and `done` is not called then. */
   readonly dial: (done: (outcome: DialOutcome) => void) => () => void;
 }
@@ -24,7 +26,6 @@ export class Dialler {
   /** Number of attempts since the last success. */
   #attempts = 0;
   #hurriedPausesMs: number[] = [];
-  #hurriedAtMs = -Infinity;
   #timer: unknown = null;
   #cancel: (() => void) | null = null;
 
@@ -49,15 +50,11 @@ export class Dialler {
     this.#timer = null;
   }
 
-  /** Resets the backoff if the lost connection had lasted for a while. */
+  /** Resets the backoff if the lost connection had lasted for a while. One that ended at once is never hurried, so there is no busy loop. */
   onConnectionLost(lastedMs: number): void {
-    if (lastedMs >= this.#options.limits.reconnectMsMax) this.#attempts = 1;
-  }
-
-  /** Makes the next attempts without backoff or head start, unless that was done within the longest pause. To be called before `start`. */
-  hurry(): void {
-    const { timers, limits } = this.#options;
-    if (timers.now() - this.#hurriedAtMs >= limits.reconnectMsMax) this.#hurriedPausesMs = [...HURRIED_PAUSES_MS];
+    const { limits, hurries = false } = this.#options;
+    if (lastedMs >= limits.reconnectMsMax) this.#attempts = 1;
+    if (hurries && lastedMs >= limits.reconnectMsMin) this.#hurriedPausesMs = [...HURRIED_PAUSES_MS];
   }
 
   /** Tries again now, because the reason for earlier failures is gone. */
@@ -82,7 +79,6 @@ export class Dialler {
     const attempt = (): void => {
       this.#timer = null;
       if (hurriedPauseMs === undefined) this.#attempts = Math.min(this.#attempts + 1, 30);
-      else this.#hurriedAtMs = timers.now();
       this.#dial();
     };
     this.#timer = timers.setTimeout(attempt, hurriedPauseMs ?? headStartMs + pauseMs);

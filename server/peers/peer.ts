@@ -51,8 +51,9 @@ export class Peer {
     this.#options = options;
     this.raftQueue = new RaftQueue(limits);
     const headStartMs = self < name ? 0 : HEAD_START_FACTOR * limits.reconnectMsMin;
+    // The next attempt shows whether the peer's process has ended, and an election may wait for that.
     const dialler = (channel: Channel): Dialler =>
-      new Dialler({ timers, random, limits, headStartMs, dial: (done) => options.dial(this, channel, done) });
+      new Dialler({ timers, random, limits, headStartMs, hurries: channel === 'raft', dial: (done) => options.dial(this, channel, done) });
     this.#diallers = { raft: dialler('raft'), bulk: dialler('bulk') };
   }
 
@@ -178,8 +179,6 @@ export class Peer {
     }
     log('info', 'peer-disconnected', { peer: this.name, channel, reason });
     this.#diallers[channel].onConnectionLost(timers.now() - connection.openedMs);
-    // The next attempt shows whether the peer's process has ended, and an election may wait for that.
-    if (channel === 'raft') this.#diallers.raft.hurry();
     this.#dialIfMissing(channel);
     this.#options.onChange(this);
   }

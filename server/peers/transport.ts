@@ -4,7 +4,7 @@ import { assert } from '../../lib/kernel/assert.ts';
 import type { Message } from '../raft/types.ts';
 import { type HostPort, parseHostPort } from './address.ts';
 import type { ConnectionContext } from './connection.ts';
-import { dialEither, type DialOptions, isPortClosed, probe } from './dial.ts';
+import { dialEither, type DialOptions, probe } from './dial.ts';
 import type { DialOutcome } from './dialler.ts';
 import { greet, type GreetingOptions, type GreetingOutcome } from './greeting.ts';
 import { type Channel, handshakeKey } from './handshake.ts';
@@ -351,11 +351,15 @@ class TcpPeerTransport implements PeerTransport {
     }
     const helloVersion = this.#helloVersion;
     const fallback = peer.fallback === null ? null : parseHostPort(peer.fallback);
-    return dialEither(this.#dialOptions(address, peer.name, channel), fallback, (outcome) => {
+    const onPortClosed = (closed: HostPort): void => {
+      // Of two addresses, one is outdated. The peer has said which it has.
+      const current = peer.state().hello?.peerAddress === peer.fallback ? fallback : address;
+      if (closed === current && !peer.connectedAtAll) this.#options.handlers.onPeerDown?.(peer.name);
+    };
+    return dialEither({ ...this.#dialOptions(address, peer.name, channel), onPortClosed }, fallback, (outcome) => {
       if (outcome.kind !== 'established') {
         this.#noteFailure(peer.address ?? '?', outcome, peer);
         done(outcome.kind === 'refused' ? 'refused' : 'failed');
-        if (isPortClosed(outcome) && !peer.connectedAtAll) this.#options.handlers.onPeerDown?.(peer.name);
       } else if (this.#peers.get(peer.name) !== peer || this.#droppedPeers.has(peer.name) || helloVersion !== this.#helloVersion) {
         outcome.socket.destroy();
         done('failed');
