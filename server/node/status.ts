@@ -371,7 +371,7 @@ function groupReasons(group: GroupStatus, { electionTimeoutMs, members, self }: 
       text: `Group ${group.id} has no leader: writes and linearizable reads wait.`,
       help: members.some(({ name, readReplica }) => name === self && readReplica === true)
         ? `This is the view of the read replica ${self}, which may only be cut off. Ask a voter before you recover anything.`
-        : 'An election takes one to two seconds. If it takes longer, a majority of the nodes is down or partitioned: bring one of them back.',
+        : 'An election takes up to two seconds. If it takes longer, a majority of the nodes is down or partitioned: bring one of them back.',
     },
   ];
 }

@@ -40,6 +40,14 @@ describe('a leader that is reported down (E12)', () => {
     expect(beliefs(cluster)).toEqual(['2 in 3']);
   });
 
+  test('is replaced by another node in a group with another rotation', () => {
+    const cluster = led(THREE);
+    cluster.crashAndDrop('1');
+    for (const id of ['2', '3']) cluster.node(id).raw.reportDown('1', 1);
+    cluster.stabilize();
+    expect(beliefs(cluster)).toEqual(['3 in 3']);
+  });
+
   test('is replaced at the next tick if the first pre-vote came too early', () => {
     const cluster = led(THREE);
     cluster.crashAndDrop('1');

@@ -16,14 +16,13 @@ export interface EarlyElection {
   elapsed: number;
 }
 
-export function reportDown(raft: Raft, id: PeerId): void {
+export function reportDown(raft: Raft, id: PeerId, rotation: number): void {
   if (raft.role !== 'follower' || raft.leader !== id) return;
   raft.setLeader(null);
   const survivors = voters(raft.tracker.conf)
     .filter((voter) => voter !== id)
     .toSorted();
-  // The order rotates, so that the groups of a dead node do not all go to the same successor.
-  const first = raft.term % survivors.length;
+  const first = (raft.term + rotation) % survivors.length;
   const order = [...survivors.slice(first), ...survivors.slice(0, first)];
   raft.earlyElection = { term: raft.term, predecessors: order.slice(0, order.indexOf(raft.id)), elapsed: 0 };
   standIfDue(raft, raft.earlyElection);

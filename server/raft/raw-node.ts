@@ -128,9 +128,13 @@ export class RawNode {
     reportUnreachable(this.#raft, id);
   }
 
-  /** Reports that the process of `id` has ended. If it was this node's leader, an election need not wait for the timeout (E12). */
-  reportDown(id: PeerId): void {
-    reportDown(this.#raft, id);
+  /**
+   * Reports that the process of `id` has ended. If it was this node's leader, an election need not wait for the timeout (E12).
+   *
+   * @param rotation shifts the order in which the voters stand; the same number on all members
+   */
+  reportDown(id: PeerId, rotation = 0): void {
+    reportDown(this.#raft, id, rotation);
   }
 
   /**

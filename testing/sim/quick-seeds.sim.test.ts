@@ -6,7 +6,7 @@ import type * as Runs from './runs.ts';
 import { testSeeds } from './test-seeds.ts';
 
 /** Some of them change the members, and install snapshots. */
-const SEEDS = { from: 61, count: 20 };
+const SEEDS = { from: 81, count: 20 };
 
 testSeeds(SEEDS);
 

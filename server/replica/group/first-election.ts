@@ -11,10 +11,13 @@ const GENESIS_INDEX = 1;
 
 type Core = Pick<RawNode, 'term' | 'leader' | 'confState' | 'campaign'>;
 
-/** The voter that stands first. It depends on the group, so that the leaders of several groups begin on different nodes. */
+/** Shifts the order in which a group's voters stand, so that several groups get different leaders. */
+export function rotationOf(group: string): number {
+  return new TextEncoder().encode(group).reduce((total, byte) => total + byte, 0);
+}
+
 function firstCandidate(group: string, voters: readonly PeerId[]): PeerId | undefined {
-  const sum = new TextEncoder().encode(group).reduce((total, byte) => total + byte, 0);
-  return voters.toSorted()[sum % voters.length];
+  return voters.toSorted()[rotationOf(group) % voters.length];
 }
 
 export class FirstElection {

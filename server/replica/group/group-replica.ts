@@ -25,7 +25,7 @@ import type { Applied, ApplyInput, StateMachine } from '../../state/types.ts';
 import { ApplyLoop } from './apply-loop.ts';
 import { ApplyPace } from './apply-pace.ts';
 import { type ConfContext, encodeConfContext } from './conf-context.ts';
-import { FirstElection } from './first-election.ts';
+import { FirstElection, rotationOf } from './first-election.ts';
 import { Freshness } from './freshness.ts';
 import { LeaderContact } from './leader-contact.ts';
 import { stampsAfter } from './log-stamps.ts';
@@ -333,7 +333,7 @@ export class GroupReplica {
   /** Records that the process of the node `name` has ended. */
   reportDown(name: string): void {
     const { leader } = this.#core;
-    if (this.serving && leader !== null && nameOfPeer(leader) === name) this.#core.reportDown(leader);
+    if (this.serving && leader !== null && nameOfPeer(leader) === name) this.#core.reportDown(leader, rotationOf(this.group));
   }
 
   reportSnapshot(peer: PeerId, ok: boolean): void {
