@@ -44,6 +44,7 @@ describe('writes', () => {
     const { idempotencyKey } = lost.json<{ idempotencyKey: string }>();
     const never = await sendRequest(app, 'PUT', '/api/v1/namespaces/a/config/other', { value: 'v' }, { 'idempotency-key': 'mine' });
     expect(never.json()).toMatchObject({ code: 'write-outcome-unknown', idempotencyKey: 'mine', retryable: true });
+    expect([never.headers['retry-after'], never.headers['x-confman-retry-after-ms']]).toEqual(['0', '0']);
 
     const again = await sendRequest(app, 'PUT', ENTRY, { value: 'v' }, { 'idempotency-key': idempotencyKey });
     expect([again.statusCode, again.headers['idempotent-replayed'], again.json<{ revision: number }>().revision]).toEqual([201, 'true', 1]);

@@ -221,12 +221,7 @@ export function sendProblem(
   }
   const { retryAfterMs } = error.extras;
   if (retryAfterMs !== undefined) {
-    headers.push(
-      'retry-after',
-      String(Math.max(1, Math.ceil(retryAfterMs / 1000))),
-      'x-confman-retry-after-ms',
-      String(Math.ceil(retryAfterMs)),
-    );
+    headers.push('retry-after', String(Math.ceil(retryAfterMs / 1000)), 'x-confman-retry-after-ms', String(Math.ceil(retryAfterMs)));
   }
   if (problem.status === 401) headers.push('www-authenticate', 'Bearer realm="confman"');
   pushAll(headers, extraHeaders);
