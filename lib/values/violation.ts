@@ -1,3 +1,5 @@
+import { partitionPoint } from '../kernel/partition-point.ts';
+
 /** An error in a text, and its position. */
 export interface ValueViolation {
   readonly detail: string;
@@ -32,13 +34,5 @@ export function violationAt(text: string, at: number, detail: string): ValueViol
 /** Returns a function that gives the line of an offset, from 1, by binary search. */
 export function lineFinder(text: string): (offset: number) => number {
   const ends = Array.from(text.matchAll(/\n/g), ({ index }) => index);
-  return (offset) => {
-    let [low, high] = [0, ends.length];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((ends[middle] ?? 0) < offset) low = middle + 1;
-      else high = middle;
-    }
-    return low + 1;
-  };
+  return (offset) => partitionPoint(ends, (end) => end < offset) + 1;
 }

@@ -1,13 +1,15 @@
 /** Takes the parts of a YAML text as they are written in it, for imports, exports and templates alike. */
 import { type Node, type Scalar, type YAMLMap, type YAMLSeq, isAlias, isCollection, isMap, isPair, isScalar, visit } from 'yaml';
 import { type ValueViolation, isViolation } from './violation.ts';
-import { type ParsedYaml, YAML_LEVELS_MAX, composeYaml, readYaml } from './yaml.ts';
+import { type ParsedYaml, YAML_LEVELS_MAX, composeYaml, readYaml, someNode } from './yaml.ts';
 import { type AliasTargets, CORE_TAG, type YamlPair, isMergeKey, mergeSources } from './yaml-merges.ts';
 import { DATE_IN_1_1, TYPED_IN_1_1, yamlString } from './yaml-text.ts';
 
 export const TOO_DEEP = `with its aliases written out it is nested too deeply: at most ${YAML_LEVELS_MAX} levels`;
 /** Matches the booleans of go-yaml 2, and the symbols of Ruby. */
 const TYPED_ELSEWHERE = /^(?:[yYnN]|:\w+)$/;
+/** Matches what can change its meaning at the start of a line or a text: markers of documents, and unusual white space. */
+const MEANS_MORE_WHEN_MOVED = /^(?:---|\.\.\.|%)|[\t\ufeff]|\r(?!\n)/m;
 
 /** A node as a document of its own. */
 interface NodeText {
@@ -96,8 +98,26 @@ export class YamlSource {
     const lines = [...this.#commentsAbove(start - column, start), ...`${' '.repeat(column)}${this.#text.slice(start, end)}`.split('\n')];
     const moved = lines.map((line) => line.slice(Math.min(column, /^ */.exec(line)?.[0].length ?? 0)));
     const whole = moved.join('\n');
+    const trimmed = `${whole.replace(/[ \n]+$/, '')}\n`;
+    // A byte order mark takes no column.
+    const isAligned = this.#text.charAt(start - column) !== '\ufeff';
+    if (isAligned && !MEANS_MORE_WHEN_MOVED.test(whole) && this.#isSelfContained(node)) return trimmed;
     const original = fingerprintOf(node);
-    return [`${whole.replace(/[ \n]+$/, '')}\n`, whole].find((candidate) => original === fingerprintOfText(candidate)) ?? null;
+    return [trimmed, whole].find((candidate) => original === fingerprintOfText(candidate)) ?? null;
+  }
+
+  /** Whether the items of a collection depend neither on their column nor on the rest of the text. Then it needs no second parse. */
+  #isSelfContained(root: YAMLMap | YAMLSeq): boolean {
+    const [first = 0] = root.range ?? [];
+    return !someNode(root, (node) => {
+      const [start = 0, end = 0] = node.range ?? [];
+      // The range of a map after `?` begins behind its first key.
+      if (isAlias(node) || node.tag !== undefined || node.anchor !== undefined || start < first) return true;
+      if (isCollection(node) && node.flow !== true) return false;
+      const source = this.#text.slice(start, end);
+      // `[a: 1]` contains a map without brackets.
+      return source.includes('\n') || (isCollection(node) && !/^[[{]/.test(source));
+    });
   }
 
   /** Returns the lines of comments directly above a collection, which are about its first item; none if it begins behind its key. */
@@ -115,16 +135,11 @@ export class YamlSource {
   }
 
   #hasExternalAlias(node: Node): boolean {
-    let isExternal = false;
     const innerNodes = new Set<Node>();
-    visit(node, {
-      Node: (_, each: Node) => {
-        innerNodes.add(each);
-        if (isAlias(each) && !innerNodes.has(this.#targets.get(each) ?? each)) isExternal = true;
-        return isExternal ? visit.BREAK : undefined;
-      },
+    return someNode(node, (each) => {
+      innerNodes.add(each);
+      return isAlias(each) && !innerNodes.has(this.#targets.get(each) ?? each);
     });
-    return isExternal;
   }
 }
 
@@ -221,7 +236,9 @@ class AliasExpander {
   }
 
   #writePair({ key, value }: YamlPair, level: number): string {
-    const name = this.#writeNode(key, level + 1);
+    const written = this.#writeNode(key, level + 1);
+    // In the first column, these would begin or end a document.
+    const name = level === 0 && /^(?:---|\.\.\.)\s/.test(written) ? yamlString(written, null) : written;
     const head = name.includes('\n') ? `?${afterIndicator(name)}\n${'  '.repeat(level)}` : name + (name.startsWith('*') ? ' ' : '');
     return `${head}:${afterIndicator(this.#writeNode(value, level + 1))}`;
   }

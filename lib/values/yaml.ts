@@ -9,9 +9,11 @@ import {
   type Scalar,
   type YAMLMap,
   isAlias,
+  isCollection,
   isMap,
+  isNode,
+  isPair,
   isScalar,
-  visit,
 } from 'yaml';
 import { type ValueViolation, violationAt, isViolation } from './violation.ts';
 import { type AliasTargets, CORE_TAG, checkMerges, isMergeKey } from './yaml-merges.ts';
@@ -106,6 +108,12 @@ export function parseYaml(text: string): readonly CST.Token[] | ValueViolation {
   return tokens;
 }
 
+/** Tests a node and those in it, in the order of the text. The library's `visit` is slower, because it copies the path at every level. */
+export function someNode(root: unknown, test: (node: Node) => boolean): boolean {
+  if (isPair(root)) return someNode(root.key, test) || someNode(root.value, test);
+  return isNode(root) && (test(root) || (isCollection(root) && root.items.some((item) => someNode(item, test))));
+}
+
 interface Fault {
   readonly offset: number;
   readonly detail: string;
@@ -115,20 +123,18 @@ interface Fault {
 function resolveNodes(document: YamlDocument, targets: Map<Node, Node>, maps: YAMLMap[]): Fault | null {
   let fault: Fault | null = null;
   const anchors = new Map<string, Node>();
-  visit(document, {
-    Node(_, node: Node) {
-      if (isAlias(node)) {
-        const target = anchors.get(node.source);
-        if (target === undefined) fault = { offset: node.range?.[0] ?? 0, detail: NO_ANCHOR };
-        else targets.set(node, target);
-      } else if (node.anchor !== undefined) anchors.set(node.anchor, node);
-      if (isScalar(node)) resolveTag(node);
-      if (isMap(node)) {
-        maps.push(node);
-        fault = repeatedKey(node);
-      }
-      return fault === null ? undefined : visit.BREAK;
-    },
+  someNode(document.contents, (node) => {
+    if (isAlias(node)) {
+      const target = anchors.get(node.source);
+      if (target === undefined) fault = { offset: node.range?.[0] ?? 0, detail: NO_ANCHOR };
+      else targets.set(node, target);
+    } else if (node.anchor !== undefined) anchors.set(node.anchor, node);
+    if (isScalar(node)) resolveTag(node);
+    if (isMap(node)) {
+      maps.push(node);
+      fault = repeatedKey(node);
+    }
+    return fault !== null;
   });
   return fault;
 }
