@@ -1,6 +1,7 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { Lexer } from 'yaml';
 import { type ImportFormat, parseDocument } from '../values/documents.ts';
-import { type ImportRow, type PlanOptions, earlierTypeOf, planImport } from './plan-import.ts';
+import { type ImportRow, type PlanOptions, earlierTypeOf, planEntry, planImport } from './plan-import.ts';
 import { suggestType } from '../values/suggest-type.ts';
 import type { Entry, EntryType } from '../contract/model.ts';
 
@@ -117,4 +118,13 @@ test.each([
 ])('a tag without a value needs quotes: %s', async (text, kind) => {
   const row = await importAll('yaml', [text]);
   expect([row?.kind, row?.reason?.includes('needs quotes') === true]).toEqual([kind, kind === 'refused']);
+});
+
+test('a value is not parsed again for the type that the caller has validated, but for any other', async () => {
+  const lex = vi.spyOn(Lexer.prototype, 'lex');
+  onTestFinished(() => lex.mockRestore());
+  const file = { key: 'port', value: 'size: 20\n', type: 'yaml', validType: 'yaml' } as const;
+  expect((await planEntry(file, null, {})).kind).toBe('added');
+  expect(lex).not.toHaveBeenCalled();
+  expect((await planEntry(file, port, {})).kind).toBe('refused');
 });

@@ -69,10 +69,11 @@ export async function planImport(
 /**
  * Plans one key. An existing entry keeps its type unless the source states one, and the value must be valid for that type.
  *
+ * @param entry `validType` is a type for which the caller has validated the value already
  * @param replaced what a new entry takes its type from, such as the inherited one that it overrides
  */
 export async function planEntry(
-  entry: ParsedEntry,
+  { validType, ...entry }: ParsedEntry & { readonly validType?: EntryType | undefined },
   current: Entry | null,
   options: PlanOptions,
   replaced: TypedValue | null = null,
@@ -85,7 +86,7 @@ export async function planEntry(
   const row = { key: entry.key, reason: entry.fault ?? keyError(entry.key), desired, current };
   if (row.reason !== null) return { ...row, kind: 'refused' };
   if (current?.value === value && current.type === type && description === undefined) return { ...row, kind: 'equal' };
-  const error = await checkValue(type, value);
+  const error = type === validType ? null : await checkValue(type, value);
   if (error === null) return { ...row, kind: current === null ? 'added' : 'changed' };
   const conflict = conflictLine(value);
   if (conflict !== null) return { ...row, kind: 'refused', reason: CONFLICT, valueLine: conflict };

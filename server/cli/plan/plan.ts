@@ -314,8 +314,10 @@ async function planPut(entry: GuardedEntry, now: Entry | null, plan: Plan, optio
   const replaced = now === null ? replacedBy(namespace, entry.key, value) : null;
   const base = now ?? replaced;
   const mayBeText = entry.type === undefined && !options.strict && (base === null || isRetyped(entry.key, options));
-  const { type, note } = mayBeText ? await fileTypeOf(entry, value) : { type: entry.type ?? typeOfName(path), note: null };
-  const row = await planEntry({ ...entry, value, type }, now, options, replaced);
+  const { type, note, validType }: CheckedType = mayBeText
+    ? await fileTypeOf(entry, value)
+    : { type: entry.type ?? typeOfName(path), note: null };
+  const row = await planEntry({ ...entry, value, type, validType }, now, options, replaced);
   // Removing the quotes of a number changes nothing, which needs an explanation.
   if (row.kind === 'equal' && type === 'number' && row.desired.type === 'text')
     plan.notes.push({ ...origin, text: row.desired.note ?? '' });
@@ -341,10 +343,13 @@ async function planPut(entry: GuardedEntry, now: Entry | null, plan: Plan, optio
   }
 }
 
-async function fileTypeOf({ path, isSecret }: SourceEntry, value: string): Promise<FileType> {
+type CheckedType = FileType & { readonly validType?: FileType['type'] };
+
+async function fileTypeOf({ path, isSecret }: SourceEntry, value: string): Promise<CheckedType> {
   const { type, note } = await typeOfFile(path, value, valueViolation);
+  if (type === typeOfName(path)) return { type, note, validType: type };
   // A parser's error may quote the value.
-  return { type, note: isSecret === true && type !== typeOfName(path) ? `not valid ${typeOfName(path)}, so it is kept as text` : note };
+  return { type, note: isSecret === true ? `not valid ${typeOfName(path)}, so it is kept as text` : note };
 }
 
 /** Whether a file gives an entry another type than it has, or had before its deletion. */
