@@ -215,7 +215,7 @@ function DivergedNote({
 }
 
 function Summary({ rows, chosen }: { readonly rows: readonly ComparedRow[]; readonly chosen: ReadonlySet<string> | null }): ReactElement {
-  const skippedSecrets = rows.filter((row) => row.secret && isDifference(row) && chosen?.has(row.key) === false).length;
+  const skippedSecrets = rows.filter((row) => isDifference(row) && row.secret && chosen?.has(row.key) === false).length;
   const inherited = rows.filter((row) => skipReason(row) === 'inherited' && !row.secret && chosen?.has(row.key) === false).length;
   const { own } = countStates(rows);
   return (

@@ -81,3 +81,19 @@ test.each([
 ])('%s is compared with its neighbour', (namespace, partners) => {
   expect(defaultPromotion(namespace, ['shop/dev', 'shop/prod', 'shop/prod/eu', 'shop/staging', 'web'])).toEqual(partners);
 });
+
+test('a promotion searches only the values that differ for secrets, each once for each side', () => {
+  const searched: string[] = [];
+  const policy = { own: [], secret: [], containsSecret: (value: string) => searched.push(value) < 0 };
+  const equal = Array.from({ length: 50 }, (_, at) => entry(`key${at}`, 'equal'));
+  const compared = comparedRows(compareEntries([...equal, entry('pool', '40')], [...equal, entry('pool', '20')]), policy, policy);
+  const chosen = compared.filter((row) => skipReason(row) === null);
+  expect(promotionEdits('n', chosen).map(({ key }) => key)).toEqual(['pool']);
+  expect(searched).toEqual(['40', '20', '40', '20']);
+});
+
+test('an equal secret is masked too', () => {
+  const none = { own: [], secret: [] };
+  const both = [entry('db/password', 'Zx81-long'), entry('url', 'app/Zx81-long')];
+  expect(comparedRows(compareEntries(both, both), none, none).map(({ secret }) => secret)).toEqual([true, true]);
+});

@@ -1,6 +1,6 @@
 /** Decides which differences between two namespaces a promotion copies. */
 import { isOwnKey, type PolicyInForce } from '../contract/policy.ts';
-import { masksAmong, secrecyOf } from '../contract/secrets.ts';
+import { type Secrecy, masksAmong, secrecyOf } from '../contract/secrets.ts';
 import type { ComparedKey, ComparedState } from './compare.ts';
 import type { Edit } from './edit.ts';
 
@@ -16,24 +16,36 @@ export interface ComparedRow extends ComparedKey {
   readonly byFields: boolean;
 }
 
-/** Adds to each key whether it is environment-specific or secret according to the policies of either side. */
+const valuesOf = ({ left, right }: ComparedKey): readonly (string | undefined)[] =>
+  left?.value === right?.value ? [left?.value] : [left?.value, right?.value];
+
+/**
+ * Adds to each key whether it is environment-specific or secret according to the policies of either side. The values of a row are searched
+ * for secrets only when `secret` or `byFields` is read, which for most equal keys is never.
+ */
 export function comparedRows(
   keys: readonly ComparedKey[],
   left: Pick<PolicyInForce, 'own' | 'secret'>,
   right: Pick<PolicyInForce, 'own' | 'secret'>,
 ): readonly ComparedRow[] {
-  const entries = keys.flatMap((compared) => [compared.left, compared.right].map((side) => ({ key: compared.key, value: side?.value })));
+  const entries = keys.flatMap((compared) => valuesOf(compared).map((value) => ({ key: compared.key, value })));
   const masks = [left, right].map((policy) => masksAmong(policy, entries));
   return keys.map((compared) => {
     const isMasked = compared.left?.secret === true || compared.right?.secret === true;
-    const secrecies = masks.map((one) => (isMasked ? 'whole' : secrecyOf(one, compared.key, compared.left?.value, compared.right?.value)));
+    let known: readonly Secrecy[] | undefined;
+    const secrecies = (): readonly Secrecy[] =>
+      (known ??= masks.map((one) => (isMasked ? 'whole' : secrecyOf(one, compared.key, ...valuesOf(compared)))));
     const isMarkedOwn = isOwnKey(left, compared.key) || isOwnKey(right, compared.key);
     return {
       ...compared,
       own: isMarkedOwn && compared.state === 'value',
       isMarkedOwn,
-      secret: secrecies.some((secrecy) => secrecy !== 'none'),
-      byFields: secrecies.every((secrecy) => secrecy === 'fields'),
+      get secret() {
+        return secrecies().some((secrecy) => secrecy !== 'none');
+      },
+      get byFields() {
+        return secrecies().every((secrecy) => secrecy === 'fields');
+      },
     };
   });
 }
@@ -46,14 +58,15 @@ export function isDifference({ state, own }: ComparedRow): boolean {
 export type SkipReason = 'same' | 'deletion' | 'own' | 'inherited' | 'secret' | 'diverged';
 
 /** Returns why a promotion skips a row unless the user selects its key; null if it includes the row. */
-export function skipReason({ state, own, isMarkedOwn, diverged, secret, left, right }: ComparedRow): SkipReason | null {
+export function skipReason(row: ComparedRow): SkipReason | null {
+  const { state, own, isMarkedOwn, diverged, left, right } = row;
   if (state === 'same') return 'same';
   if (state === 'only-right') return 'deletion';
   if (own) return 'own';
   // The environments have sources of their own, whose values are not meant to be copied or overridden.
   if (left?.origin !== undefined || right?.origin !== undefined) return 'inherited';
   // A restricted value is a secret even if the policy was read before it said so.
-  if (secret || state === 'unknown' || left?.restricted === true || right?.restricted === true) return 'secret';
+  if (row.secret || state === 'unknown' || left?.restricted === true || right?.restricted === true) return 'secret';
   if (diverged !== true) return null;
   return isMarkedOwn ? 'own' : 'diverged';
 }

@@ -3,7 +3,15 @@ import { expect, test } from 'vitest';
 import { isBelow, matchesEntry, policyPaths } from './coverage.ts';
 import { ROOT_NAMESPACE } from './hierarchy.ts';
 import { candidatesOf } from './paths.ts';
-import { type PolicyContent, type PolicyOf, isRestrictedKey, policyInForce, reviewInForce, schemasOfKey } from './policy.ts';
+import {
+  type PolicyContent,
+  type PolicyOf,
+  isRestrictedKey,
+  policiesOfKeys,
+  policyInForce,
+  reviewInForce,
+  schemasOfKey,
+} from './policy.ts';
 import { isRestricted } from './restricted.ts';
 import { rolloutInForce } from './rollouts.ts';
 
@@ -74,4 +82,16 @@ test('every split of a path has the same protections', () => {
     }),
     { numRuns: 500, seed: 1 },
   );
+});
+
+test('the policies of many keys are looked up once for each folder', () => {
+  const asked: string[] = [];
+  const policyOf: PolicyOf = (path) => {
+    asked.push(path);
+    return path === 'shop' ? { protected: true, except: ['shop/db'] } : undefined;
+  };
+  const keys = Array.from({ length: 100 }, (_, at) => `db/key${at}`);
+  expect(policiesOfKeys('shop', policyOf, keys)).toEqual([]);
+  expect(asked).toEqual(['shop/db', 'shop', '']);
+  expect(policiesOfKeys('shop', policyOf, [...keys, 'db']).map(({ from }) => from)).toEqual(['shop']);
 });

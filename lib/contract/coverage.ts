@@ -18,15 +18,19 @@ export function isBelow(path: string, namespace: string, key: string = ''): bool
   return prefix !== null && key.startsWith(prefix);
 }
 
+function foldersOf(path: string): string[] {
+  const found: string[] = [];
+  for (let end = path.indexOf('/'); end >= 0 && found.length < NAMESPACE_SEGMENTS_MAX; end = path.indexOf('/', end + 1))
+    found.unshift(path.slice(0, end));
+  return found;
+}
+
 /** Returns the paths whose policies cover a namespace, or one of its entries. The nearest comes first, and the whole cluster last. */
 export function policyPaths(namespace: string, key: string = ''): readonly string[] {
-  const folders = (path: string): readonly string[] => {
-    const found: string[] = [];
-    for (let end = path.indexOf('/'); end >= 0 && found.length < NAMESPACE_SEGMENTS_MAX; end = path.indexOf('/', end + 1))
-      found.push(path.slice(0, end));
-    return found.toReversed();
-  };
-  return [...new Set([...(namespace === ROOT_NAMESPACE ? folders(key) : []), ...folders(`${namespace}/${key}`), ''])];
+  const paths = foldersOf(`${namespace}/${key}`);
+  if (namespace === ROOT_NAMESPACE) return [...new Set([...foldersOf(key), ...paths, ''])];
+  if (namespace !== '') paths.push('');
+  return paths;
 }
 
 /**

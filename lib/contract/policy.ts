@@ -103,10 +103,12 @@ export interface PolicyInForce {
 
 /** Returns the policies that cover a namespace, or one of its entries, and make no exception for it. The nearest comes first. */
 export function bindingPolicies(namespace: string, policyOf: PolicyOf, key?: string): readonly InForce<PolicyContent>[] {
-  return policyPaths(namespace, key).flatMap((from) => {
+  const binding: InForce<PolicyContent>[] = [];
+  for (const from of policyPaths(namespace, key)) {
     const value = policyOf(from);
-    return value === undefined || value.except?.some((path) => isBelow(path, namespace, key)) === true ? [] : [{ value, from }];
-  });
+    if (value !== undefined && value.except?.some((path) => isBelow(path, namespace, key)) !== true) binding.push({ value, from });
+  }
+  return binding;
 }
 
 export function isProtectedKey(namespace: string, policyOf: PolicyOf, key: string): boolean {
@@ -116,7 +118,9 @@ export function isProtectedKey(namespace: string, policyOf: PolicyOf, key: strin
 /** Returns the policies that bind any of the keys, each once and the nearest first. Without keys, those of the whole namespace. */
 export function policiesOfKeys(namespace: string, policyOf: PolicyOf, keys: readonly string[] = []): readonly InForce<PolicyContent>[] {
   if (keys.length === 0) return bindingPolicies(namespace, policyOf);
-  const byPath = new Map(keys.flatMap((key) => bindingPolicies(namespace, policyOf, key)).map((one) => [one.from, one]));
+  // Policies and their exceptions name folders, so they bind all keys of a folder alike.
+  const folders = new Set(keys.map((key) => key.slice(0, key.lastIndexOf('/') + 1)));
+  const byPath = new Map([...folders].flatMap((folder) => bindingPolicies(namespace, policyOf, folder)).map((one) => [one.from, one]));
   return [...byPath.values()].toSorted((a, b) => b.from.length - a.from.length);
 }
 
@@ -180,11 +184,11 @@ export function patternsOfKey(policy: Patterns, field: PatternField, key: string
   const withoutNegation = (pattern: string): string => (field === 'secret' ? pattern.replace(/^!/, '') : pattern);
   if (policy.origin === undefined) return (policy[field] ?? []).filter(({ value }) => matches(withoutNegation(value), key));
   const { namespace, policyOf } = policy.origin;
-  return policyPaths(namespace, key).flatMap((from) =>
-    (policyOf(from)?.[field] ?? [])
-      .filter((one) => matchesEntry(withoutNegation(one), from, namespace, key, matches))
-      .map((value) => ({ value, from })),
-  );
+  const found: InForce<string>[] = [];
+  for (const from of policyPaths(namespace, key))
+    for (const value of policyOf(from)?.[field] ?? [])
+      if (matchesEntry(withoutNegation(value), from, namespace, key, matches)) found.push({ value, from });
+  return found;
 }
 
 export function isOwnKey(policy: Patterns, key: string): boolean {

@@ -92,18 +92,15 @@ async function stopsOfPromotion(
   { connection, to, rows, policyOf }: Comparison,
   chosen: readonly ComparedRow[],
 ): Promise<PlanStops> {
-  const equal = rows.filter((row) => row.state === 'same' && skipReason({ ...row, state: 'value' }) === null);
-  const outcomes = new Map([
-    ...equal.map(({ key, right }) => [key, right?.revision] as const),
-    ...chosen.map(({ key }) => [key, 'changed'] as const),
-  ] as (readonly [string, number | 'changed' | undefined])[]);
-  const hasRollout = rollsOut(
-    run,
-    policyOf,
-    to,
-    chosen.map(({ key }) => key),
-  );
-  return readStops(connection, [to], { outcomeOf: (_, key) => outcomes.get(key), hasRollout: () => hasRollout });
+  const changed = new Set(chosen.map(({ key }) => key));
+  const equal = new Map(rows.filter(({ state }) => state === 'same').map((row) => [row.key, row]));
+  const outcomeOf = (_: string, key: string): number | 'changed' | undefined => {
+    if (changed.has(key)) return 'changed';
+    const row = equal.get(key);
+    return row !== undefined && skipReason({ ...row, state: 'value' }) === null ? row.right?.revision : undefined;
+  };
+  const hasRollout = rollsOut(run, policyOf, to, [...changed]);
+  return readStops(connection, [to], { outcomeOf, hasRollout: () => hasRollout });
 }
 
 /** @param purpose only with `create` may the second namespace be absent */
