@@ -36,6 +36,9 @@ export const emptySource: ImportSource = {
 /** Maximum size of an import, because a page cannot hold more at once. */
 export const SOURCE_MIB_MAX = 64;
 
+/** Longest file whose text is shown. A browser lays out all lines of a text field, which takes seconds for a longer one. */
+export const SHOWN_CHARS_MAX = 256 * 1024;
+
 export interface ImportSourceFieldsProps {
   readonly source: ImportSource;
   readonly onSource: (source: ImportSource) => void;
@@ -142,18 +145,25 @@ function DocumentFields({ source, onSource }: Pick<ImportSourceFieldsProps, 'sou
   const [isFormatChosen, setFormatChosen] = useState(false);
   const formatOf = (document: string): ImportFormat =>
     isFormatChosen || source.files.length > 0 ? source.format : (formatOfText(document) ?? emptySource.format);
+  const [file] = source.files;
   return (
     <>
-      <TextAreaField
-        label="Document (.env, YAML, JSON, TOML, INI or properties)"
-        hint="A map of keys to values, or a file exported from Confman."
-        data-autofocus
-        rows={5}
-        value={source.document}
-        spellCheck={false}
-        onChange={({ target }) => onSource({ ...source, document: target.value, format: formatOf(target.value) })}
-        className="scroll-thin font-mono"
-      />
+      {file !== undefined && (file.text?.length ?? 0) > SHOWN_CHARS_MAX ? (
+        <p className="text-sm wrap-anywhere text-ink-soft">
+          {file.path} is too long to edit here. To change it, edit the file and choose it again.
+        </p>
+      ) : (
+        <TextAreaField
+          label="Document (.env, YAML, JSON, TOML, INI or properties)"
+          hint="A map of keys to values, or a file exported from Confman."
+          data-autofocus
+          rows={5}
+          value={source.document}
+          spellCheck={false}
+          onChange={({ target }) => onSource({ ...source, document: target.value, format: formatOf(target.value) })}
+          className="scroll-thin font-mono"
+        />
+      )}
       <div className="flex flex-wrap items-center gap-x-5 gap-y-2">
         <label className="flex items-center gap-2 text-sm">
           <span className="text-ink-soft">Format</span>

@@ -2,6 +2,7 @@ import { expect } from 'vitest';
 import { BATCH_OPERATIONS_MAX } from '../../lib/contract/batch-limits.ts';
 import { paths } from '../shell/paths.ts';
 import { consoleTest } from '../testing/console-test.ts';
+import { SHOWN_CHARS_MAX } from './import-source.tsx';
 import { choose, click, dialog, expectNoDialog, expectText, fill, find, press, submitButton, the, user } from '../testing/page.ts';
 
 const test = consoleTest();
@@ -18,10 +19,14 @@ test('a save is atomic up to the limit, and a larger one stays one change when a
   await api.fill(namespace, { other: 1 });
   const tab = await as('editor', paths.namespace(namespace));
   const writes: { readonly size: number; readonly changeKey: string | null }[] = [];
+  let duringSecond = '';
   tab.intercept(/\/batch(?!.*dryRun)/, async (request) => {
     const { operations } = JSON.parse(request.body!) as { operations: { key: string }[] };
     writes.push({ size: operations.length, changeKey: request.headers.get('x-confman-change-key') });
-    if (writes.length === 2) await api.fill(namespace, { [operations[0]!.key]: 'theirs' });
+    if (writes.length !== 2) return;
+    await expectText(dialog, '1,000 of 1,150 changes saved');
+    duringSecond = dialog().textContent;
+    await api.fill(namespace, { [operations[0]!.key]: 'theirs' });
   });
   await choose('More actions', /^Import/);
   const text = await find(source);
@@ -33,6 +38,8 @@ test('a save is atomic up to the limit, and a larger one stays one change when a
   await expectText(dialog, 'theirs → new');
   await click(submitButton);
   await expectNoDialog();
+  // The edits that are left are not reviewed again after each batch.
+  expect(duringSecond).toContain('Saved in 2 batches');
   expect(writes.map(({ size }) => size)).toEqual([BATCH_OPERATIONS_MAX, 150, 150]);
   expect([...new Set(writes.map(({ changeKey }) => changeKey))]).toEqual([expect.any(String)]);
 });
@@ -92,4 +99,21 @@ test('errors and left-out keys stand beside the button of a new service, outside
     await expectText(dialog, error);
     expect(source().closest('fieldset')).not.toHaveTextContent(error);
   }
+});
+
+test('a long file is imported without being laid out in the text field', async ({ as, api, namespace }) => {
+  await api.fill(namespace, { other: 1 });
+  await as('editor', paths.namespace(namespace));
+  await choose('More actions', /^Import/);
+  await find(source);
+  const input = dialog().querySelector<HTMLInputElement>('input[aria-label="Choose a file"]')!;
+  const value = 'x '.repeat(SHOWN_CHARS_MAX / 2);
+  const file = Object.assign(new File([JSON.stringify({ long: value })], 'long.json'), { webkitRelativePath: '' });
+  await user.upload(input, file);
+  await expectText(dialog, 'long.json is too long to edit here');
+  expect(dialog().querySelector('textarea')).toBeNull();
+  await expectText(dialog, 'Import 1 key');
+  await click(submitButton);
+  await expectNoDialog();
+  expect((await api.entry(namespace, 'long')).value).toBe(value);
 });

@@ -21,10 +21,13 @@ const SMALL_BATCH_OPERATIONS = 128;
 
 const encoder = new TextEncoder();
 
+/** A browser takes longer to allocate the bytes than to see that a text is ASCII. */
+const utf8Length = (text: string): number => (/\P{ASCII}/u.test(text) ? encoder.encode(text).length : text.length);
+
 /** Returns the bytes that count against the limit. The request body, with its JSON escapes, may be twice as large. */
 function bytesOf(operation: BatchOperation): number {
-  const plain = encoder.encode(operation.key).length + (operation.op === 'put' ? encoder.encode(operation.value).length : 0);
-  return Math.max(plain, encoder.encode(JSON.stringify(operation)).length / 2);
+  const plain = utf8Length(operation.key) + (operation.op === 'put' ? utf8Length(operation.value) : 0);
+  return Math.max(plain, utf8Length(JSON.stringify(operation)) / 2);
 }
 
 function logBytesOf({
@@ -36,7 +39,7 @@ function logBytesOf({
   readonly value?: string;
   readonly description?: string | undefined;
 }): number {
-  return encoder.encode(key + value + description).length;
+  return utf8Length(key + value + description);
 }
 
 /** Returns the limits by which this number of operations is divided. A small write takes no request for that. */

@@ -79,3 +79,20 @@ test('orders keys by their code points, as the nodes do', () => {
   const list = listOf([['\uff5e', '\u{1f600}']]);
   expect(keysOf(withEntry(list, '\uff5f', entry('\uff5f')))).toEqual([['\uff5e', '\uff5f', '\u{1f600}']]);
 });
+
+test('finds the place of a key in a long page without reading every key', () => {
+  const list = listOf([Array.from({ length: 1000 }, (_, at) => `k${1000 + at}`)]);
+  let reads = 0;
+  for (const item of list.pages[0]!.data.items) {
+    const { key } = item;
+    Object.defineProperty(item, 'key', {
+      get() {
+        reads += 1;
+        return key;
+      },
+    });
+  }
+  const next = withEntry(list, 'k1900x', entry('k1900x'));
+  expect(reads).toBeLessThan(15);
+  expect(keysOf(next)?.[0]?.slice(900, 903)).toEqual(['k1900', 'k1900x', 'k1901']);
+});

@@ -3,6 +3,7 @@ import type { Answer } from '../../../lib/client/types.ts';
 import { compareKeys } from '../../../lib/contract/key-order.ts';
 import type { Entry } from '../../../lib/contract/model.ts';
 import type { EntryList } from '../../../lib/contract/schemas/entries.ts';
+import { partitionPoint } from '../../../lib/kernel/partition-point.ts';
 
 export type EntryPages = InfiniteData<Answer<EntryList>, string | undefined>;
 
@@ -22,8 +23,7 @@ export function withEntry(list: EntryPages, key: string, entry: Entry | null): E
   const page = list.pages[pageIndex];
   if (page === undefined || (at === -1 && page.data.nextCursor !== null)) return null;
   const { items } = page.data;
-  const position = items.findIndex((item) => compareKeys(key, item.key) <= 0);
-  const index = position === -1 ? items.length : position;
+  const index = partitionPoint(items, (item) => compareKeys(item.key, key) < 0);
   const cachedEntry = items[index]?.key === key ? items[index] : undefined;
   if (cachedEntry === undefined && entry === null) return list;
   if (cachedEntry !== undefined && entry !== null && cachedEntry.revision >= entry.revision) return list;

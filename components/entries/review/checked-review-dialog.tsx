@@ -29,7 +29,7 @@ export function CheckedReviewDialog(props: CheckedReviewProps): ReactElement {
   }, [policies, entries]);
   const { marks, isChecking, notices } = useNewSecrets(props.edits, props.hasVisibility !== true, props.locked);
   const edits = useMemo(() => withRestrictions(props.edits, marks, context.policyOf), [props.edits, marks, context]);
-  const needsParser = edits.some((edit) => mayHaveRestrictedFields(edit, context));
+  const needsParser = useMemo(() => edits.some((edit) => mayHaveRestrictedFields(edit, context)), [edits, context]);
   const { data: leavesOf, isError } = useQuery({ queryKey: ['parser'], meta: UNCHANGING, queryFn: loadParser, enabled: needsParser });
   const hazards = useMemo(() => findHazards(edits, { ...context, leavesOf }), [edits, context, leavesOf]);
   const reasons = useMemo(() => {

@@ -48,7 +48,7 @@ export function Review({ children, split, table, problems, onClose, ...proposal 
     [proposal.edits, trimmedIds],
   );
   const run = useChangeRun({ ...proposal, edits: allEdits });
-  const { remaining, saved, outcome } = run;
+  const [{ outcome }, { remaining, saved }] = [run, run.reviewed];
   const [typedMessage, setTypedMessage] = useState<string | null>(null);
   const [choices, setChoices] = useState<SaveChoices>({ confirmed: [], draft: false });
   const capabilities = useCapabilities();

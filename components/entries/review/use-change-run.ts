@@ -25,6 +25,8 @@ export interface ChangeRun {
   /** Edits that are not saved yet, based on the latest known versions. */
   readonly remaining: readonly Edit[];
   readonly saved: readonly SavedBatch[];
+  /** What the review checks and lists. With more edits than a batch holds, it stays as it is until a save ends. */
+  readonly reviewed: Pick<ChangeRun, 'remaining' | 'saved'>;
   /** What the proposal's `prepare` has done. */
   readonly prepared: readonly string[];
   readonly outcome: SaveOutcome;
@@ -54,6 +56,7 @@ export function useChangeRun(proposal: Proposal): ChangeRun {
   const [culprit, setCulprit] = useState<Edit | null>(null);
   const [skipped, setSkipped] = useState<readonly Edit[]>([]);
   const [rebased, setRebased] = useState<ReadonlyMap<string, Base>>(new Map());
+  const [atStart, setAtStart] = useState<ChangeRun['reviewed'] | null>(null);
   const stopped = useRef(false);
 
   const remaining = useMemo(() => {
@@ -84,6 +87,7 @@ export function useChangeRun(proposal: Proposal): ChangeRun {
   const save: ChangeRun['save'] = async (message, choices, after, isValid) => {
     stopped.current = false;
     setOutcome({ kind: 'saving' });
+    setAtStart(remaining.length > limits.batchOperationsMax ? { remaining, saved } : null);
     let done = saved;
     let editsInFlight: readonly Edit[] = [];
     try {
@@ -126,6 +130,7 @@ export function useChangeRun(proposal: Proposal): ChangeRun {
   return {
     remaining,
     saved,
+    reviewed: outcome.kind === 'saving' && atStart !== null ? atStart : { remaining, saved },
     prepared,
     outcome,
     culprit,

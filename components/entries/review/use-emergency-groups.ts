@@ -1,5 +1,6 @@
 'use client';
 
+import { useMemo } from 'react';
 import { guardedGroups } from '../../../lib/changes/delivery.ts';
 import type { EditBatch } from '../../../lib/changes/edit.ts';
 import { reviewInForce } from '../../../lib/contract/policy.ts';
@@ -10,7 +11,7 @@ import { useRoleCheck } from '../../shell/permissions.ts';
 export function useEmergencyGroups(groups: readonly EditBatch[]): readonly EditBatch[] {
   const may = useRoleCheck();
   const policies = usePolicies(groups.map(({ namespace }) => namespace));
-  const guarded = policies.isLoaded ? guardedGroups(groups, policies.get) : [];
+  const guarded = useMemo(() => (policies.isLoaded ? guardedGroups(groups, policies.get) : []), [groups, policies]);
   const isAllowed = ({ namespace, edits }: EditBatch): boolean => {
     const keys = edits.map(({ key }) => key);
     return may('admin', namespace) && reviewInForce(namespace, policies.get, keys).emergency;
