@@ -63,6 +63,23 @@ const UNUSED = {
 };
 
 /**
+ * Gives the YAML parser an empty environment. It reads `LOG_TOKENS` for every token, which takes a fifth of its time, and if that is set, it
+ * prints the text, secrets included.
+ * @type {import('esbuild').Plugin}
+ */
+const QUIET_YAML = {
+  name: 'quiet-yaml',
+  setup(bundler) {
+    bundler.onResolve({ filter: /^process$/ }, ({ path, importer }) =>
+      /[\\/]node_modules[\\/]yaml[\\/]/.test(importer) ? { path, namespace: 'quiet-yaml' } : undefined,
+    );
+    bundler.onLoad({ filter: /./, namespace: 'quiet-yaml' }, () => ({
+      contents: 'module.exports = { env: {}, emitWarning: (warning) => process.emitWarning(warning) };',
+    }));
+  },
+};
+
+/**
  * Keeps all that a module imports in one chunk. esbuild makes a chunk for each set of `import()` targets that share code, which gives
  * dozens. Here each target imports the whole module.
  * @param {string} core the module, which is always loaded first
@@ -139,6 +156,6 @@ function bundle({ root, entries, outDir, plugins }) {
     metafile: true,
     write: false,
     logLevel: 'warning',
-    plugins: [...plugins, REQUIRED, UNUSED],
+    plugins: [...plugins, REQUIRED, UNUSED, QUIET_YAML],
   });
 }

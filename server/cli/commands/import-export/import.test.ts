@@ -1,5 +1,5 @@
 import { readFileSync, symlinkSync } from 'node:fs';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { CliFixture } from '../../testing/cli-fixture.ts';
 
 const cli = new CliFixture({ settings: { valueBytesMax: 100 } });
@@ -81,4 +81,13 @@ test('descriptions are imported without a new revision, kept, and exported', asy
   expect((await confman('plan out --exit-code')).code).toBe(0);
   expect((await confman('apply out --prefix copy -y')).stdout).toContain('description: "Pool size"');
   expect((await confman('export -n copy/app --format env')).stdout).toBe('# Pool size\n# confman: {"key":"A","type":"text"}\nA=1\n');
+});
+
+test('the YAML parser does not look at the variables that would make it print a document', async () => {
+  const log = vi.spyOn(console, 'log').mockReturnValue();
+  onTestFinished(() => log.mockRestore());
+  vi.stubEnv('LOG_TOKENS', '1');
+  expect((await confman('import --from yaml - -n shop', { stdin: 'pool: 20\n' })).code).toBe(0);
+  expect(stored()).toEqual(['shop pool=20']);
+  expect(log).not.toHaveBeenCalled();
 });
