@@ -29,8 +29,6 @@ import type { Plan } from '../../plan/plan.ts';
 import { type Batches, type Changes, batchesFor, requireOneBatch } from '../../plan/batches.ts';
 import { hint, requestHint } from '../../hints.ts';
 
-export { isProposing };
-
 interface ProposeOptions {
   /** What `apply` has done with the requests of its earlier runs. */
   readonly earlier?: Omit<SupersedeResult, 'overtaken'>;
