@@ -33,7 +33,7 @@ export const MIXED: Scenario = {
   freshness: 'fresh',
   writes: 0.1,
   subjects: 'all',
-  target: 1.2,
+  target: 1.25,
 };
 export const MANY_READS: Scenario = { ...READS, part: 'reads-large', title: 'reads, 100,000 keys', keys: MANY_KEYS };
 

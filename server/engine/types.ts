@@ -39,6 +39,8 @@ export interface ProposeOptions extends WaitOptions {
    * in the result shows which.
    */
   readonly after: ClockValue | null;
+  /** Whether the command has waited for others already. It then leaves with them, and waits for no more. */
+  readonly isBatched?: boolean;
 }
 
 export type ProposeOutcome =

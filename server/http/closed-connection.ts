@@ -1,6 +1,9 @@
 import { Socket } from 'node:net';
-import { setImmediate } from 'node:timers/promises';
 import type { ApiReply, ApiRequest } from './exchange.ts';
+import { WriteBatches } from './write-batches.ts';
+
+/** Those of this thread's event loop. */
+const batches = new WriteBatches();
 
 /**
  * Returns the `isAbandoned` of a call. TCP does not tell a client that has left from one that has only closed its sending side, and Node.js
@@ -11,9 +14,8 @@ export function abandonmentCheck({ raw }: Pick<ApiRequest, 'raw'>, reply: Pick<A
   if (httpVersion === '1.0') return undefined;
   return async () => {
     if (!(socket instanceof Socket)) return reply.raw.destroyed;
-    // After a pause, the connection's end waits right behind the request. Between two immediates, the event loop reads it.
-    await setImmediate();
-    await setImmediate();
+    // After a pause, the connection's end waits right behind the request. The event loop reads it meanwhile.
+    await batches.join();
     return socket.readableEnded || socket.destroyed;
   };
 }

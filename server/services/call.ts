@@ -14,7 +14,7 @@ export interface Call {
   readonly consistency: ConsistencyRequest;
   /** Returns a signal that aborts when the client disconnects. The signal is made on first use. */
   readonly disconnectSignal: () => AbortSignal;
-  /** Present in requests that write entries. Finds out whether the client has closed its connection. */
+  /** Present in requests that write entries. Waits for a batch of writes, and finds out whether the client has closed its connection. */
   readonly isAbandoned?: (() => Promise<boolean>) | undefined;
   /** Whether another node relayed the request to this one. It may not be relayed again. */
   readonly relayed: boolean;

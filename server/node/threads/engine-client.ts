@@ -227,6 +227,7 @@ export class EngineClient implements Engine {
       after: options.after,
       timeoutMs: options.timeoutMs,
     });
+    if (options.isBatched === true) this.#out.flushSoon();
     return withDeadline(pending, options, { kind: 'unknown', reason: 'deadline' }, { kind: 'unknown', reason: 'stopping' });
   }
 

@@ -67,6 +67,19 @@ describe('messages over a port', () => {
     expect(posts).toEqual([['a', 'b'], ['c']]);
   });
 
+  it('that were batched before leave together in their own turn, even after a post of several', async () => {
+    const { out, posts } = batch(true);
+    for (const message of ['a', 'b', 'c']) out.send(message);
+    await turn();
+    for (const message of ['d', 'e']) {
+      out.send(message);
+      out.flushSoon();
+      await Promise.resolve();
+    }
+    await turn();
+    expect(posts).toEqual([['a'], ['b', 'c'], ['d', 'e']]);
+  });
+
   it('leave at once if they are the first of a turn, where that is enabled and posts have held one each', async () => {
     const { out, posts } = batch(true);
     out.send('a');

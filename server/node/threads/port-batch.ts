@@ -44,6 +44,11 @@ export class PortBatch<T> {
     setImmediate(this.#recentBatchSize > 1 ? () => setImmediate(flush) : flush);
   }
 
+  /** Posts all queued messages once the pending promises have run, so that those which they send share the post. */
+  flushSoon(): void {
+    process.nextTick(() => this.flush());
+  }
+
   /** Posts all queued messages at once. */
   flush(): void {
     if (this.#queued.length === 0) return;

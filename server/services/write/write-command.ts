@@ -189,7 +189,8 @@ export async function proposeHere(
   failFast(engine.view(placement.group), 'leader', call, () => noLeader('no leader was found'));
   await replicas.waitBeforeWrite(placement, call, deadlineMs);
   await dropIfAbandoned(call);
-  return engine.propose(placement.group, command, { ...options, timeoutMs: Math.max(1, waits.remainingMs(deadlineMs)) });
+  const timeoutMs = Math.max(1, waits.remainingMs(deadlineMs));
+  return engine.propose(placement.group, command, { isBatched: call.isAbandoned !== undefined, ...options, timeoutMs });
 }
 
 /** The command as `group` expects it: preconditions name a version's group only if it is another one. */
