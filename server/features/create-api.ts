@@ -43,6 +43,7 @@ import type { AnyRoute } from '../http/route.ts';
 import { routeTable, type FeatureRuntime } from './route-table.ts';
 import type { ApiSettings, ApiRuntime, NodeMethod } from '../http/runtime.ts';
 import { StaleConnections } from '../http/stale-connections.ts';
+import { WriteBatches } from '../http/write-batches.ts';
 import { VersionHeaders } from '../http/version-headers.ts';
 import { SignInLinks } from '../auth/sign-in-links.ts';
 import { PasswordSignIn } from './identity/password-sign-in.ts';
@@ -213,6 +214,7 @@ function runtimeOf(
     readers,
     metrics: metricsOf(services, pathWaits, webhooks),
     headers: new VersionHeaders(engine, routing.map),
+    writeBatches: new WriteBatches(),
     staleConnections: new StaleConnections(engine, monotonicMs),
     logger: options.logger,
     relayed: new Map(),

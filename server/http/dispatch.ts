@@ -34,7 +34,7 @@ export function handlerOf<A extends ApiRuntime>(api: A, route: ApiRoute<A>): Han
     const caller = request.caller;
     let call: Call | null = null;
     try {
-      call = callOf(request, reply, caller, route);
+      call = callOf(api, request, reply, caller, route);
       const result = runRoute(api, route, paramNames, request, reply, call);
       // Reads on the hot path return their response without a promise.
       if (result instanceof Promise) void awaitAndRespond(api, route, request, reply, call, result);
@@ -94,7 +94,7 @@ function withAccessCheck({ services }: ApiRuntime, { principal }: Call, body: Bo
 /** Principal of open routes, without any right. */
 const NOBODY = { keyId: '', name: '', grants: [], role: 'viewer', scope: [], via: 'bearer', expiresAtMs: 0 } as const;
 
-function callOf(request: ApiRequest, reply: ApiReply, caller: Caller | null, route: AnyRoute): Call {
+function callOf(api: ApiRuntime, request: ApiRequest, reply: ApiReply, caller: Caller | null, route: AnyRoute): Call {
   if (caller === null && route.right !== 'open') throw new ServiceError('unauthenticated', 'nobody is signed in');
   const consistency = consistencyOf(request.raw, request.query as RawQuery);
   const lagHandling = lagHandlingOf(route, caller);
@@ -105,7 +105,7 @@ function callOf(request: ApiRequest, reply: ApiReply, caller: Caller | null, rou
     consistency: lagHandling?.action === 'read-remotely' ? { ...consistency, token: [] } : consistency,
     lagHandling,
     disconnectSignal: disconnectSignal(reply),
-    isAbandoned: route.writesEntries === true ? abandonmentCheck(request, reply) : undefined,
+    isAbandoned: route.writesEntries === true ? abandonmentCheck(api.writeBatches, request, reply) : undefined,
     relayed: caller?.relayed ?? false,
     restricted: restrictedOf(request.raw),
   };

@@ -11,6 +11,7 @@ import type { PathWaits } from '../services/streams/path-waits.ts';
 import type { Subscribers } from '../services/streams/subscribers.ts';
 import type { StatusFeed } from '../services/streams/status-feed.ts';
 import type { StaleConnections } from './stale-connections.ts';
+import type { WriteBatches } from './write-batches.ts';
 import type { VersionHeaders } from './version-headers.ts';
 import type { RelayResponse, RelayRequest } from '../engine/types.ts';
 
@@ -50,6 +51,7 @@ export interface ApiRuntime {
   readonly metrics: ApiMetrics;
   readonly headers: VersionHeaders;
   readonly staleConnections: StaleConnections;
+  readonly writeBatches: WriteBatches;
   readonly logger: EventLog;
   /** Principals of relayed requests by the nonce of the injected request. Each is removed when its request arrives. */
   readonly relayed: Map<string, Principal>;

@@ -130,7 +130,7 @@ function callOf(api: ApiRuntime, request: ApiRequest, reply: ApiReply, body: Buf
     requestId: request.id,
     consistency: { token: tokenOf(request.raw), mode: null, maxWaitMs: null, onTimeout: 'fail', node: null, failsFast: true },
     disconnectSignal: disconnectSignal(reply),
-    isAbandoned: request.method === 'GET' ? undefined : abandonmentCheck(request, reply),
+    isAbandoned: request.method === 'GET' ? undefined : abandonmentCheck(api.writeBatches, request, reply),
     relayed: caller.relayed,
     lagHandling: lagHandlingOf({ kind: request.method === 'GET' ? 'read' : 'write', right: 'read' }, caller),
     write: {
