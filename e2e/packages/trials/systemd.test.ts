@@ -125,7 +125,7 @@ test('upgrades the previous release, and finalizes only on request', async () =>
   await asAdmin(
     upgrade('systemctl stop').replace(
       /^npm install -g .*/m,
-      `mv /usr/local/${PACKAGE} /opt/previous\nmv ${CURRENT}/${PACKAGE} /usr/local/${PACKAGE}`,
+      `mv /usr/local/${PACKAGE} /opt/previous\nmv ${CURRENT}/${PACKAGE} /usr/local/${PACKAGE}\nmv ${CURRENT}/bin/confman /usr/local/bin/`,
     ),
   );
   await untilHealthy();

@@ -21,6 +21,8 @@ const NAMES = ['node', 'cli', 'consensus-thread', 'reader-thread', 'copy-thread'
 /** Packages with compiled code or threads of their own, and those that the product never loads. */
 const EXTERNAL = ['better-sqlite3', '@node-rs/crc32', 'pino', 'next', '@fastify/ajv-compiler', '@fastify/fast-json-stringify-compiler'];
 const IMPORT = /^import [^;]*;$/gm;
+/** The command line has no `await` at its top level. Its simulated process ends with its function. */
+const UNAWAITED = /^void main\(\);$/m;
 
 function asFunctions(paths: readonly string[]): Plugin {
   return {
@@ -28,7 +30,7 @@ function asFunctions(paths: readonly string[]): Plugin {
     setup: (bundle) =>
       bundle.onLoad({ filter: /\/(?:main|node|worker|[a-z]+-thread)\.ts$/ }, ({ path }) => {
         if (!paths.includes(path)) return null;
-        const source = readFileSync(path, 'utf8');
+        const source = readFileSync(path, 'utf8').replace(UNAWAITED, 'await main();');
         const imports = source.match(IMPORT)?.join('\n');
         return { contents: `${imports}\nexport async function main() {${source.replaceAll(IMPORT, '')}}`, loader: 'ts' };
       }),

@@ -1,6 +1,7 @@
 /** What a plain write needs of change requests. The rest brings zod and a parser for YAML, which take longer to load than the write. */
 import { flagOption, textOption } from '../../arguments.ts';
 import type { Run } from '../../declaration.ts';
+import type * as Proposals from './propose.ts';
 
 export function isProposing(run: Run): boolean {
   return (
@@ -11,4 +12,4 @@ export function isProposing(run: Run): boolean {
   );
 }
 
-export const loadProposals = () => import('./propose.ts');
+export const loadProposals = (): Promise<typeof Proposals> => import('./propose.ts');
