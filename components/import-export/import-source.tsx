@@ -104,7 +104,7 @@ export function ImportSourceFields({ source, onSource }: ImportSourceFieldsProps
           multiple
           hidden
           aria-label="Choose a file"
-          onChange={(event) => void loadFiles([...(event.target.files ?? [])])}
+          onChange={({ target }) => void loadFiles(takeFiles(target))}
         />
         <input
           ref={folder}
@@ -114,7 +114,7 @@ export function ImportSourceFields({ source, onSource }: ImportSourceFieldsProps
           // React does not know this attribute, but all supported browsers do.
           {...{ webkitdirectory: '' }}
           aria-label="Choose a folder"
-          onChange={(event) => void loadFiles([...(event.target.files ?? [])])}
+          onChange={({ target }) => void loadFiles(takeFiles(target))}
         />
       </div>
       {source.files.length > 0 ? (
@@ -138,6 +138,13 @@ export function ImportSourceFields({ source, onSource }: ImportSourceFieldsProps
       {source.kind === 'document' ? <DocumentFields source={source} onSource={onSource} /> : null}
     </div>
   );
+}
+
+/** Empties the input, which would otherwise report no change if the same file is edited and chosen again. */
+function takeFiles(input: HTMLInputElement): File[] {
+  const files = [...(input.files ?? [])];
+  input.value = '';
+  return files;
 }
 
 function DocumentFields({ source, onSource }: Pick<ImportSourceFieldsProps, 'source' | 'onSource'>): ReactElement {

@@ -111,6 +111,8 @@ test('a long file is imported without being laid out in the text field', async (
   const file = Object.assign(new File([JSON.stringify({ long: value })], 'long.json'), { webkitRelativePath: '' });
   await user.upload(input, file);
   await expectText(dialog, 'long.json is too long to edit here');
+  // A browser reports no change if the chosen file is chosen again.
+  expect(input.files).toHaveLength(0);
   expect(dialog().querySelector('textarea')).toBeNull();
   await expectText(dialog, 'Import 1 key');
   await click(submitButton);
