@@ -236,7 +236,13 @@ export async function expectAccessible(page: Page, within?: 'dialog' | 'menu', r
   const violations = await page.evaluate(
     async ([context, options]) => {
       const { run } = (globalThis as unknown as { readonly axe: typeof axe }).axe;
-      return (await run(context, { resultTypes: ['violations'], ...options })).violations;
+      const results = await run(context, { resultTypes: ['violations'], elementRef: true, ...options });
+      // axe reads a space between the two halves of a `LongName`, although the page shows none.
+      const isLabelled = ({ element }: axe.NodeResult): boolean => element?.ariaLabel?.includes(element.textContent.trim()) === true;
+      return results.violations.flatMap(({ id, help, nodes }) => {
+        const found = nodes.filter((node) => id !== 'label-content-name-mismatch' || !isLabelled(node));
+        return found.length === 0 ? [] : [{ id, help, nodes: found.map(({ html, failureSummary }) => ({ html, failureSummary })) }];
+      });
     },
     [within === undefined ? { exclude: REPEATED_ROWS } : part, RULES[rules]] as const,
   );
