@@ -1,3 +1,3 @@
 import { testSeeds } from './test-seeds.ts';
 
-testSeeds({ from: 9001, count: 20 }, { from: 9001, count: 60 }, { groups: 2 });
+testSeeds({ from: 9021, count: 20 }, { from: 9001, count: 60 }, { groups: 2 });
