@@ -1,5 +1,6 @@
 /** Lists names in natural order from an index in byte order. It reads the children of the folders that it enters, and skips the rest. */
 import { isWithin } from './hierarchy.ts';
+import { partitionPoint } from '../kernel/partition-point.ts';
 import { byPath, bySegment, depthOf } from './name-order.ts';
 
 /** Returns the first name in `[from, to)`, in byte order. */
@@ -73,13 +74,8 @@ export function walkItems<T extends { readonly namespace: string }>(
   // In an outline, `after` may have been the first name of its path, which then gets no second one.
   const names = [...byName.keys(), ...(after === null ? [] : [after])].toSorted();
   const seek: SeekName = (from, to) => {
-    let [low, high] = [0, names.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((names[middle] ?? '') < from) low = middle + 1;
-      else high = middle;
-    }
-    return (names[low] ?? to) < to ? names[low] : undefined;
+    const next = names[partitionPoint(names, (name) => name < from)];
+    return next !== undefined && next < to ? next : undefined;
   };
   return walkNames(seek, walk, after, count).flatMap((name) => byName.get(name) ?? []);
 }

@@ -3,6 +3,7 @@
  * loses them, they are written to it again.
  */
 import type { LogPosition } from '../../lib/contract/model.ts';
+import { partitionPoint } from '../../lib/kernel/partition-point.ts';
 import { assert } from '../../lib/kernel/assert.ts';
 import type { ApplyInput, TermRow } from '../state/types.ts';
 import type { LogRecord } from './types.ts';
@@ -87,13 +88,7 @@ export class FetchedLog {
 
   /** Index in `#records` of the record with an entry, or of the first record after it. */
   #slotOf(index: number): number {
-    let [low, high] = [0, this.#records.length];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((this.#records[middle] as FetchedRecord).record.last < index) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return partitionPoint(this.#records, ({ record }) => record.last < index);
   }
 
   /** Record that begins directly after an entry; null if it is not in memory. */

@@ -1,5 +1,6 @@
 /** Finds the term of an index in the small table of each term's first index. */
 import { asc } from 'drizzle-orm';
+import { partitionPoint } from '../../../lib/kernel/partition-point.ts';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import { must } from '../../../lib/kernel/assert.ts';
@@ -41,14 +42,7 @@ export class TermTable {
 
   /** Term of an index up to `applied`. */
   termAt(index: number): number | 'below-floor' {
-    const rows = this.#rows;
-    let low = 0;
-    let high = rows.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (must(rows[middle], 'within the table').firstIndex <= index) low = middle + 1;
-      else high = middle;
-    }
-    return low === 0 ? 'below-floor' : must(rows[low - 1], 'within the table').term;
+    const begun = partitionPoint(this.#rows, ({ firstIndex }) => firstIndex <= index);
+    return begun === 0 ? 'below-floor' : must(this.#rows[begun - 1], 'within the table').term;
   }
 }
