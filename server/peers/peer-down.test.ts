@@ -1,4 +1,5 @@
 import dns from 'node:dns';
+import net from 'node:net';
 import { afterEach, expect, test, vi } from 'vitest';
 import { until } from '../../testing/harness/until.ts';
 import { ManualTimers, type TestNode, TestNodes, connected, eventsOf, hello, introduce } from './testing/fixtures.ts';
@@ -88,4 +89,20 @@ test('judges a peer that has moved to its fallback by that address alone', async
   expect(down).toEqual([]);
   await peer.transport.stop();
   await until('the peer is reported', () => down.length > 0);
+});
+
+test('reports a peer whose name has an unusable address before the one that refuses', async () => {
+  const down: string[] = [];
+  const watcher = await nodes.start('a', { handlers: { onPeerDown: (peer) => void down.push(peer) } });
+  const address = (await closedAddress()).replace('127.0.0.1', 'b.test');
+  const found = ['::1', '127.0.0.1'].map((one) => ({ address: one, family: net.isIP(one) }));
+  vi.spyOn(dns, 'lookup').mockImplementation(((_host: string, _options: object, done: (error: null, all: object[]) => void) =>
+    queueMicrotask(() => done(null, found))) as never);
+  const { connect } = net;
+  const unreachable = Object.assign(new Error('connect ENETUNREACH'), { code: 'ENETUNREACH' });
+  vi.spyOn(net, 'connect').mockImplementation(((options: net.TcpNetConnectOpts) =>
+    options.host === '::1' ? new net.Socket().destroy(unreachable) : connect(options)) as never);
+  watcher.transport.setPeers([{ name: 'b', address }]);
+  await until('an attempt has failed', () => eventsOf(watcher, 'peer-unreachable').length > 0);
+  expect(down).toContain('b');
 });
