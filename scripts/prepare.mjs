@@ -2,11 +2,12 @@
 //
 // npm also calls it at the end of an `npm install` in a checkout, where it must do nothing. npm names the folder only when it packs.
 
-import { cpSync, existsSync, mkdirSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-import { ensureBuilt, PARTS } from './build.mjs';
+import { ensureBuilt, PARTS, stampFile } from './build.mjs';
 import { ROOT, SetupError } from './install.mjs';
+import { readStamp } from './stamp.mjs';
 
 /**
  * Packages with binaries that are copied into `dist/`, each with the files that are needed. They are not dependencies of the package,
@@ -24,7 +25,8 @@ export const COPIED = {
   ],
 };
 
-const COPIES = join(ROOT, 'dist', 'node_modules');
+const DIST = join(ROOT, 'dist');
+const COPIES = join(DIST, 'node_modules');
 
 function copyPackages() {
   rmSync(COPIES, { recursive: true, force: true });
@@ -39,9 +41,17 @@ function copyPackages() {
   }
 }
 
+/** `dist/` keeps the chunks of the previous build for programs that still run it. */
+function ignorePreviousBuild() {
+  const outputs = readStamp(stampFile('server'))?.outputs;
+  const previous = readdirSync(DIST).filter((name) => name.startsWith('chunk-') && outputs?.includes(`dist/${name}`) === false);
+  writeFileSync(join(DIST, '.npmignore'), previous.map((name) => `/${name}\n`).join(''));
+}
+
 /** Builds everything, and adds the copied packages. */
 export async function prepare() {
   await ensureBuilt(PARTS);
+  ignorePreviousBuild();
   copyPackages();
 }
 

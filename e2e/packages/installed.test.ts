@@ -1,7 +1,7 @@
 /**
  * Installs the packed files without access to the checkout: by a user who is not root, in a path with a space, and without install scripts.
  */
-import { cpSync, readdirSync, readFileSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ensureNode, OTHER_LINES } from '../../scripts/nodes.mjs';
@@ -22,9 +22,13 @@ let up: Up;
 const confman = (): string => join(directory.dir, CONFMAN);
 const installed = (): string => join(directory.dir, 'project/node_modules/@confman/confman');
 
+/** Stands for a file of the previous build. */
+const OLD_CHUNK = 'dist/chunk-PREVIOUS.mjs';
+
 beforeAll(async () => {
   directory = new InstallDirectory();
-  files = await makePackages(directory.put('files'));
+  writeFileSync(join(ROOT, OLD_CHUNK), '');
+  files = await makePackages(directory.put('files')).finally(() => rmSync(join(ROOT, OLD_CHUNK), { force: true }));
   directory.project('project');
   const ending = await directory.run('npm', ['install', ...QUIETLY, files.product, files.client], { cwd: 'project' });
   if (ending.code !== 0) throw new Error(`the packages could not be installed: ${ending.err}`);
@@ -55,6 +59,7 @@ describe('the installed product', () => {
     const shipped = ['.next', 'LICENSE', 'README.md', 'THIRD-PARTY-NOTICES', 'dist', 'package.json', 'scripts'];
     expect(readdirSync(folder).toSorted()).toEqual(shipped);
     expect(readdirSync(join(folder, '.next'))).not.toContain('cache');
+    expect(existsSync(join(folder, OLD_CHUNK))).toBe(false);
     const notices = readFileSync(join(folder, 'THIRD-PARTY-NOTICES'), 'utf8');
     for (const name of ['fastify', 'zod', 'better-sqlite3', '@codemirror/view', 'geist']) expect(notices).toContain(`\n${name} `);
   });
