@@ -24,7 +24,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       initContainers:
         - name: confman
-          image: confman:0.9.0
+          image: confman:0.10.0
           restartPolicy: Always
           args: [agent, -n, shop/prod, --service, web, --health-http, 'http://127.0.0.1:8080/health', --monitor, '[$(POD_IP)]:8501']
           env:

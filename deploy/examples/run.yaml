@@ -24,7 +24,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       initContainers:
         - name: confman
-          image: confman:0.9.0
+          image: confman:0.10.0
           command: [cp, -R, /confman/., /copy/]
           resources: { requests: { cpu: 10m, memory: 32Mi }, limits: { memory: 256Mi } }
           securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }

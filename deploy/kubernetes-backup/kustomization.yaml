@@ -3,4 +3,4 @@ apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [backup.yaml]
 images:
-  - { name: confman, newName: confman, newTag: 0.9.0 }
+  - { name: confman, newName: confman, newTag: 0.10.0 }

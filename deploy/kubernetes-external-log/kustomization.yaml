@@ -12,4 +12,4 @@ patches:
       kind: StatefulSet
       metadata: { name: confman }
 images:
-  - { name: confman, newName: confman, newTag: 0.9.0 }
+  - { name: confman, newName: confman, newTag: 0.10.0 }

@@ -6,7 +6,7 @@ labels:
   - pairs: { app.kubernetes.io/name: confman }
 resources: [nodes.yaml, services.yaml, disruption.yaml]
 images:
-  - { name: confman, newName: confman, newTag: 0.9.0 }
+  - { name: confman, newName: confman, newTag: 0.10.0 }
 secretGenerator:
   - name: confman
     # For encryption at rest, run make-secrets.sh with --encryption, and add secrets/encryption-keys.

@@ -133,6 +133,8 @@ const inheritance: Step = async (author, half) => {
   await author.send('PUT', `${heir}/config/host`, { value: 'db2' });
   await author.send('PUT', `${base}/policy`, { sharedWith: [`${half}/heir`] });
   await author.send('PUT', `${heir}/policy`, { inherits: [`${half}/base`], required: ['host'] });
+  const sources = { scope: [`${half}/heir`], reveal: true, revealSources: [`${half}/base`] };
+  await author.send('POST', '/keys', { name: `${half}-heir`, role: 'viewer', ...sources });
   author.show(`${heir}/resolved`, `${heir}/inherited`);
 };
 
@@ -141,6 +143,23 @@ const stops: Step = async (author, half) => {
   for (const value of ['good', 'bad', 'good']) await author.send('PUT', `${undone}/config/v`, { value });
   await author.send('POST', `${undone}/stops`, { values: [{ key: 'v', revision: 2 }] });
   author.show('/stops');
+};
+
+/** Request 1 is blocked and superseded, 2 has taken the block over, and 3 is an emergency. */
+const pipeline: Step = async (author, half) => {
+  const reviewer = await author.addUser(`${half}-cy`);
+  const applied = pathOf(`${half}/applied`);
+  const list = `${applied}/change-requests`;
+  await author.send('PUT', `${applied}/config/pool`, { value: '10', description: 'Connections' });
+  await author.send('PUT', `${applied}/policy`, { review: { approvals: 1 } });
+  await author.send('POST', list, { title: 'Commit 1', origin: 'apply', operations: [put('pool', '999')] });
+  await author.send('POST', `${list}/1/reviews`, { iteration: 1, verdict: 'request-changes', text: 'Too many' }, reviewer);
+  await author.send('POST', `${list}/1/supersede`, { iteration: 1, reason: 'A later commit' });
+  const described = { ...put('pool', '998'), description: 'Connections per instance' };
+  await author.send('POST', list, { title: 'Commit 2', origin: 'apply', operations: [described] });
+  await author.send('POST', list, { title: 'Outage', operations: [put('checkout', 'off')] });
+  await author.send('POST', `${list}/3/publish`, { iteration: 1, emergency: 'Payments fail' });
+  author.show(list, `${list}/1`, `${list}/2`, `${list}/3`, '/stops');
 };
 
 const timeline: Step = async (author, half) => author.show(`${pathOf(half)}/timeline`);
@@ -156,6 +175,7 @@ export const STEPS: Readonly<Record<string, Step>> = {
   hold,
   inheritance,
   stops,
+  pipeline,
   timeline,
 };
 
