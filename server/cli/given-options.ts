@@ -5,6 +5,8 @@ import { unescapeValue } from './hidden-values.ts';
 function wordsOf(option: Option, value: unknown): readonly string[] {
   const flag = option.long ?? option.flags;
   if (typeof value === 'boolean') return value === option.negate ? [] : [flag];
+  // `--no-state` shares its value with `--state FILE`.
+  if (option.negate) return [];
   return [value].flat().flatMap((one) => {
     const text = unescapeValue(String(one));
     return option.optional || text.startsWith('-') ? [`${flag}=${text}`] : [flag, text];
