@@ -1,6 +1,7 @@
 /** The page's node applies nothing, and every page still shows what the leader has acknowledged. */
+import { QueryCache } from '@tanstack/react-query';
 import { fireEvent, getByText } from '@testing-library/dom';
-import { expect, onTestFinished } from 'vitest';
+import { expect, onTestFinished, vi } from 'vitest';
 import { parseToken } from '../../lib/contract/token.ts';
 import { paths } from './paths.ts';
 import { decodeTokenCookie } from './reads/token-cookie.ts';
@@ -24,6 +25,7 @@ import {
   the,
   user,
 } from '../testing/page.ts';
+import { reactIdle } from '../testing/react-idle.ts';
 import {
   chooseAction,
   diff,
@@ -110,6 +112,29 @@ test('a request shows each step that its node has not applied, or hides its acti
   heal();
   await find(the('button', 'Revert'));
 });
+
+for (const [late, pattern] of [
+  ['its environments', /within=/],
+  ['both of its lists', /within=|prefix=/],
+] as const)
+  test(`a new service looks neither missing nor like a folder while the leader is slow with ${late}`, async ({ as, api, namespace }) => {
+    const tab = await as('admin', paths.access);
+    holdBack(api);
+    await api.fill(`${namespace}/prod`, { pool: 'first' });
+    const releasePoll = tab.hold(/namespaces\?limit=1$/);
+    follow(paths.service(namespace));
+    await eventually(() => expect(tab.sent(/namespaces\?limit=1$/)).not.toEqual([]));
+
+    const release = tab.hold(pattern);
+    const notify = vi.spyOn(QueryCache.prototype, 'notify');
+    releasePoll();
+    // The poll gives up on the slow lists.
+    await eventually(() => expect(notify.mock.calls.map(([event]) => 'action' in event && event.action.type)).toContain('error'));
+    await reactIdle();
+    expect(main()).not.toHaveTextContent(/No namespaces|New service/);
+    release();
+    await expectText(the('table'), 'first');
+  });
 
 test('Settings show what their node has not applied', async ({ as, api, namespace }) => {
   await api.fill(`${namespace}/prod`, { pool: 20 });
