@@ -15,9 +15,9 @@ export async function clientAs(api: Backend, who: InviteUserRequest): Promise<Co
 }
 
 /** The client of a program with a name. */
-export function program(name: string): ConfmanClient {
+export function program(name: string, fetch = send): ConfmanClient {
   const headers = { 'x-confman-client': name };
-  return createClient({ endpoints: [location.origin], key: TEST_ADMIN_SECRET, fetch: send, headers, onNotice: () => undefined });
+  return createClient({ endpoints: [location.origin], key: TEST_ADMIN_SECRET, fetch, headers, onNotice: () => undefined });
 }
 
 /** Runs instances of the service `web` until the test ends, and waits until they could take part in a rollout. */

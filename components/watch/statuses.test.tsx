@@ -3,12 +3,13 @@ import { expect, onTestFinished, vi } from 'vitest';
 import type { RequestName } from '../../lib/client/resources/change-requests.ts';
 import type { Snapshot } from '../../lib/client/view/state.ts';
 import type { View } from '../../lib/client/view/view.ts';
+import type { PermitRequest } from '../../lib/contract/schemas/restarts.ts';
 import { Subscribers } from '../../server/services/streams/subscribers.ts';
 import { modelSeeds } from '../../testing/harness/seeds.ts';
 import { Random } from '../../testing/sim/random.ts';
 import { paths } from '../shell/paths.ts';
 import { program } from '../testing/actors.ts';
-import type { Backend } from '../testing/backend.ts';
+import { type Backend, send } from '../testing/backend.ts';
 import { consoleTest } from '../testing/console-test.ts';
 import { THREE_NODES } from '../testing/faults.ts';
 import { all, click, eventually, expectText, main, the } from '../testing/page.ts';
@@ -43,6 +44,8 @@ class Fleet {
   readonly #api: Backend;
   readonly #namespace: string;
   #writes = 0;
+  /** Instances whose latest start the cluster knows. */
+  readonly #started = new Set<Instance>();
 
   constructor(api: Backend, namespace: string) {
     [this.#api, this.#namespace] = [api, namespace];
@@ -72,9 +75,22 @@ class Fleet {
         instance.snapshot = snapshot;
       };
       const options = { service: 'web', apply, fallback: kind === 'falls back', onError: () => undefined };
-      instance.view = await program(instance.name).subscribe(this.#namespace, options);
+      this.#started.delete(instance);
+      instance.view = await program(instance.name, this.#networkOf(instance)).subscribe(this.#namespace, options);
       instance.state = 'running';
     }
+    // A start that is reported after the exit of a peer counts as its replacement.
+    await expect.poll(() => this.#started.size).toBe(this.instances.length);
+  }
+
+  /** Notes the report of a start, and delivers that of an exit even if the instance has stopped waiting for it. */
+  #networkOf(instance: Instance): typeof send {
+    return async (address, init = {}) => {
+      const { status } = address.endsWith('/permits') ? (JSON.parse(init.body as string) as PermitRequest) : {};
+      const response = await send(address, status === 'stopped' ? { ...init, signal: null } : init);
+      if (status === 'proven') this.#started.add(instance);
+      return response;
+    };
   }
 
   async end(instance: Instance, state: 'stopped' | 'crashed'): Promise<void> {
