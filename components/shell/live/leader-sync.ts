@@ -13,6 +13,9 @@ const EXEMPT: ReadonlySet<unknown> = new Set(
   [keys.leaderSync(), keys.pastChange('', ''), keys.audits(), keys.policyPreviews(), keys.shardPlan('', 0)].map(([family]) => family),
 );
 
+/** A list without clients reads no state, so it has the version of the lagging node however often it is refetched. */
+const [CLIENT_LISTS] = keys.readers('');
+
 /** Token of each query's last refetch. It dates results without a version, such as "not found". */
 const refetchedAt = new WeakMap<Query, string>();
 
@@ -47,7 +50,10 @@ async function refetchOlder(client: QueryClient, token: string): Promise<void> {
   const isOutdated = (query: Query): boolean => {
     if (EXEMPT.has(query.queryKey[0]) || query.isStatic()) return false;
     const { data, error, fetchStatus } = query.state;
-    if (error === null && metaOf(data) !== undefined) return isOlder(data, token);
+    if (error === null && metaOf(data) !== undefined) {
+      if (!isOlder(data, token)) return false;
+      if (query.queryKey[0] !== CLIENT_LISTS) return true;
+    }
     return hasFailed(query) || fetchStatus !== 'idle' || refetchedAt.get(query) !== token;
   };
   const outdated = new Set(client.getQueryCache().findAll({ predicate: isOutdated }));
