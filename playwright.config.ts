@@ -30,6 +30,7 @@ const THRIFTY = [
 process.execArgv.push(...V8_FLAGS.filter((flag) => !process.execArgv.includes(flag)));
 
 const QUICK = /@quick/;
+const LEFT_OUT = chosenSuite() === 'all' ? QUICK : [QUICK, /@nightly/];
 const { include, exclude } = filesOf({ name: 'browser', include: ['**/*.spec.ts'], exclude: [] }, chosenSuite());
 
 /** The release check `firefox` names the program, and runs only this project. */
@@ -79,8 +80,8 @@ export default defineConfig<object, { readonly setup: object }>({
       // A save on a lagging node, which needs a leader and one follower.
       { name: 'quick', grep: QUICK, workers: 1, use: { setup: { nodes: 2 } } },
       // Holds, cuts and kills. A second worker would start a second cluster.
-      { name: 'failover', testDir: 'e2e/failover', grepInvert: QUICK, workers: 1, use: { setup: { nodes: 5, joining: 2, sso: true } } },
+      { name: 'failover', testDir: 'e2e/failover', grepInvert: LEFT_OUT, workers: 1, use: { setup: { nodes: 5, joining: 2, sso: true } } },
       // The pages, on one node per worker. It comes last, so that both workers share what is left of it.
-      { name: 'console', testDir: 'e2e/console', grepInvert: QUICK },
+      { name: 'console', testDir: 'e2e/console', grepInvert: LEFT_OUT },
     ].filter(({ name }) => chosenSuite() === 'all' || (name === 'quick') === (chosenSuite() === 'quick')),
 });

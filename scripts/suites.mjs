@@ -1,5 +1,5 @@
 // Assigns test files to suites. CI runs `npm test` (quick) and `npm run test:long`, which has every file that is neither quick nor nightly.
-// A browser test is quick if it has the tag `@quick`.
+// A single browser test can have the tag `@quick`, or `@nightly` if it checks only layout or accessibility.
 
 /** @typedef {'quick' | 'long' | 'all'} Suite */
 
@@ -42,6 +42,13 @@ export const NIGHTLY = {
   'e2e/console/navigation.spec.ts': 'click counts, hints and the order of the palette',
   'e2e/console/small-screens.spec.ts': 'layout',
   'e2e/console/service-layout.spec.ts': 'layout',
+  'e2e/console/dialogs.spec.ts': 'layout',
+  'e2e/console/reference.spec.ts': 'layout',
+  'e2e/console/access.spec.ts': 'layout and axe on the pages of keys and rules',
+  'e2e/console/webhooks.spec.ts': 'layout and axe on the page of webhooks',
+  'e2e/console/namespace-history.spec.ts': 'layout and axe on past states and timelines',
+  'e2e/console/many-entries.spec.ts': 'scale; component tests import, search and edit',
+  'e2e/console/many-services.spec.ts': 'scale',
   'e2e/packages/installed.test.ts': 'it packs the product, which rewrites the build that other tests run',
 };
 

@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { expect } from 'vitest';
 import type { PolicyAnswer } from '../../lib/contract/schemas/policies.ts';
 import { leafOf } from '../../lib/contract/stages.ts';
+import { modelSeeds } from '../../testing/harness/seeds.ts';
 import { paths } from '../shell/paths.ts';
 import type { Backend } from '../testing/backend.ts';
 import { consoleTest } from '../testing/console-test.ts';
@@ -11,7 +12,7 @@ import { first, openSetting, setting } from '../testing/steps.ts';
 
 const test = consoleTest({ runsJobs: true });
 
-const SEEDS = Array.from({ length: Number(process.env['CONFMAN_SEEDS'] ?? 3) }, (_, at) => at + 1);
+const SEEDS = modelSeeds(1, 3);
 const ENVIRONMENTS = ['dev', 'prod'];
 
 /** A row, a field of its editor, and the texts to choose from. A field without texts is a box. */

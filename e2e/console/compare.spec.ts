@@ -8,7 +8,7 @@ import { expectUsableEverywhere } from '../support/appearance.ts';
 
 const dialogOf = (page: Page) => page.getByRole('dialog').and(page.locator(':not([aria-modal=false])'));
 
-test('a comparison is accessible, on a desktop and on a phone', async ({ as, api, namespace }) => {
+test('a comparison is accessible, on a desktop and on a phone', { tag: '@nightly' }, async ({ as, api, namespace }) => {
   const [staging, production] = [`${namespace}/staging`, `${namespace}/prod`];
   await api.fill(staging, { 'db/pool': 'new', 'db/url': 'staging', timeout: 'new', same: 'x' });
   await api.fill(production, { 'db/pool': 'old', 'db/url': 'production', same: 'x', 'left/over': 'y' });

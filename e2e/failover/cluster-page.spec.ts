@@ -31,7 +31,7 @@ test('downloads a backup after saying what is in it', async ({ as }) => {
 });
 
 for (const view of SCREENS)
-  test(`draws the lag, is accessible and has no layout shift, ${view.where}`, async ({ as }) => {
+  test(`draws the lag, is accessible and has no layout shift, ${view.where}`, { tag: '@nightly' }, async ({ as }) => {
     const page = await as('admin');
     await page.setViewportSize(view.viewport);
     const cluster = new ClusterPage(page);

@@ -5,6 +5,7 @@ import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { afterEach, expect, test } from 'vitest';
 import { mapConcurrently } from '../../lib/kernel/concurrently.ts';
+import { casesOf } from '../../scripts/suites.mjs';
 import { until } from '../../testing/harness/until.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
@@ -77,20 +78,29 @@ async function peakMiBUnder(node: NodeProcess, { heads, connections, bodyBytes }
 const FEW = { heads: API_HEADS, connections: 100, bodyBytes: 10_000 };
 const WEB = { CONFMAN_WEB: 'true' };
 
-test.each<[string, Load & { env?: Record<string, string>; hasTls?: boolean }]>([
-  ['to the API', FEW],
-  ['on many connections', { heads: [SIGN_IN], connections: 1000, bodyBytes: 1000 }],
-  ['over TLS', { ...FEW, hasTls: true }],
-  ['to pages', { ...FEW, heads: ['GET /sign-in HTTP/1.1'], env: WEB }],
-  ['to the API through Next', { ...FEW, env: { ...WEB, CONFMAN_API_DOOR: 'next' } }],
-])('bodies in one-byte chunks %s take little more resident memory than in one chunk', async (_, { env, hasTls = false, ...load }) => {
-  cluster = await (hasTls ? RealCluster.prepare({ nodes: 1 }) : RealCluster.start({ nodes: 1, env }));
-  if (hasTls) await startWithTls(cluster);
-  const node = cluster.node('n1');
-  if (env !== undefined) await until('the console listens', () => node.logged('console-listening').length > 0);
-  const baseline = await peakMiBUnder(node, load, load.bodyBytes);
-  const growth = (await peakMiBUnder(node, load, 1)) - baseline;
-  expect(growth).toBeLessThan(GROWTH_MIB_MAX);
-  // Next.js prints text of its own.
-  expect(node.output.split('\n').filter((line) => !/^(?:\{|$)/.test(line))).toEqual([]);
-});
+const CASES = casesOf<[string, Load & { env?: Record<string, string>; hasTls?: boolean }]>(
+  [
+    ['over TLS', { ...FEW, hasTls: true }],
+    ['to pages', { ...FEW, heads: ['GET /sign-in HTTP/1.1'], env: WEB }],
+  ],
+  [
+    ['to the API', FEW],
+    ['on many connections', { heads: [SIGN_IN], connections: 1000, bodyBytes: 1000 }],
+    ['to the API through Next', { ...FEW, env: { ...WEB, CONFMAN_API_DOOR: 'next' } }],
+  ],
+);
+
+test.each(CASES)(
+  'bodies in one-byte chunks %s take little more resident memory than in one chunk',
+  async (_, { env, hasTls = false, ...load }) => {
+    cluster = await (hasTls ? RealCluster.prepare({ nodes: 1 }) : RealCluster.start({ nodes: 1, env }));
+    if (hasTls) await startWithTls(cluster);
+    const node = cluster.node('n1');
+    if (env !== undefined) await until('the console listens', () => node.logged('console-listening').length > 0);
+    const baseline = await peakMiBUnder(node, load, load.bodyBytes);
+    const growth = (await peakMiBUnder(node, load, 1)) - baseline;
+    expect(growth).toBeLessThan(GROWTH_MIB_MAX);
+    // Next.js prints text of its own.
+    expect(node.output.split('\n').filter((line) => !/^(?:\{|$)/.test(line))).toEqual([]);
+  },
+);

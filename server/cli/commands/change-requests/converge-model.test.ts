@@ -10,7 +10,7 @@ import { modelSeeds } from '../../../../testing/harness/seeds.ts';
 import { Random } from '../../../../testing/sim/random.ts';
 import { type Files, pipelineFixture } from './testing/pipeline-fixture.ts';
 
-const SEEDS = modelSeeds(2, 6);
+const SEEDS = modelSeeds(1, 6);
 const STEPS = 30;
 const NAMESPACES = ['shop/prod', 'shop/eu', 'shop/us'];
 /** `pin` is restricted, so the pipeline cannot read it. */
