@@ -11,7 +11,7 @@ import { ReadNotices } from '../../shell/reads/read-notices.tsx';
 import { readState } from '../../shell/reads/read-state.ts';
 import { useNamesAt } from '../../shell/queries/use-namespace-names.ts';
 import { EmptyState } from '../../ui/empty-state.tsx';
-import { environmentsOf, serviceOf } from '../../../lib/contract/stages.ts';
+import { environmentsOf } from '../../../lib/contract/stages.ts';
 import { paths } from '../../shell/paths.ts';
 import { buttonStyle } from '../../ui/button.tsx';
 import { Link } from '../../ui/link.tsx';
@@ -30,19 +30,28 @@ const ConnectDialog = lazyPart(async () => (await import('../../watch/connect-di
 export function ServicePage({ service, RequestsBar }: Pick<ServiceMatrixProps, 'service' | 'RequestsBar'>): ReactElement {
   const { api, choice } = useConsole();
   const names = useNamesAt(service);
-  const environments = useMemo(() => environmentsOf(service, names ?? []), [service, names]);
+  const own = useMemo(() => environmentsOf(service, names ?? []), [service, names]);
   const options = servicesQuery(api, service);
-  const list = useQuery({ ...options, enabled: environments.length === 0 });
-  const below = environments.length === 0 ? list.data?.data.items : undefined;
+  const list = useQuery({ ...options, enabled: own.length === 0 });
+  const below = own.length === 0 ? list.data?.data.items : undefined;
+  // Either list can be the first to have a new environment.
+  const environments = useMemo(
+    () =>
+      below === undefined
+        ? own
+        : environmentsOf(
+            service,
+            below.map(({ namespace }) => namespace),
+          ),
+    [service, own, below],
+  );
   const isEmpty = below?.length === 0;
-  // One of the two lists is older, and its successor will follow.
-  const listsDisagree = below?.some(({ namespace }) => serviceOf(namespace) === service) === true;
   // No 404 tells that a path is missing from the list, so the leader is asked here.
-  const asksLeader = names !== undefined && (isEmpty || listsDisagree) && allowsLeader(choice);
+  const asksLeader = names !== undefined && isEmpty && allowsLeader(choice);
   const poll = useQuery({ ...leaderSyncQuery(api), queryKey: [...keys.leaderSync(), service], enabled: asksLeader });
   // A poll also fails if the list that it has requested is slow.
-  const awaitsLeader = asksLeader && (!poll.isFetched || (poll.isError && list.isFetching));
-  const isLoading = names === undefined || (environments.length === 0 && below === undefined) || listsDisagree || awaitsLeader;
+  const awaitsLeader = asksLeader && (!poll.isFetched || (list.isFetching && list.dataUpdatedAt < poll.errorUpdatedAt));
+  const isLoading = names === undefined || (own.length === 0 && below === undefined) || awaitsLeader;
   const [open, dialog] = useActionDialog(service);
   const { query, write } = useAddress();
   return (
