@@ -1,5 +1,6 @@
 import type { Locator } from '@playwright/test';
 import { paths } from '../../components/shell/paths.ts';
+import type { RolloutPreview } from '../../lib/contract/schemas/rollouts.ts';
 import { AuditPage } from '../pages/audit-page.ts';
 import { ConfigPages } from '../pages/config-pages.ts';
 import { EntryPage } from '../pages/entry-page.ts';
@@ -184,7 +185,9 @@ test('the buttons of a request stay while its instances are out of reach, and th
     await expectDialogFits(page);
     await page.route(/\/rollout(?:\?|$)/, async (route) => {
       const response = await route.fetch();
-      await route.fulfill({ response, json: { ...((await response.json()) as object), instances: 0, coverage: undefined } });
+      const preview = (await response.json()) as RolloutPreview;
+      const coverage = { ...preview.coverage, services: [], serviceCount: 0, withoutHealthCheck: 0 };
+      await route.fulfill({ response, json: { ...preview, instances: 0, coverage } satisfies RolloutPreview });
     });
     await changeRequests.comment(data, { iteration: 1, text: 'Refreshes the page' });
     await expect(dialog).not.toContainText('1 instance can take part');
