@@ -205,11 +205,8 @@ export function inheritanceTests({ title, isInstalled, startStore }: LogKind): v
 
       const agentUrl = await startAgent(OWN, 1);
       const path = `/api/v1/namespaces/${encodeURIComponent(OWN)}/resolved`;
-      const texts = await Promise.all(
-        [agentUrl, node().url].map(async (url) =>
-          (await fetch(url + path, { headers: { 'x-confman-consistency': 'linearizable', authorization: `Bearer ${viewerKey}` } })).text(),
-        ),
-      );
+      const headers = { 'x-confman-consistency': 'linearizable', 'x-confman-max-wait': '30s', authorization: `Bearer ${viewerKey}` };
+      const texts = await Promise.all([agentUrl, node().url].map(async (url) => (await fetch(url + path, { headers })).text()));
       expect(texts).toEqual([expect.stringContaining('"overrides":["shared/prod"]'), texts[0]]);
       writeFileSync(file('own.json'), '{"port":"81"}');
       expect(await ok('apply', file('own.json'), '-n', OWN, '--prune', '--yes')).toContain(
