@@ -43,6 +43,8 @@ export class ScriptedServer {
         void this.#respond(recorded, response);
       });
     });
+    // Server and client share a thread. After a long computation, the timer would close a connection that has just got a request.
+    this.#server.keepAliveTimeout = 0;
   }
 
   static async start(script?: Script, port = 0): Promise<ScriptedServer> {

@@ -78,6 +78,8 @@ export function startTestApis(options: TestApiOptions = {}): TestApis {
     listen: async (ports = []) => {
       const urls: string[] = [];
       for (const [at, app] of apps.entries()) {
+        // Clients share this thread, and `fetch` opens connections that it uses much later. Either would get a 408.
+        Object.assign(app.server, { headersTimeout: 0, requestTimeout: 0 });
         const url = await app.listen({ host: '127.0.0.1', port: ports[at] ?? 0 });
         const engine = cluster.engines[at];
         if (engine !== undefined) engine.url = url;
