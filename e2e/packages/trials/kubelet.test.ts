@@ -41,15 +41,20 @@ async function untilHealthy(): Promise<void> {
 }
 
 /**
- * Lengthens the time limits of an example's pods. The limit of a stopping pod's last report is fixed, and a starting pod slows all
- * others. So a deployment starts all new pods before it stops an old one.
+ * Lengthens the time limits of an example's pods. The limits of a stopping pod's last check and report are fixed, and a starting pod slows
+ * all others, also for a while after it is ready. So a deployment starts all new pods, and waits before it stops an old one.
  */
 function withLongerLimits(manifest: string): string {
+  const pace = [
+    'progressDeadlineSeconds: 1800',
+    'minReadySeconds: 120',
+    'strategy: { rollingUpdate: { maxSurge: 100%, maxUnavailable: 0 } }',
+  ];
   return manifest
     .replaceAll(/ timeoutSeconds: \d+,/g, '')
     .replaceAll(/periodSeconds: (\d+)/g, (_, seconds) => `periodSeconds: ${Math.max(10, 3 * Number(seconds))}, timeoutSeconds: 30`)
     .replace(/terminationGracePeriodSeconds: \d+/, 'terminationGracePeriodSeconds: 120')
-    .replace('  replicas:', '  progressDeadlineSeconds: 1800\n  strategy: { rollingUpdate: { maxSurge: 100%, maxUnavailable: 0 } }\n$&');
+    .replace('  replicas:', `  ${pace.join('\n  ')}\n$&`);
 }
 
 beforeAll(async () => {
