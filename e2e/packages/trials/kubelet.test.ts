@@ -34,6 +34,14 @@ async function podsOf(namespace: string, name: string): Promise<readonly Pod[]> 
   return (JSON.parse(list) as { items: readonly Pod[] }).items;
 }
 
+/** Starts the forwarding anew, as the manual says after its pod was replaced. kubectl does not always end with the pod. */
+async function forwardAgain(): Promise<void> {
+  await sh('kill "$(cat forward.pid)" || true');
+  await eventually('the port is forwarded', async () =>
+    sh('curl -fsS --max-time 60 --cacert "$CONFMAN_CA" "$CONFMAN_ENDPOINT/health/ready" && echo forwarded'),
+  );
+}
+
 async function untilHealthy(): Promise<void> {
   await eventually('the cluster is healthy', async () => (await sh(CONNECT.at(-1)!)).includes('is healthy; tolerates 1 node failure'));
   // Kubernetes restarts a node that has crashed or failed a probe, which would hide that.
@@ -76,8 +84,7 @@ test('installs the chart, and serves the CLI through a forwarded port', async ()
   // All pods share one processor in proportion to their requests. With less, starting examples would starve the nodes.
   lab.put('values.yaml', `${install('image:')}\nsingleMachine: true\nresources: { requests: { cpu: 150m } }\nextraEnv: ${extraEnv}\n`);
   await lab.sh(`${install('make-secrets.sh')}\n${install('helm install')}`);
-  // The forwarding ends with the pod that it has chosen.
-  await lab.start('port-forward', `while sleep 1; do ${FORWARD} wait; done`);
+  await lab.start('port-forward', `while sleep 1; do ${FORWARD} echo $! > forward.pid; wait; done`);
   await untilHealthy();
   expect(await sh('confman put site/prod greeting hello')).toContain('created');
 });
@@ -89,6 +96,7 @@ test('upgrades the release once its hook has found every pod ready', async () =>
   const issuers = /```yaml\n(.*?)```/s.exec(sectionOf('guides/kubernetes.md', 'Steps'))![1]!.replaceAll(/^ {3}/gm, '');
   await sh(`cat >> values.yaml <<EOF\n${issuers}backup: { enabled: true }\nEOF`);
   await sh(guide('helm upgrade').replace(FORWARD, ''));
+  await forwardAgain();
   await untilHealthy();
   expect(await sh('kubectl -n confman get events --field-selector reason=Completed')).toContain('job/confman-upgrade-check');
   // Helm deletes the hook with its log. A second run shows that it reaches the pods, because it also succeeds if it finds none.
@@ -113,6 +121,7 @@ test('restores a backup of the CronJob onto new volumes', async () => {
   let file = '';
   for (const block of blocksOf('operating/helm.md', 'Restore a backup')) {
     const output = await sh(block.replace('FILE', file));
+    if (block.includes('--replicas 1\n')) await forwardAgain();
     if (!block.endsWith('ls /backups')) continue;
     file = output.match(/^\S+\.confman-backup$/gm)!.at(-1)!;
     await sh(`kubectl -n confman cp confman-restore:/backups/${file} copy\nconfman verify-backup copy`);
