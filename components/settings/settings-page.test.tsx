@@ -35,7 +35,12 @@ const url = `http://127.0.0.1:${(prometheus.address() as AddressInfo).port}`;
 const test = consoleTest({ settings: { prometheus: { url, tokenFile: null, caFile: null, tenant: null } } });
 test.afterAll(() => void prometheus.close());
 
-const reach = the('list', 'Reach of the edits');
+/** The list once it is complete. Until the other namespaces are read, it has only those of the page. */
+function reach(): HTMLElement {
+  const list = the('list', 'Reach of the edits')();
+  if (list.textContent.includes('It may reach further namespaces')) throw new Error(`incomplete: ${list.textContent}`);
+  return list;
+}
 
 test.beforeEach(async ({ api, namespace }) => {
   await api.fill(`${namespace}/prod`, { 'db/password': 'hunter2', 'payments/api-key': 'hunter3', pool: 5 });
@@ -129,6 +134,7 @@ test('an open editor stays while the policy of a new environment is read', async
 });
 
 test('only an administrator of the cluster edits its policy', async ({ as, api, namespace, onTestFinished }) => {
+  await api.fill(`${namespace}-other/prod`, { pool: 1 });
   await api.client.policies.put('', { required: ['pool'] });
   onTestFinished(async () => void (await api.client.policies.delete('')));
   const { data: key } = await api.client.keys.create({ name: 'team', role: 'admin', scope: [namespace] });
@@ -140,7 +146,9 @@ test('only an administrator of the cluster edits its policy', async ({ as, api, 
 
   await as('admin', paths.settings(namespace));
   await fillSetting('Required keys in prod', '');
-  await expectText(reach, 'Required keys, policy of the cluster: Reaches prod');
+  // The namespaces of earlier tests count too.
+  await expectText(reach, /^Required keys, policy of the cluster: Reaches (\d+) of \1 environments\./);
+  for (const service of [namespace, `${namespace}-other`]) await expectText(reach, `${service}: Reaches prod.`);
   await confirmSettings('pool is no longer required by the policy of the cluster');
   expect((await api.client.policies.get('')).data.own?.policy).toEqual({});
 });
