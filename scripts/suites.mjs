@@ -1,16 +1,18 @@
 // Assigns test files to suites. CI runs `npm test` (quick) and `npm run test:long`, which has every file that is neither quick nor nightly.
 // A single browser test can have the tag `@quick`, or `@nightly` if it checks only layout or accessibility.
 
+import { readdirSync } from 'node:fs';
+
 /** @typedef {'quick' | 'long' | 'all'} Suite */
 
-/** The files of the quick suite, by project. @type {Readonly<Record<string, readonly string[]>>} */
+/** The files and folders of the quick suite, by project. @type {Readonly<Record<string, readonly string[]>>} */
 export const QUICK = {
   unit: [
-    ...['changes', 'client', 'contract'].map((folder) => `lib/${folder}/**/*.test.ts`),
+    ...['changes', 'client', 'contract'].map((folder) => `lib/${folder}`),
     ...['auth', 'clock', 'consistency', 'features', 'http', 'log', 'raft', 'replica', 'services', 'shards', 'state'].map(
-      (folder) => `server/${folder}/**/*.test.ts`,
+      (folder) => `server/${folder}`,
     ),
-    'components/**/*.test.ts',
+    'components',
     'scripts/suites.test.ts',
     'server/libraries/config/settings-doc.test.ts',
   ],
@@ -19,6 +21,28 @@ export const QUICK = {
   faults: ['e2e/faults/tokens.test.ts'],
   packages: ['e2e/packages/manual.test.ts'],
 };
+
+/** The slowest files in those folders, which run in the long suite. Each feature keeps other tests in the quick one. */
+export const SLOW = [
+  'server/features/audit/timeline/list.test.ts',
+  'server/features/audit/timeline/work.test.ts',
+  'server/features/inheritance/links.test.ts',
+  'server/features/inheritance/many-readers.test.ts',
+  'server/features/inheritance/moves.test.ts',
+  'server/features/restricted/guess-search.test.ts',
+  'server/features/rollouts/metrics/metrics.test.ts',
+  'server/features/rollouts/permits/api.test.ts',
+  'server/features/rollouts/permits/simulation.test.ts',
+  'server/features/rollouts/undo-shortcuts.test.ts',
+  'server/features/shards/retire.test.ts',
+  'server/features/shards/shards.test.ts',
+  'server/features/shards/stale-registry.test.ts',
+  'server/features/undo/undo-search.test.ts',
+  'server/features/watch/dispatch.property.test.ts',
+  'server/http/unfinished-bodies.test.ts',
+  'server/state/replicas.test.ts',
+  'server/state/search-index/search-index.test.ts',
+];
 
 /** The files that CI leaves to the nightly run of `--suite all`, and why. @type {Readonly<Record<string, string>>} */
 export const NIGHTLY = {
@@ -65,14 +89,25 @@ export const chosenSuite = () => /** @type {Suite} */ (process.env['CONFMAN_SUIT
 export const casesOf = (always, nightly) => (chosenSuite() === 'all' ? [...always, ...nightly] : always);
 
 /**
+ * Lists the quick tests at a path of `QUICK`. If the long suite excluded whole folders, it could not include their slow files.
+ * @param {string} path
+ */
+function quickFilesAt(path) {
+  if (path.endsWith('.test.ts')) return [path];
+  return readdirSync(new URL(`../${path}`, import.meta.url), { recursive: true, encoding: 'utf8' })
+    .map((file) => `${path}/${file}`)
+    .filter((file) => file.endsWith('.test.ts') && !SLOW.includes(file));
+}
+
+/**
  * Narrows the files of a project to those of a suite.
  * @param {{ name: string, include: string[], exclude: string[] }} project
  * @param {Suite} suite
  * @returns {{ include: string[], exclude: string[] }}
  */
 export function filesOf({ name, include, exclude }, suite) {
-  const quick = QUICK[name];
   if (suite === 'all') return { include, exclude };
+  const quick = QUICK[name]?.flatMap(quickFilesAt);
   const outside = [...exclude, ...Object.keys(NIGHTLY)];
   return suite === 'quick' ? { include: [...(quick ?? include)], exclude: outside } : { include, exclude: [...outside, ...(quick ?? [])] };
 }

@@ -4,12 +4,12 @@ import { expect, test } from 'vitest';
 
 import { ROOT } from './install.mjs';
 import { STAGES } from './stages.mjs';
-import { filesOf, NIGHTLY, QUICK } from './suites.mjs';
+import { filesOf, NIGHTLY, QUICK, SLOW } from './suites.mjs';
 
 const projectsOf = (suite: keyof typeof STAGES): string[] => STAGES[suite].flatMap(({ name, projects }) => projects ?? [name]);
 
 test('every listed file or folder exists', () => {
-  const paths = [...Object.values(QUICK).flat(), ...Object.keys(NIGHTLY)].map((file) => file.replace(/[*!].*/, ''));
+  const paths = [...Object.values(QUICK).flat(), ...SLOW, ...Object.keys(NIGHTLY)];
   expect(paths.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);
 });
 
@@ -19,6 +19,14 @@ test('the long suite has every file that is neither quick nor nightly', () => {
   expect(filesOf(project, 'quick')).toEqual({ include: files, exclude });
   expect(filesOf(project, 'long')).toEqual({ include: ['testing/sim/**'], exclude: [...exclude, ...files] });
   expect(filesOf(project, 'all')).toEqual({ include: ['testing/sim/**'], exclude: ['dist'] });
+});
+
+test('the slow files of a quick folder are in the long suite alone', () => {
+  const project = { name: 'unit', include: ['server/**'], exclude: [] };
+  for (const files of [filesOf(project, 'quick').include, filesOf(project, 'long').exclude]) {
+    expect(files).toContain('server/log/crash.test.ts');
+    expect(files.filter((file) => SLOW.includes(file) || !/\.(?:test|spec)\.ts$/.test(file))).toEqual([]);
+  }
 });
 
 test('a project that is split runs in both suites, and every other one in exactly one', () => {
