@@ -6,8 +6,6 @@ export interface BatchLimits {
   readonly batchOperationsMax: number;
   /** Bytes of keys, values and descriptions that a full batch may have, if the log has room for less than the API allows. */
   readonly logBytesMax?: number | undefined;
-  /** Whether an emergency may exceed the limit of open requests, and writes can heed stops. */
-  readonly hasKeyStops?: boolean | undefined;
 }
 
 /** Gives the same result throughout a change. */

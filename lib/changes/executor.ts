@@ -122,7 +122,7 @@ export class ChangeExecutor {
     const { namespace, operations, proposal } = step;
     if (proposal === undefined) return { ...step, response: await writeBatch(this.#client, namespace, operations, options) };
     const { message, single: _single, unlessStopped: _unlessStopped, ...write } = options;
-    const forEmergency = (proposal.publication?.emergency !== undefined && (await this.#readLimits()).hasKeyStops === true) || undefined;
+    const forEmergency = proposal.publication?.emergency !== undefined || undefined;
     const request = await openChangeRequest(this.#client, { ...proposal, namespace, operations, message, forEmergency }, write);
     return { ...step, request };
   }

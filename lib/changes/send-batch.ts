@@ -8,7 +8,6 @@ export type WriteResponse = Answer<WriteAnswer | BatchAnswer>;
 
 export interface BatchOptions extends ConfirmedWriteOptions {
   readonly message?: string | undefined;
-  /** Needs the capability `hasKeyStops`. */
   readonly unlessStopped?: true | undefined;
   /** Sends a single put to its entry's own route, or restores this revision there. The response then has the whole entry. */
   readonly single?: { readonly restores?: number | undefined } | undefined;

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { problem, versioned } from '../../lib/client/testing/scripted-server.ts';
+import { versioned } from '../../lib/client/testing/scripted-server.ts';
 import type { Session } from '../../lib/contract/schemas/access.ts';
 import { CliFixture } from './testing/cli-fixture.ts';
 import { apiKey } from './testing/test-node.ts';
 
 const cli = new CliFixture({ nodes: ['n1', 'n2', 'n3'] });
 const SESSION = '/api/v1/session';
-const REFUSAL = /upgrade its nodes to 0\.9\.0 and run "\S*confman finalize-upgrade", or use the CLI of the cluster's release/;
+const REFUSAL = /upgrade its nodes to 0\.10\.0 and run "\S*confman finalize-upgrade", or use the CLI of the cluster's release/;
 
 /** Stores some entries, and replaces the `capabilities` of the session. Returns the requests that follow. */
 async function oldCluster(hasCapabilities = true): Promise<() => readonly string[]> {
@@ -15,7 +15,7 @@ async function oldCluster(hasCapabilities = true): Promise<() => readonly string
   cli.write({ 'config/shop/prod/a': '4' });
   const response = await fetch(cli.api.url + SESSION, { headers: { authorization: `Bearer ${apiKey}` } });
   const session = (await response.json()) as Session;
-  const capabilities = hasCapabilities ? { ...session.capabilities, hasStops: false } : undefined;
+  const capabilities = hasCapabilities ? { ...session.capabilities, hasKeyStops: false } : undefined;
   const requests: string[] = [];
   cli.api.intercept = ({ method, path }) => {
     requests.push(`${method} ${path}`);
@@ -40,21 +40,11 @@ test.each([
   'rollout status shop/prod',
   'rollout lift shop/prod a',
   'policy get shop/prod',
-])('"%s" refuses a cluster that is not finalized at 0.9.0 before it writes', async (line) => {
+])('"%s" refuses a cluster that is not finalized at 0.10.0 before it writes', async (line) => {
   const requests = await oldCluster();
   const { code, stderr } = await cli.confman(line);
   expect([code, stderr]).toEqual([4, expect.stringMatching(REFUSAL)]);
   expect(requests().filter((request) => !request.startsWith('GET '))).toEqual([]);
-});
-
-test('with nodes of 0.9.0, promote says that it needs keys, and works with them', async () => {
-  for (const namespace of ['shop/prod', 'shop/dev']) cli.api.put(namespace, 'a', namespace);
-  const refusal = problem('invalid-parameter', { errors: [{ parameter: 'history', detail: 'this query parameter is not known here' }] });
-  cli.api.intercept = ({ path }) => (path.includes('history=') ? refusal : null);
-  const { code, stderr } = await cli.confman('promote shop/dev shop/prod --yes');
-  expect([code, stderr]).toEqual([4, expect.stringMatching(/newer than 0\.9\.0.*name the keys.*diff-env shop\/dev shop\/prod/)]);
-  expect(cli.api.entry('shop/prod', 'a')?.value).toBe('shop/prod');
-  expect((await cli.confman('promote shop/dev shop/prod a --yes')).code).toBe(0);
 });
 
 test('a session without capabilities is refused too', async () => {

@@ -7,12 +7,12 @@ import type { Run } from './declaration.ts';
 import { CommandError, EXIT } from './exit.ts';
 import { hint } from './hints.ts';
 
-/** Reads the limits from the session. Any role may. @throws CommandError if the cluster is older than a finalized 0.9.0 */
+/** Reads the limits from the session. Any role may. @throws CommandError if the cluster is older than a finalized 0.10.0 */
 export async function readCapabilities({ signIn }: ConfmanClient, options: ReadOptions): Promise<BatchLimits> {
   const { capabilities } = (await signIn.whoAmI(options)).data;
-  if (capabilities?.hasStops === true) return capabilities;
+  if (capabilities?.hasKeyStops === true) return capabilities;
   throw new CommandError(
-    `this command needs a cluster that is finalized at 0.9.0 or later: upgrade its nodes to 0.9.0 and run "${hint('finalize-upgrade')}", ` +
+    `this command needs a cluster that is finalized at 0.10.0 or later: upgrade its nodes to 0.10.0 and run "${hint('finalize-upgrade')}", ` +
       "or use the CLI of the cluster's release",
     EXIT.conflict,
   );

@@ -40,7 +40,6 @@ import { showAcknowledged } from '../../shell/writes/show-acknowledged.ts';
 import type { Answer, AnswerMeta } from '../../../lib/client/types.ts';
 import { isConfmanError } from '../../../lib/client/errors.ts';
 import type { Policy } from '../../../lib/contract/schemas/policies.ts';
-import { useCapabilities } from '../review/use-capabilities.ts';
 import { conditionOf } from '../../shell/writes/form-draft.ts';
 import { useOwnWrite } from '../review/use-own-write.ts';
 import { refusalText } from '../../policies/refusal-text.ts';
@@ -59,7 +58,6 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
   const router = useRouter();
   const queries = useQueryClient();
   const recordWrite = useOwnWrite();
-  const { hasKeyStops } = useCapabilities();
   // A retry may find keys of its own first attempt in the target.
   const created = useRef<string | null>(null);
   const prefix = namespace.slice(0, namespace.lastIndexOf('/') + 1);
@@ -115,7 +113,7 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
     if (!isAdmin || data === undefined) return;
     if (mergePolicy !== null && sourcePolicy?.inherits !== undefined) await validateLinks(api, target, mergePolicy);
     if (created.current !== target) {
-      const { data: record, meta } = await createCopy(api, target, data.about, hasKeyStops === true);
+      const { data: record, meta } = await createCopy(api, target, data.about);
       created.current = target;
       recordWrite(meta, { namespace: target, revisions: [], record });
     }
@@ -257,11 +255,10 @@ function isEmptyCopy(found: ListedNamespace, source: Namespace): boolean {
   return isCopy && found.entries === 0;
 }
 
-/** @param isConditional false if the cluster's level has no conditions for namespaces, so that only the read protects the target */
-async function createCopy({ client }: ConsoleApi, target: string, source: Namespace, isConditional: boolean): Promise<Answer<Namespace>> {
+async function createCopy({ client }: ConsoleApi, target: string, source: Namespace): Promise<Answer<Namespace>> {
   const found = await unlessMissing(client.namespaces.get(target, LATEST));
   if (found !== null && !isEmptyCopy(found, source)) throw new Error(NAMESPACE_EXISTS);
-  const condition = isConditional ? conditionOf(found?.version ?? null) : {};
+  const condition = conditionOf(found?.version ?? null);
   return client.namespaces.put(target, { description: source.description, owner: source.owner }, condition).catch((error: unknown) => {
     throw isConfmanError(error, 'version-conflict') ? new Error(NAMESPACE_EXISTS, { cause: error }) : error;
   });

@@ -10,7 +10,6 @@ import type { FieldSpecs, Stored } from '../../shell/writes/form-draft.ts';
 import { type Form, useForm } from '../../shell/writes/use-form.ts';
 import { TextAreaField, TextField } from '../../ui/form-fields.tsx';
 import { refreshAfterWrite } from '../review/submit.ts';
-import { useCapabilities } from '../review/use-capabilities.ts';
 import { useOwnWrite } from '../review/use-own-write.ts';
 
 type Values = Pick<Namespace, 'namespace' | 'description' | 'owner'>;
@@ -36,7 +35,6 @@ export function useNamespaceForm(about: About, onDone: (namespace: string) => vo
     fields: FIELDS,
     stored: storedOf(about),
     read: async ({ namespace }) => storedOf((await namespaces.get(namespace.trim(), LATEST)).data),
-    isConditional: useCapabilities().hasKeyStops === true,
     validate: ({ namespace }) => ({ namespace: namespaceError(namespace.trim()) }),
     write: async ({ changes: { description, owner }, values, options }) => {
       const namespace = values.namespace.trim();

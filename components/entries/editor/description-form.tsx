@@ -15,7 +15,6 @@ import { Button } from '../../ui/button.tsx';
 import { FieldError, TextArea } from '../../ui/form-fields.tsx';
 import { openReview } from '../review/proposal.ts';
 import { refreshAfterWrite } from '../review/submit.ts';
-import { useCapabilities } from '../review/use-capabilities.ts';
 import { useOwnWrite } from '../review/use-own-write.ts';
 
 export interface Description {
@@ -54,7 +53,7 @@ export function DescriptionForm({ entry, draft, takesFocus, onClose }: Descripti
     fields: { description: { label: 'Description', pointer: '/operations/0/description' } },
     stored: storedOf(entry),
     read: async () => storedOf((await config.get(namespace, key, LATEST_LISTED)).data),
-    isConditional: useCapabilities().hasKeyStops === true && !needsApproval,
+    isConditional: !needsApproval,
     write: needsApproval ? propose : save,
     // The input stays until its review has ended.
     onDone: (isWritten) => (needsApproval && isWritten ? undefined : onClose()),

@@ -70,9 +70,8 @@ export async function stopsOfPlan(
 }
 
 /** Ends the stops with which the files agree. Where the caller may not write, they stay. */
-export async function agree({ io }: Run, { client, write, capabilities }: Connection, { covered }: PlanStops): Promise<void> {
+export async function agree({ io }: Run, { client, write }: Connection, { covered }: PlanStops): Promise<void> {
   const agreed = covered.flatMap(({ revision, ...stop }) => (revision === undefined ? [] : { ...stop, revision }));
-  if (agreed.length === 0 || (await capabilities()).hasKeyStops !== true) return;
   for (const [namespace, some] of groupBy(agreed, (one) => one.namespace)) {
     const ended = new Set<string>();
     try {
@@ -87,11 +86,6 @@ export async function agree({ io }: Run, { client, write, capabilities }: Connec
     const text = `${namespace}: this run agrees with ${joinTruncated([...ended], NAMED_MAX)}, so the stop has ended`;
     if (ended.size > 0) await io.stderr.write(`confman: ${text}\n`);
   }
-}
-
-/** The condition for the direct writes of a command that heeds stops. Before an upgrade is finalized, only the command checks them. */
-export async function stopCondition({ capabilities }: Connection): Promise<true | undefined> {
-  return (await capabilities()).hasKeyStops === true || undefined;
 }
 
 export function withoutSkipped<P extends Plan>(plan: P, { namespaces }: Skipped): P {

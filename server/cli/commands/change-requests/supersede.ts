@@ -123,7 +123,7 @@ export function noteOf({ request, covered, uncovered, isReplaced }: OpenRequest,
 /** @returns null if the request was published or edited meanwhile */
 async function supersedeOne(
   run: Run,
-  { client, write, capabilities }: Connection,
+  { client, write }: Connection,
   request: RequestSummary,
   batch: readonly BatchOperation[] | undefined,
   changedKeys: ReadonlySet<string>,
@@ -133,7 +133,7 @@ async function supersedeOne(
   const reason = `Superseded by a later run of apply${message === '' ? '' : `: ${message}`}`;
   try {
     const unless = batch === undefined ? undefined : [...batch];
-    const continued = (await capabilities()).hasKeyStops === true ? request.keys?.filter((key) => changedKeys.has(key)) : undefined;
+    const continued = request.keys?.filter((key) => changedKeys.has(key));
     const { data, meta } = await client.changeRequests.supersede(
       request,
       { iteration, reason, unless, continued, keepsStopped: true },

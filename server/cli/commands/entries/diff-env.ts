@@ -7,7 +7,7 @@ import { countOf } from '../../../../lib/kernel/count-of.ts';
 import { readLayers, resolvedEntry } from '../../inherited.ts';
 import { maskedHints } from '../../../../lib/values/masked-hints.ts';
 import { hazardsOf } from '../../plan/hazards.ts';
-import { type PlanStops, agree, readStops, rollsOut, skippedError, stopCondition, stopNotes } from '../../plan/stops.ts';
+import { type PlanStops, agree, readStops, rollsOut, skippedError, stopNotes } from '../../plan/stops.ts';
 import { readPreview } from '../../plan/preview.ts';
 import { previewText } from '../../plan/show-preview.ts';
 import { type PolicyOf, policyInForce } from '../../../../lib/contract/policy.ts';
@@ -154,25 +154,12 @@ async function compare(
     }),
   ]);
   const keys = compareEntries(left, right);
-  const fail = (error: unknown): never => {
-    throw lacksHistory(error) ? oldNodesError(from, to, error) : error;
-  };
-  const verdicts = absence === null ? await readVerdicts(client, [from, to], keys, { ...read, ...options }).catch(fail) : null;
+  const verdicts = absence === null ? await readVerdicts(client, [from, to], keys, { ...read, ...options }) : null;
   return {
     rows: comparedRows(withVerdicts(keys, verdicts), policyInForce(from, policyOf), policyInForce(to, policyOf)),
     absence,
     policyOf,
   };
-}
-
-function lacksHistory(error: unknown): boolean {
-  return isConfmanError(error, 'invalid-parameter') && error.problem?.errors?.some(({ parameter }) => parameter === 'history') === true;
-}
-
-function oldNodesError(from: string, to: string, cause: unknown): CommandError {
-  const reason = 'only nodes newer than 0.9.0 can tell which keys a promotion would move forward';
-  const advice = `upgrade them, or name the keys; to see those that differ: ${hint('diff-env', from, to)}`;
-  return new CommandError(`nothing was changed: ${reason}, so ${advice}`, EXIT.conflict, { cause });
 }
 
 /** Reads the value that a row promotes, if it is restricted. A link grants no history, so an inherited one has to be unchanged. */
@@ -243,7 +230,7 @@ async function promoteRows(run: Run, { connection, from, to, rows, isNew }: Comp
     { namespaces: [{ namespace: to, operations, confirm: options.confirm }], message: body.message },
     {
       write,
-      unlessStopped: stops === null ? undefined : await stopCondition(connection),
+      unlessStopped: stops === null ? undefined : true,
       afterStep: async ({ response }) => {
         if (response?.data.namespaceCreated === true) await reportCreated(run, [to]);
         await print(

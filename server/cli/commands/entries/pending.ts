@@ -32,10 +32,9 @@ async function pendingFor({ client, write }: Connection, namespace: string, keys
  * emergency has to end those instead, and to stop its keys. A value for the queue has to be compared with theirs.
  */
 export async function mayStayUnchanged(run: Run, connection: Connection, namespace: string, names: readonly string[]): Promise<boolean> {
+  if (textOption(run, 'emergency') !== undefined) return false;
   const keys = new Set(names);
   const pending = await pendingFor(connection, namespace, keys);
-  const isEmergency = textOption(run, 'emergency') !== undefined;
-  if (isEmergency && (pending.length > 0 || (await connection.capabilities()).hasKeyStops === true)) return false;
   const isScheduling = flagOption(run, 'whenApproved') || flagOption(run, 'rollout');
   if (isScheduling && pending.some(rollsOut)) return false;
   for (const request of pending) {

@@ -10,7 +10,7 @@ import { mapConcurrently } from '../../../../lib/kernel/concurrently.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { type Change, NAMESPACES_AT_ONCE, type Plan, isUncompared } from '../../plan/plan.ts';
 import type { Skipped } from '../../plan/skipped.ts';
-import { stopCondition, withoutSkipped } from '../../plan/stops.ts';
+import { withoutSkipped } from '../../plan/stops.ts';
 import { checkNewNamespaces, reportCreated } from '../../new-namespace.ts';
 import { Progress } from '../../progress.ts';
 import { isProposing } from '../change-requests/proposing.ts';
@@ -116,7 +116,7 @@ export async function applyPlan(
       { namespaces, after: plan.after, message: textOption(run, 'message') },
       {
         write: connection.write,
-        unlessStopped: skipped && (await stopCondition(connection)),
+        unlessStopped: skipped === undefined ? undefined : true,
         concurrency: NAMESPACES_AT_ONCE,
         skip: atomic ? 'namespace' : 'keys',
         beforeSplit: split ? warnOfSplit : undefined,
