@@ -15,6 +15,7 @@ import { SqliteStateMachine } from './sqlite-state-machine.ts';
 import { GENESIS } from './testing/harness.ts';
 import { replayLevel10 } from './testing/level-10-log.ts';
 import { replayLevel11 } from './testing/level-11-log.ts';
+import { replayLevel13 } from './testing/level-13-log.ts';
 
 test.each([COMMAND_LEVEL_FLOOR - 1, COMMAND_LEVEL_FLOOR])(
   'a state of level %i keeps that format in a restart, a snapshot and a restore',
@@ -40,6 +41,10 @@ test('a log of level 10 gives the state hash that 0.7.0 computed', () => {
 
 test('a log of level 11 gives the state hash that 0.8.0 computed', () => {
   expect(replayLevel11().machine.hash()).toBe('80346ad895391a6fcd4db46c959b425a10c9a14307dcd0321600d1b7ebf213d5');
+});
+
+test('a log of levels 12 and 13 gives the state hash that 0.10.0 computed', () => {
+  expect(replayLevel13().machine.hash()).toBe('148c2bd7c7533223f67ab791a0924b5340c9046bb360b0df63f554ca2c037f63');
 });
 
 /** Lists the fields of a JSON Schema, and the words of its enumerations. */
