@@ -11,8 +11,8 @@ function commandOf(name: string): Command | undefined {
   return name === '' ? program : commandsByName(program).get(name);
 }
 
-test('every documented command and option of 0.9.0 is accepted, and takes a value if it did', () => {
-  const lines = readFileSync(new URL('testing/options-0.9.0.txt', import.meta.url), 'utf8')
+test('every documented command and option of 0.10.0 is accepted, and takes a value if it did', () => {
+  const lines = readFileSync(new URL('testing/options-0.10.0.txt', import.meta.url), 'utf8')
     .trim()
     .split('\n')
     .slice(1);
