@@ -88,7 +88,7 @@ test('a viewer follows the stops of a service, and another service causes no rea
   await expectText(list, 'admin has undone a change');
   const stops = await api.client.stops.list({ prefix: prod }).all();
   const { revision } = (await api.client.config.get(prod, 'pool')).data;
-  await api.client.stops.agree(prod, { stops: stops.map(({ key, id = 0 }) => ({ key, id, revision })) });
+  await api.client.stops.agree(prod, { stops: stops.map(({ key, id }) => ({ key, id, revision })) });
   await expectNo('region', 'Stopped keys');
 });
 

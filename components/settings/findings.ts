@@ -29,9 +29,7 @@ function textOf(finding: PolicyFinding, path: string): string {
   return `${finding.weakens && code !== 'shared' && code !== 'unlinked' ? 'Weaker: ' : ''}${findingLine(finding)}`;
 }
 
-function serverLines(path: string, { findings, weaker, warnings = [] }: PolicyChange): readonly Line[] {
-  // During an upgrade, a leader of the previous release may respond, which has no codes.
-  if (findings === undefined) return [...weaker, ...warnings].map((text) => ({ text }));
+function serverLines(path: string, { findings }: PolicyChange): readonly Line[] {
   return findings
     .toSorted((a, b) => Number(b.weakens) - Number(a.weakens))
     .map((one) => ({ text: textOf(one, path), subjects: one.subjects?.map((subject) => `${one.code} ${subject}`) }));
@@ -39,7 +37,7 @@ function serverLines(path: string, { findings, weaker, warnings = [] }: PolicyCh
 
 function approverLines({ path, policy, stored }: Edited, { approvers, findings }: PolicyChange): readonly Line[] {
   if (approvers === undefined || JSON.stringify(policy.review) === JSON.stringify(stored.review)) return [];
-  if (findings?.some(({ code }) => code === 'approver-shortage') !== false) return [];
+  if (findings.some(({ code }) => code === 'approver-shortage')) return [];
   const text = `${pluralize(approvers, 'user', 'users')} could approve in ${pathText(path)}. The author of a request does not count`;
   return [{ text, subjects: ['approvers'] }];
 }

@@ -92,8 +92,10 @@ export const SignInRequest = z
   .meta({ id: 'SignInRequest' });
 export type SignInRequest = z.infer<typeof SignInRequest>;
 
-/** Clients of 0.9.0 use a feature only if its field is true. */
-const Supported = z.boolean().meta({ description: 'Always true' });
+const DeprecatedCapability = z
+  .boolean()
+  .optional()
+  .meta({ description: 'Always true. A later release will leave it out', deprecated: true });
 
 /** The signed-in caller and the node that responds. `via` is how the caller signed in. */
 export const Session = z
@@ -114,14 +116,14 @@ export const Session = z
       .object({
         batchOperationsMax: z.int().meta({ description: 'Maximum number of operations in a batch or change request' }),
         logBytesMax: z.int().optional().meta({ description: 'If the log limits a full batch: bytes of its keys, values and descriptions' }),
-        hasChangeRecords: Supported,
-        hasRolloutQueue: Supported,
-        hasRejections: Supported,
-        hasAllRulesInForce: Supported,
-        hasReaderTotals: Supported,
-        hasRankedNames: Supported,
-        hasMetricWindows: Supported,
-        hasStops: Supported,
+        hasChangeRecords: DeprecatedCapability,
+        hasRolloutQueue: DeprecatedCapability,
+        hasRejections: DeprecatedCapability,
+        hasAllRulesInForce: DeprecatedCapability,
+        hasReaderTotals: DeprecatedCapability,
+        hasRankedNames: DeprecatedCapability,
+        hasMetricWindows: DeprecatedCapability,
+        hasStops: z.boolean().meta({ description: 'Always true' }),
         hasKeyStops: z
           .boolean()
           .optional()

@@ -297,7 +297,7 @@ export const PolicyChange = z
         'Patterns and schema keywords without effect, a shortage of approvers, who loses or gains access to values, and requests that are no longer published automatically',
     }),
     commands: commandsIn('warnings'),
-    findings: z.array(PolicyFinding).optional().meta({ description: '`weaker` and `warnings`, with codes and fields' }),
+    findings: z.array(PolicyFinding).meta({ description: '`weaker` and `warnings`, with codes and fields' }),
     approvers: z.int().optional().meta({ description: 'With `review`: how many users could approve' }),
     matches: z
       .object({

@@ -10,7 +10,7 @@ export const Stop = z
   .object({
     namespace: NamespaceName,
     key: KeyName,
-    id: z.int().optional().meta({ description: 'For an agreement. It changes when the stop is recorded again, or its namespace moves' }),
+    id: z.int().meta({ description: 'For an agreement. It changes when the stop is recorded again, or its namespace moves' }),
     cause: z.enum(STOP_CAUSES).meta({
       description:
         '`overwritten`: by an emergency write. From `rejected` on, a rollout has failed, which binds only runs without a rollout',

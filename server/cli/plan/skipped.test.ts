@@ -31,7 +31,7 @@ test('namespaces that have to follow a skipped one are skipped too, and no other
 });
 
 test('a run agrees only with the keys that it covers and leaves unchanged', () => {
-  const stops = [...['changed', 'equal', 'absent', 'uncovered'].map((key) => stop({ key })), stop({ key: 'equal', id: undefined })];
+  const stops = ['changed', 'equal', 'absent', 'uncovered'].map((key) => stop({ key }));
   expect(coveredStops(stops, intent()).map(({ key, revision }) => `${key} ${revision}`)).toEqual([
     'changed undefined',
     'equal 3',

@@ -41,6 +41,6 @@ export function skippedFor(all: readonly Stop[], { outcomeOf, hasRollout, after 
 export function coveredStops(all: readonly Pick<Stop, 'namespace' | 'key' | 'id'>[], { outcomeOf }: Intent): readonly CoveredStop[] {
   return all.flatMap(({ namespace, key, id }) => {
     const outcome = outcomeOf(namespace, key);
-    return id === undefined || outcome === undefined ? [] : { namespace, key, id, revision: outcome === 'changed' ? undefined : outcome };
+    return outcome === undefined ? [] : { namespace, key, id, revision: outcome === 'changed' ? undefined : outcome };
   });
 }

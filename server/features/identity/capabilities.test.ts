@@ -3,7 +3,7 @@ import { shardsFixture } from '../shards/testing/shards-fixture.ts';
 
 const fixture = shardsFixture(() => ({ nodes: ['n1'] }));
 
-test('the session reports every capability that clients of this release and of 0.9.0 look for', async () => {
+test('the session reports every capability that clients of this release and of 0.10.0 look for', async () => {
   expect((await fixture().api.get('/api/v1/session')).json['capabilities']).toEqual({
     batchOperationsMax: 1000,
     hasChangeRecords: true,

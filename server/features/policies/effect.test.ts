@@ -82,7 +82,7 @@ test('findings have codes and fields, and say the same as the texts', async () =
   const { api } = fixture();
   await api.post(`${at('shop')}/batch`, { operations: ['pin', 'db/password'].map((key) => ({ op: 'put', key, value: '1' })) });
   await api.put(`${at('shop')}/policy`, { restricted: ['pin'] });
-  const { findings = [], weaker, warnings } = (await api.put(`${at('shop')}/policy`, { restricted: ['*word'] })).json as PolicyChange;
+  const { findings, weaker, warnings } = (await api.put(`${at('shop')}/policy`, { restricted: ['*word'] })).json as PolicyChange;
   expect(findings).toMatchObject([
     { code: 'restriction-removed', weakens: true, pattern: 'pin' },
     { code: 'values-exposed', weakens: false, entries: { count: 1, items: [{ namespace: 'shop', key: 'pin' }] } },

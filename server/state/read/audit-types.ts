@@ -35,12 +35,9 @@ export interface AuditQueries {
       readonly before: { readonly hlc: string; readonly index: number; readonly ordinal: number } | null;
       readonly asOf: number | null;
       readonly rowsMax: number;
-      /**
-       * Whether a page may go on to the end of a large batch, with its entries in `folded`. Not with `key`, `action` or `search`. A node
-       * of 0.9.0 ignores it.
-       */
+      /** Whether a page may go on to the end of a large batch, with its entries in `folded`. Not with `key`, `action` or `search`. */
       readonly fold?: boolean | undefined;
-      /** A finer `fromMs`: events below this stamp are left out, except by a node of 0.9.0. */
+      /** A finer `fromMs`: events below this stamp are left out. */
       readonly fromHlc?: string | undefined;
     };
     readonly a: {

@@ -84,8 +84,7 @@ export async function readChange(
   const isPart = (event: EventRow): boolean =>
     event.change === id && isListed(event) && !unfinished.some((one) => one.event.id === event.id);
   const newerReader = new EventReader(subject, start === NOW ? [] : subject.ranges, { ...filter, fromHlc: start });
-  const isNewer = (event: EventRow): boolean => event.hlc >= start && isPart(event);
-  const newer = await readListed(newerReader, isNewer, CHANGE_EVENTS_MAX);
+  const newer = await readListed(newerReader, isPart, CHANGE_EVENTS_MAX);
   const inside = known.events.filter(isPart);
   const olderReader = new EventReader(subject, known.horizon === '' ? [] : subject.ranges, filter, justAfter(known.horizon));
   const older = await readListed(olderReader, isPart, CHANGE_EVENTS_MAX - eventCountOf(newer) - eventCountOf(inside));

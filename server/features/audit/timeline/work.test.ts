@@ -26,13 +26,13 @@ async function writeBatches(count: number, changeKeyOf: () => string | null): Pr
 }
 
 /** Lists the changes after that of the fixture. `pages` has the audit rows that the state has returned for each page. */
-async function listCounting(isFolding = true): Promise<{ changes: TimelineChange[]; pages: QueryResult<'audit'>['rows'][] }> {
+async function listCounting(): Promise<{ changes: TimelineChange[]; pages: QueryResult<'audit'>['rows'][] }> {
   const engine = fixture().apis.cluster.engine('n1');
   const scan = engine.scan.bind(engine);
   const rows: QueryResult<'audit'>['rows'][number][] = [];
   const spy = vi.spyOn(engine, 'scan').mockImplementation(async (group, query) => {
     if (query.type !== 'audit') return scan(group, query);
-    const result = await scan<'audit'>(group, { ...query, ...(isFolding ? {} : { fold: undefined }) });
+    const result = await scan<'audit'>(group, query);
     rows.push(...result.data.rows);
     return result;
   });
@@ -62,8 +62,6 @@ test.each([
   // Without an id, the last batch of a page may belong to an older one, so the next page lists it.
   for (const rows of pages) expect(eventCountOf(rows)).toBeLessThan(4100);
   expect(eventCountOf(pages.flat())).toBeLessThan(changeKeyOf() === null ? 11_200 : 9200);
-  // A group on a node of 0.9.0 does not fold.
-  expect((await listCounting(false)).changes).toEqual(changes);
 });
 
 test('later pages do not read a large change again, and its writes beyond 25,000 keys are rows', async () => {
