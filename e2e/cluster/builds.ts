@@ -9,7 +9,7 @@ import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promise
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Plugin } from 'esbuild';
-import { COMMAND_LEVEL_FLOOR } from '../../lib/contract/command-levels.ts';
+import { COMMAND_LEVEL_FLOOR, COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
 import { PREVIOUS_RELEASE } from '../../lib/contract/upgrades.ts';
 import { bundleServer } from '../../scripts/bundle.mjs';
 import { withLock } from '../../scripts/lock.mjs';
@@ -52,7 +52,7 @@ async function bundle(sources: string, source: string, suffix: string, { modules
 }
 
 /** The commit of `PREVIOUS_RELEASE`, from which the upgrade tests start. */
-export const PREVIOUS_COMMIT = '9016cb34';
+export const PREVIOUS_COMMIT = '127aef28';
 
 /** False in a checkout without the git history. */
 export const HAS_PREVIOUS_RELEASE: boolean =
@@ -95,7 +95,8 @@ function editing(edits: Edits): Plugin {
   };
 }
 
-function levelEdit(from: number, to: number): Edits {
+/** @param to an expression */
+function levelEdit(from: number, to: string): Edits {
   return { 'lib/contract/command-levels.ts': [[`COMMAND_LEVEL_MAX = ${from};`, `COMMAND_LEVEL_MAX = ${to};`]] };
 }
 
@@ -104,20 +105,18 @@ export interface Release {
   readonly program: string;
   readonly cli: string;
   readonly library: string;
-  /** Highest command level that it knows. */
-  readonly level: number;
 }
 
-/**
- * Returns the build of the previous release. All tests share it, until the packages or the way of bundling change.
- * @param level a lower one than its own gives a program that forms clusters which the release has not finalized
- */
-export async function previousRelease(level: number = COMMAND_LEVEL_FLOOR): Promise<Release> {
+/** A variable that lowers the highest level of the previous release's nodes, so that they form a cluster which is not finalized. */
+export const LEVEL_VARIABLE = 'PREVIOUS_RELEASE_LEVEL';
+
+/** Returns the build of the previous release. All tests share it, until the packages or the way of bundling change. */
+export async function previousRelease(): Promise<Release> {
   const inputs = ['package-lock.json', 'scripts/bundle.mjs', 'e2e/cluster/builds.ts'].map(async (file) => readFile(join(ROOT, file)));
-  const key = hash('sha256', Buffer.concat([Buffer.from(ROOT + PREVIOUS_RELEASE + level), ...(await Promise.all(inputs))]));
+  const key = hash('sha256', Buffer.concat([Buffer.from(ROOT + PREVIOUS_RELEASE), ...(await Promise.all(inputs))]));
   const folder = join(CACHE, `confman-release-${key.slice(0, 16)}`);
   // The edit fails unless the floor is the release's level.
-  const plugins = [editing(levelEdit(COMMAND_LEVEL_FLOOR, level))];
+  const plugins = [editing(levelEdit(COMMAND_LEVEL_FLOOR, `Number(process.env.${LEVEL_VARIABLE} ?? ${COMMAND_LEVEL_FLOOR})`))];
   const options = { plugins, modules: { client: 'lib/client/node/index.ts' }, sharesAll: true };
   await mkdir(CACHE, { recursive: true });
   await withLock(
@@ -131,22 +130,29 @@ export async function previousRelease(level: number = COMMAND_LEVEL_FLOOR): Prom
     },
   );
   const dist = join(folder, 'dist');
-  return { program: join(dist, 'node.mjs'), cli: join(dist, 'cli.mjs'), library: join(dist, 'client.mjs'), level };
+  return { program: join(dist, 'node.mjs'), cli: join(dist, 'cli.mjs'), library: join(dist, 'client.mjs') };
 }
 
+export const NEXT_LEVEL: number = COMMAND_LEVEL_MAX + 1;
+
 /**
- * Builds the current sources with one additional level. At that level a field in the header of a command has another name, so that the
- * current program cannot read the command. Commands of the current level stay the same.
+ * Builds the current sources with one additional level, so that an upgrade to them has to be finalized even if they add no level to the
+ * previous release. At that level a field in the header of a command has another name, so that no other program can read the command.
+ * Commands of lower levels stay the same.
+ *
+ * @param onEnd registers the removal of the build
  */
-export async function nextLevelBuild(current: number): Promise<Build> {
-  const next = current + 1;
+export async function nextLevelBuild(onEnd: (end: () => Promise<void>) => void): Promise<Build> {
+  const next = String(NEXT_LEVEL);
   const edits: Edits = {
-    ...levelEdit(current, next),
+    ...levelEdit(COMMAND_LEVEL_MAX, next),
     'server/state/codec.ts': [
       ['      requestId: command.requestId,\n', `      [level >= ${next} ? 'request' : 'requestId']: command.requestId,\n`],
       ["'header', names)", `'header', level < ${next} ? names : names.map((name) => (name === 'requestId' ? 'request' : name)))`],
       ["text(header['requestId'], 'requestId')", "text(header['request'] ?? header['requestId'], 'requestId')"],
     ],
   };
-  return bundle(ROOT, `these sources at level ${next}`, `level-${next}`, { plugins: [editing(edits)], sharesAll: true });
+  const build = await bundle(ROOT, `these sources at level ${next}`, `level-${next}`, { plugins: [editing(edits)], sharesAll: true });
+  onEnd(async () => build.remove());
+  return build;
 }

@@ -1,18 +1,15 @@
 /** Steps of an upgrade from the previous release that is finalized by hand, and of its rollback. */
 import { expect, onTestFinished } from 'vitest';
-import { COMMAND_LEVEL_FLOOR, COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
+import { COMMAND_LEVEL_FLOOR } from '../../lib/contract/command-levels.ts';
 import { PREVIOUS_RELEASE } from '../../lib/contract/upgrades.ts';
 import { STORE_PASSWORD } from '../../server/external-log/testing/credentials.ts';
 import { until, untilSettled } from '../../testing/harness/until.ts';
 import type { LogKind } from '../encryption/logs.ts';
-import type { Release } from './builds.ts';
+import { LEVEL_VARIABLE, NEXT_LEVEL, type Release } from './builds.ts';
 import { confman } from './cli.ts';
 import { RealCluster } from './cluster.ts';
 import type { Load } from './load.ts';
 import type { NodeProcess } from './node-process.ts';
-
-/** Whether this checkout has a level that the previous release lacks. Otherwise there is nothing to finalize, and a rollback stays possible. */
-export const HAS_NEW_LEVEL: boolean = COMMAND_LEVEL_MAX > COMMAND_LEVEL_FLOOR;
 
 /** Flags that `statesAgree` needs. */
 export const COMPARING = ['--compare-interval', '2s'] as const;
@@ -21,15 +18,17 @@ export const SHORT_LOG = ['--checkpoint-interval', '1s', '--log-tail-entries', '
 
 interface StartOptions {
   readonly flags?: readonly string[];
+  /** Level at which the cluster stays, by default the release's own. Nodes know no higher one until they restart. */
+  readonly level?: number;
   /** Registers the cleanup. By default the cluster ends with the current test. */
   readonly onEnd?: (end: () => Promise<void>) => void;
 }
 
-/** Starts three nodes of a release with `auto-finalize: false`, and waits until they have its level. */
+/** Starts three nodes of a release with `auto-finalize: false`, and waits until they have their level. */
 export async function startRelease(
   release: Release,
   { startStore }: LogKind,
-  { flags, onEnd = onTestFinished }: StartOptions = {},
+  { flags, level = COMMAND_LEVEL_FLOOR, onEnd = onTestFinished }: StartOptions = {},
 ): Promise<RealCluster> {
   const store = await startStore?.();
   onEnd(async () => store?.remove());
@@ -37,12 +36,18 @@ export async function startRelease(
   const cluster = await RealCluster.start({
     program: release.program,
     log: store?.url,
-    env: { CONFMAN_AUTO_FINALIZE: 'false' },
+    env: { CONFMAN_AUTO_FINALIZE: 'false', [LEVEL_VARIABLE]: String(level) },
     flags,
   });
   onEnd(async () => cluster.stop());
-  await untilLevel(cluster, release.level);
+  await untilLevel(cluster, level);
+  setVariable(cluster, LEVEL_VARIABLE, String(COMMAND_LEVEL_FLOOR));
   return cluster;
+}
+
+/** Takes effect at each node's next start. */
+export function setVariable({ nodes }: RealCluster, name: string, value: string): void {
+  for (const node of nodes) node.spec = { ...node.spec, env: { ...node.spec.env, [name]: value } };
 }
 
 export async function untilLevel(cluster: RealCluster, level: number): Promise<void> {
@@ -66,22 +71,22 @@ export async function install(load: Load, program: string, nodes: readonly NodeP
   }
 }
 
-/** Expects a healthy cluster that can return to the previous release. */
+/** Expects a healthy cluster of `nextLevelBuild` that can return to the previous release. */
 export async function expectPending(load: Load): Promise<void> {
   const { cluster } = load;
   await load.burst(50);
   const upgrade = { rollbackTo: PREVIOUS_RELEASE, canFinalize: true };
   await expect
     .poll(async () => (await cluster.status(cluster.node('n1'))).cluster)
-    .toMatchObject({ level: COMMAND_LEVEL_FLOOR, verdict: 'healthy', ...(HAS_NEW_LEVEL && { upgrade }) });
+    .toMatchObject({ level: COMMAND_LEVEL_FLOOR, verdict: 'healthy', upgrade });
 }
 
-/** Finalizes the upgrade of all nodes to this checkout, and waits until each has its level. */
+/** Finalizes the upgrade of all nodes to `nextLevelBuild`, and waits until each has its level. */
 export async function finalize(cluster: RealCluster): Promise<void> {
   const n1 = cluster.node('n1');
   const env = { HOME: cluster.folder, CONFMAN_ENDPOINT: n1.url, CONFMAN_KEY: cluster.adminKey };
   const { out, err } = await confman(['finalize-upgrade', '--yes'], env);
-  expect(out, err).toContain(HAS_NEW_LEVEL ? 'The upgrade is finalized' : 'Nothing to finalize');
+  expect(out, err).toContain('The upgrade is finalized');
   // A node that has a later write has the new level too. The status shows the highest level of any node.
   const token = await until('a later write', async () => {
     const written = await cluster.put(n1, 'marker', 'finalized', 'yes');
@@ -89,7 +94,7 @@ export async function finalize(cluster: RealCluster): Promise<void> {
   });
   for (const node of cluster.nodes) await cluster.getAt(token, node, 'marker', 'finalized');
   // A node caches its status for a moment.
-  await untilLevel(cluster, COMMAND_LEVEL_MAX);
+  await untilLevel(cluster, NEXT_LEVEL);
 }
 
 /** Waits for the next comparison in which all nodes have the same state hash. */

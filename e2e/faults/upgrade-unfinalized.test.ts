@@ -11,7 +11,7 @@ import { accepted } from '../cluster/http.ts';
 import { Load, TRICKLE_MS } from '../cluster/load.ts';
 import { type NodeProcess, PROGRAM } from '../cluster/node-process.ts';
 import { restartWith, startRelease, untilLevel } from '../cluster/upgrade-steps.ts';
-import { type LogKind, POSTGRES, RAFT } from '../encryption/logs.ts';
+import { POSTGRES, RAFT } from '../encryption/logs.ts';
 import { Fleet } from '../rollouts/fleet.ts';
 
 const LEVEL = COMMAND_LEVEL_FLOOR - 1;
@@ -27,11 +27,8 @@ function leaderships(nodes: readonly NodeProcess[]): number {
     .length;
 }
 
-async function untilLedBy(cluster: RealCluster, nodes: readonly NodeProcess[]): Promise<NodeProcess> {
-  return untilSettled(`one of ${nodes.map(({ id }) => id).join(', ')} leads`, async () => {
-    const leader = await cluster.leader();
-    return nodes.includes(leader) && leader;
-  });
+async function untilLedBy(cluster: RealCluster, node: NodeProcess): Promise<void> {
+  await untilSettled(`${node.id} leads`, async () => (await cluster.leader()) === node);
 }
 
 /** Expects a write and a read of it to work on each of these nodes. */
@@ -58,21 +55,14 @@ async function expectRefusing(cluster: RealCluster, node: NodeProcess): Promise<
   expect(out.replaceAll(/\s+/g, ' '), err).toContain(remedy);
 }
 
-/** Kills the old nodes so that an upgraded one has to win the election, and starts them again. */
-async function forceElection(cluster: RealCluster, log: LogKind, upgraded: readonly NodeProcess[]): Promise<void> {
-  const old = cluster.others(...upgraded);
-  const leader = await untilLedBy(cluster, old);
-  const follower = old.find((node) => node !== leader);
-  if (follower !== undefined) {
-    await follower.kill();
-    await accepted('the follower misses a write', async () => cluster.put(leader, 'probe', 'missed', 'v'));
-  }
+/** Kills the only old node so that an upgraded one has to win the election, and starts it again. */
+async function forceElection(cluster: RealCluster, old: NodeProcess): Promise<void> {
+  const upgraded = cluster.others(old);
+  await untilLedBy(cluster, old);
   const before = leaderships(upgraded);
-  await leader.kill();
-  // Raft needs its vote, but elects nobody who lacks a committed write.
-  if (log === RAFT) follower?.start();
+  await old.kill();
   await until('an upgraded node has won', () => leaderships(upgraded) > before);
-  for (const node of old) if (!node.isRunning) node.start();
+  old.start();
 }
 
 // The two clusters spend most of their time waiting for elections and rollouts.
@@ -81,14 +71,8 @@ for (const log of casesOf([RAFT], [POSTGRES]))
     .runIf(HAS_PREVIOUS_RELEASE && log.isInstalled)
     .concurrent(`the old nodes keep serving beside one and two upgraded ones, which say what to do, ${log.title}`, async (context) => {
       const previous = await previousRelease();
-      const cluster = await startRelease(await previousRelease(LEVEL), log, { onEnd: context.onTestFinished });
-      const [n1, n2] = [cluster.node('n1'), cluster.node('n2')];
-      await Promise.all(cluster.nodes.map(async (node) => node.terminate()));
-      for (const node of cluster.nodes) {
-        node.program = previous.program;
-        node.start();
-      }
-      await cluster.ready();
+      const cluster = await startRelease(previous, log, { level: LEVEL, onEnd: context.onTestFinished });
+      const [n1, n2, n3] = [cluster.node('n1'), cluster.node('n2'), cluster.node('n3')];
       const fleet = await Fleet.open(cluster, context.onTestFinished);
       fleet.run(1, ['--min-uptime', '1s'], previous.cli);
       await fleet.connected();
@@ -96,33 +80,21 @@ for (const log of casesOf([RAFT], [POSTGRES]))
       load.pauseMs = TRICKLE_MS;
       context.onTestFinished(async () => load.end());
 
-      const rollOut = async (value: string): Promise<void> => {
-        await fleet.connected();
-        const { code, out, err } = await confman(
-          ['put', fleet.namespace, 'v', value, '--rollout', '--bake', '1s'],
-          fleet.env,
-          previous.cli,
-        );
-        context.expect(code, out + err).toBe(0);
-      };
-      const expectHandOver = async (upgraded: readonly NodeProcess[]): Promise<void> => {
-        const old = cluster.others(...upgraded);
-        await forceElection(cluster, log, upgraded);
-        await untilLedBy(cluster, old);
-        await expectServing(cluster, old);
-        await load.burst(10);
-      };
-
       await restartWith(n1, PROGRAM);
       await n1.listening();
-      await Promise.all([expectRefusing(cluster, n1), expectServing(cluster, cluster.others(n1)), rollOut('one')]);
-      await expectHandOver([n1]);
+      await Promise.all([expectRefusing(cluster, n1), expectServing(cluster, cluster.others(n1))]);
 
       await restartWith(n2, PROGRAM);
       await expectRefusing(cluster, n2);
-      await expectHandOver([n1, n2]);
-      await rollOut('two');
-      context.expect([fleet.starts, await fleet.revision()]).toEqual([['good one two'], 3]);
+      await forceElection(cluster, n3);
+      await untilLedBy(cluster, n3);
+      await expectServing(cluster, [n3]);
+      await load.burst(10);
+      // Only a leader runs rollouts, so this needs the hand-over.
+      await fleet.connected();
+      const rollout = await confman(['put', fleet.namespace, 'v', 'new', '--rollout', '--bake', '1s'], fleet.env, previous.cli);
+      context.expect(rollout.code, rollout.out + rollout.err).toBe(0);
+      context.expect([fleet.starts, await fleet.revision()]).toEqual([['good new'], 2]);
 
       await restartWith(n2, previous.program);
       await expectServing(cluster, [n2]);

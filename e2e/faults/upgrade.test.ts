@@ -1,32 +1,32 @@
 /**
- * One finalized cluster of the previous release goes to this checkout, back, forward again, and on to a program of the next level. The
- * clients of each version meet the nodes of the other. The tests run in this order.
+ * One finalized cluster of the previous release goes to this checkout, back, and forward again. The checkout is built with one more level,
+ * to which the cluster rises in the end. The clients of each version meet the nodes of the other. The tests run in this order.
  */
 import { cp, mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import type * as Library from '../../lib/client/node/index.ts';
 import { entryPath } from '../../lib/contract/api-paths.ts';
-import { COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
+import { COMMAND_LEVEL_FLOOR, COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
 import { until, untilSettled } from '../../testing/harness/until.ts';
-import { HAS_PREVIOUS_RELEASE, type Release, nextLevelBuild, previousRelease } from '../cluster/builds.ts';
+import { type Build, HAS_PREVIOUS_RELEASE, NEXT_LEVEL, type Release, nextLevelBuild, previousRelease } from '../cluster/builds.ts';
 import { type CliResult, confman } from '../cluster/cli.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
 import { expectAllWritten } from '../cluster/convergence.ts';
 import { rawRequest } from '../cluster/http.ts';
 import { Load, TRICKLE_MS } from '../cluster/load.ts';
 import { type NodeProcess, PROGRAM } from '../cluster/node-process.ts';
-import { COMPARING, expectPending, finalize, install, startRelease, statesAgree, untilLevel } from '../cluster/upgrade-steps.ts';
+import { COMPARING, expectPending, install, setVariable, startRelease, statesAgree, untilLevel } from '../cluster/upgrade-steps.ts';
 import { RAFT } from '../encryption/logs.ts';
 import { CLI, Fleet } from '../rollouts/fleet.ts';
 
-const NEXT = COMMAND_LEVEL_MAX + 1;
 const LATEST = { 'x-confman-consistency': 'linearizable' } as const;
 const MIN_UPTIME = ['--min-uptime', '1s'];
 
 const cleanups: (() => Promise<void>)[] = [];
 const onEnd = (end: () => Promise<void>): void => void cleanups.push(end);
 let previous: Release;
+let next: Build;
 let cluster: RealCluster;
 let n1: NodeProcess;
 let n2: NodeProcess;
@@ -158,7 +158,7 @@ async function expectRelaying(node: NodeProcess, leader: NodeProcess): Promise<v
 
 async function raisesToNext(node: NodeProcess): Promise<number> {
   const { json } = await cluster.api(node, '/audit?action=cluster.level-raised', { headers: LATEST });
-  return (json['items'] as readonly { readonly message: string }[]).filter(({ message }) => message === `to level ${NEXT}`).length;
+  return (json['items'] as readonly { readonly message: string }[]).filter(({ message }) => message === `to level ${NEXT_LEVEL}`).length;
 }
 
 /** The data of a node as it was before the level rose, as from a disk that somebody puts back. */
@@ -166,7 +166,7 @@ const aside = (node: NodeProcess): string => `${node.spec.data}.aside`;
 
 describe.runIf(HAS_PREVIOUS_RELEASE)('with the git history, a cluster of the previous release', () => {
   beforeAll(async () => {
-    previous = await previousRelease();
+    [previous, next] = await Promise.all([previousRelease(), nextLevelBuild(onEnd)]);
     cluster = await startRelease(previous, RAFT, { flags: COMPARING, onEnd });
     [n1, n2, n3] = [cluster.node('n1'), cluster.node('n2'), cluster.node('n3')];
     subscribers = await subscribe();
@@ -179,7 +179,7 @@ describe.runIf(HAS_PREVIOUS_RELEASE)('with the git history, a cluster of the pre
 
   test('serves the current CLI', async () => expectCliToWork(CLI, 'first'));
 
-  test('is upgraded, returns and is upgraded again, node by node under load and during a rollout', async () => {
+  test('is upgraded, returns, and rises once it is upgraded again, node by node under load and during a rollout', async () => {
     const samples = await readSamples(n3, 'first');
     await rolling.confirmed(2);
     await rolling.start('better', { stages: [50, 100], bake: 'manual' });
@@ -192,7 +192,8 @@ describe.runIf(HAS_PREVIOUS_RELEASE)('with the git history, a cluster of the pre
     await expectAccepted(1);
     const load = beginLoad();
 
-    await install(load, PROGRAM, [n1]);
+    await install(load, next.program, [n1]);
+    expect((await cluster.api(n1, '/cluster/finalize-upgrade', { method: 'POST' })).code).toBe('upgrade-incomplete');
     await expectRelaying(n1, n2);
     await expectRelaying(n2, n1);
     // A new leader drives the second stage on old followers.
@@ -200,17 +201,32 @@ describe.runIf(HAS_PREVIOUS_RELEASE)('with the git history, a cluster of the pre
     await rolling.control('advance');
     await statesAgree(cluster);
     await expectAccepted(2);
-    await install(load, PROGRAM, [n2, n3]);
+    await install(load, next.program, [n2, n3]);
     await expectPending(load);
     await subscribers.write('upgraded');
 
+    // From the next start on, only a member that does not know the next level keeps the cluster from it.
+    setVariable(cluster, 'CONFMAN_AUTO_FINALIZE', 'true');
     await install(load, previous.program);
     await subscribers.write('returned');
     await expectAccepted(2);
 
-    await install(load, PROGRAM);
-    await expectPending(load);
-    await finalize(cluster);
+    await install(load, next.program, [n1, n2]);
+    await cluster.makeLeader(n1);
+    await load.burst(25);
+    expect([await raisesToNext(n1), (await cluster.status(n1)).cluster.level]).toEqual([0, COMMAND_LEVEL_FLOOR]);
+    expect((await n3.terminate()).code).toBe(0);
+    await cp(n3.spec.data, aside(n3), { recursive: true });
+    n3.program = next.program;
+    n3.start();
+    await cluster.ready();
+    await untilLevel(cluster, NEXT_LEVEL);
+    // What is written now has the new spelling.
+    await load.burst(25);
+    expect(await raisesToNext(n3)).toBe(1);
+    await untilSettled('every node shows its new version', async () =>
+      (await cluster.status(n3)).nodes.every(({ version }) => version === next.version),
+    );
     await subscribers.write('finalized');
     await expectAccepted(2);
     await rolling.control('advance');
@@ -255,41 +271,14 @@ describe.runIf(HAS_PREVIOUS_RELEASE)('with the git history, a cluster of the pre
     expect(rolling.starts).toEqual(['good better', 'good better']);
   });
 
-  test('goes on to the next level by itself, once the last node knows it', async () => {
-    const next = await nextLevelBuild(COMMAND_LEVEL_MAX);
-    onEnd(async () => next.remove());
-    const load = beginLoad();
-    for (const node of cluster.nodes) {
-      await load.burst(25);
-      // A member still runs the old program, so nobody may propose what it would not understand.
-      expect(await raisesToNext(node)).toBe(0);
-      expect((await node.terminate()).code).toBe(0);
-      if (node === n3) await cp(node.spec.data, aside(node), { recursive: true });
-      node.program = next.program;
-      node.spec = { ...node.spec, env: { ...node.spec.env, CONFMAN_AUTO_FINALIZE: 'true' } };
-      node.start();
-      await cluster.ready();
-    }
-    await untilLevel(cluster, NEXT);
-    // What is written now has the new spelling.
-    await load.burst(25);
-    await load.end();
-    expect(await raisesToNext(n3)).toBe(1);
-    await untilSettled('every node shows its new version', async () =>
-      (await cluster.status(n3)).nodes.every(({ version }) => version === next.version),
-    );
-    await expectAllWritten(cluster, load);
-  });
-
   test('then takes no program back that does not know the level, whatever its data says', async () => {
-    const { program } = n3;
     await n3.terminate();
     n3.program = PROGRAM;
 
     n3.start();
     expect((await n3.ended()).code).toBe(1);
     expect(n3.output).toContain(
-      `this cluster has risen to level ${NEXT}, this program knows levels up to ${COMMAND_LEVEL_MAX}: start a newer version of Confman`,
+      `this cluster has risen to level ${NEXT_LEVEL}, this program knows levels up to ${COMMAND_LEVEL_MAX}: start a newer version of Confman`,
     );
 
     // Data of before the rise knows nothing of it; the other members do.
@@ -298,14 +287,14 @@ describe.runIf(HAS_PREVIOUS_RELEASE)('with the git history, a cluster of the pre
     n3.start();
     expect((await n3.ended()).code).toBe(1);
     expect(n3.output).toMatch(
-      new RegExp(`the cluster has risen to level ${NEXT}, as n[12] says.*: start a newer version of Confman on this data`),
+      new RegExp(`the cluster has risen to level ${NEXT_LEVEL}, as n[12] says.*: start a newer version of Confman on this data`),
     );
 
     await rm(n3.spec.data, { recursive: true });
     await rename(`${n3.spec.data}.new`, n3.spec.data);
-    n3.program = program;
+    n3.program = next.program;
     n3.start();
     await cluster.ready();
-    expect((await cluster.status(n3)).cluster.level).toBe(NEXT);
+    expect((await cluster.status(n3)).cluster.level).toBe(NEXT_LEVEL);
   });
 });

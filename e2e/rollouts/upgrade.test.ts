@@ -2,14 +2,13 @@
 import { expect, onTestFinished, test } from 'vitest';
 import type { Restarts } from '../../lib/contract/schemas/restarts.ts';
 import { until } from '../../testing/harness/until.ts';
-import { HAS_PREVIOUS_RELEASE, previousRelease } from '../cluster/builds.ts';
-import { PROGRAM } from '../cluster/node-process.ts';
+import { HAS_PREVIOUS_RELEASE, nextLevelBuild, previousRelease } from '../cluster/builds.ts';
 import { finalize, restartWith, startRelease } from '../cluster/upgrade-steps.ts';
 import { RAFT } from '../encryption/logs.ts';
 import { Fleet } from './fleet.ts';
 
 test.runIf(HAS_PREVIOUS_RELEASE)('a hold of the previous release lasts through the upgrade, and the fix alone ends it', async () => {
-  const release = await previousRelease();
+  const [release, next] = await Promise.all([previousRelease(), nextLevelBuild(onTestFinished)]);
   const cluster = await startRelease(release, RAFT);
   const fleet = await Fleet.open(cluster, onTestFinished);
   const { client, namespace } = fleet;
@@ -37,7 +36,7 @@ test.runIf(HAS_PREVIOUS_RELEASE)('a hold of the previous release lasts through t
     ['n2', 'n3'],
     ['n3', 'n2'],
   ] as const) {
-    await restartWith(cluster.node(upgraded), PROGRAM);
+    await restartWith(cluster.node(upgraded), next.program);
     await cluster.ready();
     await cluster.makeLeader(cluster.node(leader));
     await expectHeld();

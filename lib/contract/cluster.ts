@@ -107,7 +107,7 @@ export interface LogStore {
   readonly membersHidden?: boolean | undefined;
   /** Which of its system identifier and timeline PostgreSQL hides from Confman's role. Nodes need them to tell its servers apart. */
   readonly hidden?: readonly ('system' | 'timeline')[] | undefined;
-  /** Format of the log in the store, unless it is 1. Releases up to 0.9.0 know no other. */
+  /** Format of the log in the store, unless it is 1. */
   readonly format?: number | undefined;
   /** First index that is still in the log. `snapshotIndex` is the index of the newest snapshot in the store; null if there is none. */
   readonly from: number;

@@ -9,23 +9,11 @@
 /** Lowest level that this program still supports. */
 export const COMMAND_LEVEL_MIN = 1;
 /** Lowest level at which a node serves: that of the previous release. */
-export const COMMAND_LEVEL_FLOOR = 12;
+export const COMMAND_LEVEL_FLOOR = 13;
 /** Highest level that this program can apply. */
 export const COMMAND_LEVEL_MAX = 13;
 /** Level at which a new cluster begins. */
 export const FIRST_LEVEL = 1;
-
-/**
- * Emergencies stop their keys, direct writes can heed stops, and files that agree end them. A reviewer's block passes to a superseding
- * request, and an undo has its shortcuts in a rollout.
- */
-export const KEY_STOPS_LEVEL = 13;
-
-/** API keys and access rules can name sources whose restricted values they reveal through a link. */
-export const REVEAL_SOURCES_LEVEL = 13;
-
-/** A node that replaces another one takes its place in the groups on selected nodes. */
-export const SUCCESSION_LEVEL = 13;
 
 /** Replaced descriptions that are kept of a key. Replicas must agree on it, so another number needs another level. */
 export const REPLACED_MAX = 20;

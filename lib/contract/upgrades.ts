@@ -1,22 +1,15 @@
 /** What the command levels of the members say about an upgrade. Finalizing one raises the cluster's level, which ends the way back. */
 import type { NodeRow } from './cluster.ts';
-import { COMMAND_LEVEL_FLOOR, COMMAND_LEVEL_MAX, KEY_STOPS_LEVEL } from './command-levels.ts';
+import { COMMAND_LEVEL_FLOOR, COMMAND_LEVEL_MAX } from './command-levels.ts';
 import { type Sentence, cliCommand, sentence } from './sentence.ts';
 
 export const FINALIZE_COMMAND = cliCommand('finalize-upgrade');
 
 /** The release whose level is the floor. All nodes can return to it from there, as docs/internals/testing.md#rollbacks describes. */
-export const PREVIOUS_RELEASE = '0.9.0';
+export const PREVIOUS_RELEASE = '0.10.0';
 
 /** The main features that each level above the floor enables. */
-export const LEVEL_FEATURES: Readonly<Record<number, readonly string[]>> = {
-  [KEY_STOPS_LEVEL]: [
-    'stops by emergencies',
-    'stops that end when the files agree',
-    'faster undos',
-    'API keys that reveal inherited values only',
-  ],
-};
+export const LEVEL_FEATURES: Readonly<Record<number, readonly string[]>> = {};
 
 /**
  * Level to which finalizing raises a cluster: the highest that a member is known to support, or this program. A cluster below the floor

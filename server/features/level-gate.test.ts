@@ -61,7 +61,7 @@ test('the session promises no capability until the upgrade is finalized', async 
   const { app } = startHeld();
   expect((await sendRequest(app, 'GET', '/api/v1/session')).json()).not.toHaveProperty('capabilities');
   await sendRequest(app, 'POST', '/api/v1/cluster/finalize-upgrade');
-  expect((await sendRequest(app, 'GET', '/api/v1/session')).json()).toMatchObject({ capabilities: { hasStops: true } });
+  expect((await sendRequest(app, 'GET', '/api/v1/session')).json()).toMatchObject({ capabilities: { hasKeyStops: true } });
 });
 
 test('a caller without a key learns nothing about the level from the API', async () => {

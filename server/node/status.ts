@@ -105,7 +105,7 @@ export function assembleStatus(input: StatusInput): ClusterStatus {
     ...(store === undefined ? groups.flatMap((group) => groupReasons(group, input)) : []),
     ...brokenLinkReasons(groups, lostContactsOf(input)),
   ];
-  const pending = pendingUpgrade(level, nodes, groups, store);
+  const pending = pendingUpgrade(level, nodes, groups, store !== undefined);
   // Reasons that only inform do not change the verdict.
   const notices: readonly Warning[] = [
     ...reportedReasons.filter(isWarning),

@@ -10,10 +10,10 @@ function pending(
   level: number,
   second: Partial<NodeRow> = {},
   leader: string | null = 'n1',
-  store?: Parameters<typeof pendingUpgrade>[3],
+  hasExternalLog = false,
 ): ReturnType<typeof pendingUpgrade> {
   const first = { id: 'n1', version: '9.0.0', ageMs: 0, levelMax: NEWEST, autoFinalize: false } as NodeRow;
-  return pendingUpgrade(level, [first, { ...first, id: 'n2', ...second }], [{ id: 'default', leader } as GroupStatus], store);
+  return pendingUpgrade(level, [first, { ...first, id: 'n2', ...second }], [{ id: 'default', leader } as GroupStatus], hasExternalLog);
 }
 
 test('names the release of the previous level, and the features of the newest', () => {
@@ -34,10 +34,9 @@ test.each([
   ['without a leader', pending(PREVIOUS, {}, null), 'cannot tell'],
   [
     'on an external log while a node lacks the setting',
-    pending(PREVIOUS, { autoFinalize: true }, 'n1', { facts: {} }),
+    pending(PREVIOUS, { autoFinalize: true }, 'n1', true),
     'Stopping n1 can finalize it',
   ],
-  ['on a log in a newer format', pending(PREVIOUS, {}, 'n1', { facts: { format: 2 } }), 'cannot open this log'],
 ])('promises no rollback %s', (_when, found, text) => {
   expect(found?.upgrade.rollbackTo).toBeNull();
   expect(found?.reason.text).toContain(text);
@@ -54,8 +53,8 @@ test.each([
 
 test.each([
   ['on Raft, where a stopped member holds the level', pending(PREVIOUS, { autoFinalize: true })],
-  ['on an external log whose nodes all have the setting', pending(PREVIOUS, {}, 'n1', { facts: {} })],
-  ['on an external log while nodes return', pending(PREVIOUS, { levelMax: undefined, autoFinalize: undefined }, 'n1', { facts: {} })],
+  ['on an external log whose nodes all have the setting', pending(PREVIOUS, {}, 'n1', true)],
+  ['on an external log while nodes return', pending(PREVIOUS, { levelMax: undefined, autoFinalize: undefined }, 'n1', true)],
 ])('promises a rollback %s', (_when, found) => {
   expect(found?.reason.text).toContain(`All nodes can return to ${found?.upgrade.rollbackTo}`);
 });

@@ -1,5 +1,5 @@
 /** Describes an upgrade that waits for its finalization, and a node that serves nothing until then. */
-import type { GroupStatus, LogStore, NodeRow, PendingUpgrade, Reason, Warning } from '../../lib/contract/cluster.ts';
+import type { GroupStatus, NodeRow, PendingUpgrade, Reason, Warning } from '../../lib/contract/cluster.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import { COMMAND_LEVEL_FLOOR, FIRST_LEVEL } from '../../lib/contract/command-levels.ts';
 import {
@@ -23,15 +23,10 @@ export function belowFloorReason(node: string, level: number): Reason {
   return { code: 'level-too-low', node, text: belowFloorText(node, level), ...helpFields(floorRemedy(node)) };
 }
 
-/** What is known of the store of an external log; undefined with Raft. */
-type Store = { readonly facts: Pick<LogStore, 'format'> | null } | undefined;
-
 /** Says why a rollback is not certain; null if nothing stands against it. */
-function rollbackDoubt(nodes: readonly NodeRow[], hasLeader: boolean, store: Store): string | null {
-  if (store?.facts?.format !== undefined)
-    return `${PREVIOUS_RELEASE} cannot open this log, which has replaced another one, so a rollback needs a backup and a restore.`;
+function rollbackDoubt(nodes: readonly NodeRow[], hasLeader: boolean, hasExternalLog: boolean): string | null {
   if (!hasLeader) return 'Without a leader, this node cannot tell whether it was finalized since.';
-  if (store === undefined || !nodes.some(({ autoFinalize }) => autoFinalize === true)) return null;
+  if (!hasExternalLog || !nodes.some(({ autoFinalize }) => autoFinalize === true)) return null;
   const holders = nodes.flatMap(({ id, autoFinalize }) => (autoFinalize === true ? [] : id));
   return `Stopping ${holders.join(' and ')} can finalize it, because a stopped node is no member.`;
 }
@@ -47,7 +42,7 @@ export function pendingUpgrade(
   level: number,
   nodes: readonly NodeRow[],
   groups: readonly GroupStatus[],
-  store: Store,
+  hasExternalLog: boolean,
 ): { readonly upgrade: PendingUpgrade; readonly reason: Warning } | null {
   const target = finalLevel(level, nodes);
   if (level <= FIRST_LEVEL || level >= target || !nodes.some(({ autoFinalize }) => autoFinalize === false)) return null;
@@ -56,7 +51,7 @@ export function pendingUpgrade(
   );
   const obstacles = upgradeObstacles(nodes, target);
   const hasLeader = groups.some(({ id, leader }) => id === DEFAULT_GROUP && leader !== null);
-  const doubt = rollbackDoubt(nodes, hasLeader, store);
+  const doubt = rollbackDoubt(nodes, hasLeader, hasExternalLog);
   const release = level === COMMAND_LEVEL_FLOOR ? PREVIOUS_RELEASE : undefined;
   const automatic = nodes.flatMap(({ id, autoFinalize }) => (autoFinalize === true ? id : []));
   const text = [

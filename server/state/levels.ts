@@ -13,7 +13,7 @@
  *    10  ids of changes, fields in place of text, large batches
  *    11  waiting rollouts, pauses that end with their cause, untested consumers
  *    12  stopped values, undos, final emergencies
- *    13  stopped keys, blocks that pass to the next request, shortcuts of undos (`KEY_STOPS_LEVEL`); sources in API keys
+ *    13  stopped keys, blocks that pass to the next request, shortcuts of undos; sources in API keys
  */
 import { BATCH_OPERATIONS_MAX, BATCH_OPERATIONS_MAX_V06 } from '../../lib/contract/batch-limits.ts';
 
@@ -56,6 +56,15 @@ export const QUEUE_LEVEL = 11;
 /** Stops and undos are stored. An emergency ends the requests for its keys, and a key is queued with one value at a time. */
 export const STOPS_LEVEL = 12;
 
+/**
+ * Emergencies stop their keys, direct writes can heed stops, and files that agree end them. A reviewer's block passes to a superseding
+ * request, and an undo has its shortcuts in a rollout.
+ */
+export const KEY_STOPS_LEVEL = 13;
+/** API keys and access rules can name sources whose restricted values they reveal through a link. */
+export const REVEAL_SOURCES_LEVEL = 13;
+/** A node that replaces another one takes its place in the groups on selected nodes. */
+export const SUCCESSION_LEVEL = 13;
 /** The event of a change of routes names them. */
 export const ROUTE_SUBJECT_LEVEL = 13;
 

@@ -1,10 +1,9 @@
 /** Running, waiting and rolled-back rollouts survive an upgrade, its rollback and the next upgrade: `npm run test:release -- upgrade`. */
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { until } from '../../../testing/harness/until.ts';
-import { previousRelease } from '../../cluster/builds.ts';
+import { nextLevelBuild, previousRelease } from '../../cluster/builds.ts';
 import { expectAllWritten } from '../../cluster/convergence.ts';
 import { Load } from '../../cluster/load.ts';
-import { PROGRAM } from '../../cluster/node-process.ts';
 import { COMPARING, SHORT_LOG, expectPending, finalize, install, startRelease, statesAgree } from '../../cluster/upgrade-steps.ts';
 import { POSTGRES, RAFT } from '../../encryption/logs.ts';
 import { CLI } from '../../rollouts/fleet.ts';
@@ -14,7 +13,7 @@ describe.each([RAFT, POSTGRES])('$title', (log) => {
   test.runIf(log.isInstalled)(
     "rollouts and users' rollbacks go from the previous release to this one, back, and forward again",
     async () => {
-      const old = await previousRelease();
+      const [old, next] = await Promise.all([previousRelease(), nextLevelBuild(onTestFinished)]);
       const cluster = await startRelease(old, log, { flags: [...COMPARING, ...SHORT_LOG] });
       // Nothing runs in `idle`, so a change that is started again would reach an instance at once.
       const [busy, idle] = [await Service.open(cluster, old.cli), await Service.open(cluster, old.cli)];
@@ -51,7 +50,7 @@ describe.each([RAFT, POSTGRES])('$title', (log) => {
       await expectUnchanged(old.cli);
 
       // The manual upgrades the clients last, but its rollback allows for some that were upgraded before finalizing.
-      await install(load, PROGRAM);
+      await install(load, next.program);
       await expectPending(load);
       await idle.fleet.connected();
       stopped.set(idle, await rollBack(idle, CLI));
@@ -61,7 +60,7 @@ describe.each([RAFT, POSTGRES])('$title', (log) => {
       await install(load, old.program);
       await expectUnchanged(old.cli);
 
-      await install(load, PROGRAM);
+      await install(load, next.program);
       await expectPending(load);
       await expectUnchanged(old.cli, CLI);
 

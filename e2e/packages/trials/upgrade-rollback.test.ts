@@ -3,16 +3,15 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { until } from '../../../testing/harness/until.ts';
-import { previousRelease } from '../../cluster/builds.ts';
+import { nextLevelBuild, previousRelease } from '../../cluster/builds.ts';
 import { confman } from '../../cluster/cli.ts';
 import { RealCluster } from '../../cluster/cluster.ts';
 import { expectAllWritten } from '../../cluster/convergence.ts';
 import { Load } from '../../cluster/load.ts';
-import { type NodeProcess, PROGRAM } from '../../cluster/node-process.ts';
+import type { NodeProcess } from '../../cluster/node-process.ts';
 import { changeRegistry, movesEnd } from '../../cluster/registry.ts';
 import {
   COMPARING,
-  HAS_NEW_LEVEL,
   SHORT_LOG,
   expectPending,
   finalize,
@@ -28,7 +27,7 @@ const MANUAL = { stages: [50, 100], bake: 'manual' };
 
 describe.each([RAFT, POSTGRES])('$title', (log) => {
   test.runIf(log.isInstalled)('all nodes return to the previous release under load, until the upgrade is finalized', async () => {
-    const release = await previousRelease();
+    const [release, next] = await Promise.all([previousRelease(), nextLevelBuild(onTestFinished)]);
     const cluster = await startRelease(release, log, { flags: [...COMPARING, ...SHORT_LOG] });
     const [n1, n2, n3] = [cluster.node('n1'), cluster.node('n2'), cluster.node('n3')];
     const fleet = await Fleet.open(cluster, onTestFinished);
@@ -56,13 +55,11 @@ describe.each([RAFT, POSTGRES])('$title', (log) => {
       expect((await client.config.get(namespace, 'v', { consistency: 'linearizable' })).data.value).toBe(value);
     };
 
-    await install(load, PROGRAM, [n1, n2]);
-    if (HAS_NEW_LEVEL) {
-      const early = await confman(['finalize-upgrade', '--yes'], { ...fleet.env, CONFMAN_ENDPOINT: n1.url });
-      expect(early.err).toContain('n3 runs the older version');
-      expect((await confman(['finalize-upgrade', '--yes'], { ...fleet.env, CONFMAN_ENDPOINT: n3.url })).code).toBe(4);
-    }
-    await install(load, PROGRAM, [n3]);
+    await install(load, next.program, [n1, n2]);
+    const early = await confman(['finalize-upgrade', '--yes'], { ...fleet.env, CONFMAN_ENDPOINT: n1.url });
+    expect(early.err).toContain('n3 runs the older version');
+    expect((await confman(['finalize-upgrade', '--yes'], { ...fleet.env, CONFMAN_ENDPOINT: n3.url })).code).toBe(4);
+    await install(load, next.program, [n3]);
     await expectPending(load);
     if (log === RAFT) {
       await changeRegistry(cluster, '/groups', 'POST', { id: 'second' });
@@ -104,7 +101,7 @@ describe.each([RAFT, POSTGRES])('$title', (log) => {
     for (const args of [['status', '--check'], ['audit'], ['history', namespace], ['requests', 'list']])
       await until(`${args.join(' ')} works`, async () => (await confman(args, fleet.env, release.cli)).code === 0);
 
-    await install(load, PROGRAM);
+    await install(load, next.program);
     await expectPending(load);
     await finalize(cluster);
     await load.burst(25);
@@ -112,11 +109,9 @@ describe.each([RAFT, POSTGRES])('$title', (log) => {
     await expectAllWritten(cluster, load);
     const { items } = await cluster.history(n3, namespace, 'v');
     expect(items.map(({ value }) => value)).toEqual(['running', 'published', 'good']);
-    if (HAS_NEW_LEVEL) {
-      await restartWith(n3, release.program);
-      expect((await n3.ended()).code).toBe(1);
-      expect(n3.output).toContain('start a newer version of Confman');
-    }
+    await restartWith(n3, release.program);
+    expect((await n3.ended()).code).toBe(1);
+    expect(n3.output).toContain('start a newer version of Confman');
 
     const restored = await RealCluster.prepare({ nodes: 1, adminKey: cluster.adminKey, program: release.program });
     onTestFinished(async () => restored.stop());

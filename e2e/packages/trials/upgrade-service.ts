@@ -7,7 +7,7 @@ import type { Rollout } from '../../../lib/contract/schemas/rollouts.ts';
 import { until, untilSettled } from '../../../testing/harness/until.ts';
 import { type CliResult, confman } from '../../cluster/cli.ts';
 import type { RealCluster } from '../../cluster/cluster.ts';
-import { CLI, Fleet } from '../../rollouts/fleet.ts';
+import { Fleet } from '../../rollouts/fleet.ts';
 
 const LATEST = { consistency: 'linearizable' } as const;
 /** The file of each change, and the number of its request. The files have different keys, so no job supersedes another's request. */
@@ -101,9 +101,8 @@ export async function rollBack(service: Service, cli: string): Promise<string> {
 export async function expectStopped(service: Service, cli: string, id: string): Promise<void> {
   const numbers = await service.numbers();
   expect(await service.job(cli, STOPPED.file)).toMatchObject({ code: 7 });
-  const isCurrent = cli === CLI;
-  expect(await service.job(cli, STOPPED.file, ['--when-approved'])).toMatchObject({ code: isCurrent ? 7 : 0 });
-  const reason = `${isCurrent ? '' : 'the change of '}v is stopped, because ana has rolled back #${STOPPED.number}`;
+  expect(await service.job(cli, STOPPED.file, ['--when-approved'])).toMatchObject({ code: 7 });
+  const reason = `v is stopped, because ana has rolled back #${STOPPED.number}`;
   expect(await asAna(service, cli, 'status')).toContain(reason);
   const { code, err } = await service.job(cli, `${STOPPED.file}\nother: new`, ['--when-approved']);
   expect([code, err]).toEqual([7, expect.stringContaining(`${service.fleet.namespace} was left alone: ${reason}`)]);

@@ -1,6 +1,4 @@
 import { expect, test } from 'vitest';
-import { STOPS_LEVEL } from '../../state/levels.ts';
-import { IdentityFixture } from '../identity/testing/identity-fixture.ts';
 import { shardsFixture } from '../shards/testing/shards-fixture.ts';
 
 const fixture = shardsFixture();
@@ -23,13 +21,4 @@ test('a change of routes names the prefixes that it changes', async () => {
   expect(json).toMatchObject({
     items: [{ subject: 'pay', message: expect.stringMatching(/^pay: epoch/) as unknown }, { subject: 'shop' }],
   });
-});
-
-test('at level 12, a change of routes has the event that nodes of that level store', async () => {
-  const api = await IdentityFixture.start({}, STOPS_LEVEL);
-  await api.ok('POST /cluster/groups', { id: 'g' });
-  await api.ok('PUT /cluster/routes', { prefix: 'shop', group: 'g' });
-  const { json, text } = await api.send(api.admin, 'GET /audit?action=routes.changed');
-  expect(json).toMatchObject({ items: [{ message: expect.stringMatching(/^epoch/) as unknown }] });
-  expect(text).not.toContain('"subject"');
 });

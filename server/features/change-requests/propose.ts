@@ -1,8 +1,6 @@
 /** Creates, edits and reverts change requests. Every change is stored with its type and its base revision. */
 import type { NewChangeRequest, ProposedOperation, RequestEdit } from '../../../lib/contract/schemas/change-requests.ts';
 import { TITLE_CHARS_MAX } from '../../../lib/contract/change-requests.ts';
-import { KEY_STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
-import { requireCommandLevel } from '../../services/levels.ts';
 import type { QueryResult, ProposedChange } from '../../state/types.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import { versionPosition } from '../../services/routing/version-position.ts';
@@ -133,7 +131,6 @@ async function changeOf(
 export async function createRequest(services: Services, call: WriteCall, namespace: string, input: NewChangeRequest): SubmitResult {
   const { forEmergency } = input;
   requireNamespace(call.principal, forEmergency === true ? 'admin' : 'write', namespace);
-  if (forEmergency === true) await requireCommandLevel(services, call, KEY_STOPS_LEVEL, namespace);
   if (services.settings.strictNamespaces) {
     const read = await services.reads.read(namespace, { type: 'namespace', namespace }, linearizable(call));
     if (read.data === null) throw new ServiceError('namespace-not-found', `there is no namespace ${namespace}`, {}, { read });

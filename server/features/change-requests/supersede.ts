@@ -1,5 +1,4 @@
 /** Closes a request that a later run of its pipeline has made obsolete. */
-import { KEY_STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { compareValues } from '../../../lib/contract/compare-values.ts';
 import type { RequestSupersession } from '../../../lib/contract/schemas/change-requests.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
@@ -7,7 +6,6 @@ import type { WriteCall } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
-import { hasLevel } from '../../services/levels.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 import type { RequestName } from './errors.ts';
 import { type FoundRequest, findRequest } from './read.ts';
@@ -47,11 +45,6 @@ export async function supersedeRequest(
   // Without `keepsStopped`, the caller may start the rollout of a request that it keeps. So it has to open a new one, with new approvals.
   const mayKeep = data.state === 'open' && data.iteration === iteration && (keepsStopped === true || data.isStoppedByUser === undefined);
   const keeps = mayKeep && proposesExactly(data, unless);
-  const step = {
-    kind: 'supersede',
-    text: reason,
-    keeps,
-    continued: hasLevel(services, namespace, KEY_STOPS_LEVEL) ? continued : undefined,
-  } as const;
+  const step = { kind: 'supersede', text: reason, keeps, continued } as const;
   return submit(services, call, stepBody(name, iteration, step), 'write');
 }

@@ -10,10 +10,8 @@ import { mergeReadFacts } from '../../services/lists/fan-out.ts';
 import { fanOutPage } from '../../services/lists/fan-out-page.ts';
 import { GroupsOfNamespaces } from '../../services/lists/needed-groups.ts';
 import { requireNamespace, requireRight } from '../../services/guards.ts';
-import { requireCommandLevel } from '../../services/levels.ts';
 import { toNamespace, timeOf } from '../../services/rows.ts';
 import type { PrefixQuery } from '../../../lib/contract/schemas/queries.ts';
-import { KEY_STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
 import { writeOrThrow } from '../../services/write/refusals.ts';
 
@@ -61,7 +59,6 @@ export async function putNamespace(
 ): Promise<WriteResult<NamespacePut>> {
   const { namespace, body, precondition = {} } = input;
   requireNamespace(call.principal, 'admin', namespace);
-  if ((precondition.ifMatch ?? precondition.ifAbsent) !== undefined) await requireCommandLevel(services, call, KEY_STOPS_LEVEL, namespace);
   const command = {
     type: 'put-namespace',
     namespace,

@@ -1,14 +1,12 @@
 /** Writes several entries of one namespace in one command: all of them or none. */
 import type { BatchAnswer, BatchChange, BatchDryRun, BatchOperation, BatchRequest } from '../../../lib/contract/schemas/entries.ts';
 import type { ProblemDetailError } from '../../../lib/contract/schemas/problem.ts';
-import { KEY_STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
 import type { Change, Precondition } from '../../state/types.ts';
 import type { ReadResult, WriteCall, WriteResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
-import { requireCommandLevel } from '../../services/levels.ts';
 import { versionPosition } from '../../services/routing/version-position.ts';
 import { requireUnbound, stopsOfWrite } from '../stops/enforce.ts';
 import { verifyUndos } from '../stops/undone.ts';
@@ -30,8 +28,6 @@ async function operationInputsOf(services: Services, call: WriteCall, { namespac
   requireNamespace(call.principal, 'write', namespace);
   checkKeys(body.operations);
   checkBytes(body.operations);
-  if (body.operations.some((one) => one.op === 'describe' && one.ifDescription !== undefined))
-    await requireCommandLevel(services, call, KEY_STOPS_LEVEL, namespace);
   const inputs: OperationInput[] = [];
   const undone = await verifyUndos(services, call, namespace, body.operations);
   for (const [at, operation] of body.operations.entries()) {

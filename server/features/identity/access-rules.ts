@@ -77,16 +77,16 @@ export interface AccessRuleInput {
   readonly confirmed: boolean;
 }
 
-async function checkRule(services: Services, call: Call, rule: PutAccessRuleRequest | null): Promise<void> {
+function checkRule(call: Call, rule: PutAccessRuleRequest | null): void {
   requireCluster(call.principal);
   if (rule?.manageRules === true && !mayAdminister([grantOf(rule)]))
     throw invalidField('/manageRules', 'manageRules needs the role admin in all namespaces');
-  if (rule !== null) await checkRevealSources(services, call, rule);
+  if (rule !== null) checkRevealSources(rule);
 }
 
 export async function putAccessRule(services: Services, call: WriteCall, input: AccessRuleInput): Promise<WriteResult<AccessRuleChange>> {
   const { name, body } = input;
-  await checkRule(services, call, body);
+  checkRule(call, body);
   const { message = '', ...rule } = body ?? { message: '' };
   const flags = { reveal: body?.reveal === true || undefined, manageRules: body?.manageRules === true || undefined };
   let widens: string[] = [];
@@ -104,7 +104,7 @@ export async function putAccessRule(services: Services, call: WriteCall, input: 
 /** Validates a change like `putAccessRule`, and saves nothing. */
 export async function previewAccessRule(services: Services, call: Call, input: AccessRuleInput): Promise<ReadResult<AccessRuleChange>> {
   const { name, body } = input;
-  await checkRule(services, call, body);
+  checkRule(call, body);
   const read = await readDocument(services, linearizable(call), 'access-rule', name);
   const [revision, version] = [(read.data.document?.revision ?? 0) + 1, formatVersion(CLUSTER_GROUP, read.applied)];
   const widens = validateChange(services, call.principal, input);

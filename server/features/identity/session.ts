@@ -1,5 +1,4 @@
 /** Sessions of the console: signing in with an API key, and telling callers who they are. */
-import { KEY_STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { Session } from '../../../lib/contract/schemas/access.ts';
 import { actorKind } from '../../../lib/contract/names.ts';
 import type { Authenticator, AuthResult } from '../../auth/authenticate.ts';
@@ -39,12 +38,12 @@ export function groupsOf({ engine }: Services, { by, keyId }: Principal): string
 }
 
 /** A node that does not serve promises nothing: its caller goes on with other nodes, which have a lower level. */
-function capabilitiesOf({ engine, levelGate, settings }: Services): Session['capabilities'] {
+function capabilitiesOf({ levelGate, settings }: Services): Session['capabilities'] {
   if (levelGate.obstacle() !== null) return undefined;
   return {
     batchOperationsMax: BATCH_OPERATIONS_MAX,
     logBytesMax: settings.logBytesMax,
-    // Clients of 0.9.0 take a missing field for a missing feature.
+    // Deprecated. Clients that were generated from the OpenAPI document of 0.10.0 require them.
     hasChangeRecords: true,
     hasRolloutQueue: true,
     hasRejections: true,
@@ -52,8 +51,9 @@ function capabilitiesOf({ engine, levelGate, settings }: Services): Session['cap
     hasReaderTotals: true,
     hasRankedNames: true,
     hasMetricWindows: true,
+    // Without the first, the CLI of 0.10.0 refuses the cluster. Without the second, it does not ask nodes to enforce stops.
     hasStops: true,
-    hasKeyStops: engine.view(CLUSTER_GROUP).level >= KEY_STOPS_LEVEL,
+    hasKeyStops: true,
   };
 }
 

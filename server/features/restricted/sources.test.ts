@@ -1,6 +1,5 @@
 /** A key or rule that names a source reveals its current values through a link, and nothing else. */
 import { beforeEach, describe, expect, onTestFinished, test } from 'vitest';
-import { COMMAND_LEVEL_FLOOR } from '../../../lib/contract/command-levels.ts';
 import { EventReader } from '../../http/testing/sse.ts';
 import { IdentityFixture, bearer } from '../identity/testing/identity-fixture.ts';
 import { fetchText, readAllRoutes } from '../inheritance/testing/acceptance.ts';
@@ -50,8 +49,8 @@ const watch = async (api: IdentityFixture, token: string, query = ''): Promise<E
   return stream;
 };
 
-async function startLinked(level?: number) {
-  const api = await IdentityFixture.start({}, level);
+async function startLinked() {
+  const api = await IdentityFixture.start();
   await api.ok('PUT /namespaces/shop/config/port', { value: '80' });
   await api.ok('PUT /namespaces/shared/config/pin', { value: 'past-marker' });
   await api.ok('PUT /namespaces/shared/config/pin', { value: 'now-marker' });
@@ -97,13 +96,9 @@ test('a personal access token names only what its owner has', async () => {
   expect((await api.send(token, 'GET /namespaces/shop/resolved')).json).toMatchObject({ code: 'reveal-required' });
 });
 
-test.each([
-  ['level-too-low', COMMAND_LEVEL_FLOOR, true],
-  ['invalid-body', undefined, false],
-])('sources are refused as %s at level %s with reveal: %s', async (code, level, reveal) => {
-  const { api, rule } = await startLinked(level);
-  const admin = { ...api.admin, 'x-confman-max-wait': '10ms' };
-  const key = { ...PERMISSION, name: 'app', scope: ['shop'], reveal };
-  expect((await api.send(admin, 'POST /keys', key)).json).toMatchObject({ code });
-  expect((await api.send(admin, 'PUT /access-rules/program', { ...rule, reveal })).json).toMatchObject({ code });
+test('sources are refused without reveal', async () => {
+  const { api, rule } = await startLinked();
+  const key = { ...PERMISSION, name: 'app', scope: ['shop'], reveal: false };
+  expect((await api.send(api.admin, 'POST /keys', key)).json).toMatchObject({ code: 'invalid-body' });
+  expect((await api.send(api.admin, 'PUT /access-rules/program', { ...rule, reveal: false })).json).toMatchObject({ code: 'invalid-body' });
 });

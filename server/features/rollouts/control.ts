@@ -24,8 +24,6 @@ import { findRequest } from '../change-requests/read.ts';
 import { type SubmitResult, publishBody, stepBody, submit } from '../change-requests/submit.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
-import { KEY_STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
-import { hasLevel } from '../../services/levels.ts';
 import { failingMetrics } from './undo-shortcuts.ts';
 import { hasServices } from './tally.ts';
 import { checkHealth } from './health.ts';
@@ -110,7 +108,7 @@ async function startBody(
     connected,
     minimums: await consumerMinimums(services, call, { namespace, keys }, connected),
   });
-  const isUndo = request.isUndo === true && hasLevel(services, namespace, KEY_STOPS_LEVEL);
+  const isUndo = request.isUndo === true;
   const [healthError, metrics] = await Promise.all([
     plan.healthUrl === undefined ? null : checkHealth(services, plan.healthUrl, call.disconnectSignal()),
     isUndo ? failingMetrics(services, plan, connected) : [],

@@ -11,8 +11,6 @@ import { linkedNamespaces } from '../change-requests/queue.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { systemCall } from '../../services/routing/group-client.ts';
 import type { PublishBody } from '../../state/types.ts';
-import { KEY_STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
-import { hasLevel } from '../../services/levels.ts';
 import { planInEffect } from './undo-shortcuts.ts';
 import { replacesNoValue } from './unused-keys.ts';
 import { decide } from './decide.ts';
@@ -172,8 +170,6 @@ export class RolloutJob {
 
   /** If no instance uses the keys, a request that replaces no value needs no user. That it was not tested has to be on record. */
   async #withUnusedKeys(namespace: string, { number }: KnownRollout, decision: Decision): Promise<Decision> {
-    if (!hasLevel(this.#services, namespace, KEY_STOPS_LEVEL))
-      return decision.kind === 'publish' ? { ...decision, unaffected: undefined } : decision;
     const isUnused = decision.kind === 'rollout-control' && decision.action === 'pause' && decision.cause === 'unaffected';
     const isHarmless = isUnused && (await replacesNoValue(this.#services, systemCall(this.#stopSignal), { namespace, number }));
     return isHarmless ? { kind: 'publish', silent: [], unaffected: true } : decision;

@@ -1,11 +1,9 @@
 /** Checks the writes of pipelines against the stops. The state machine repeats the check when it writes. */
-import { KEY_STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { Stop } from '../../../lib/contract/schemas/stops.ts';
 import { binds, stopText } from '../../../lib/contract/stops.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
-import { requireCommandLevel } from '../../services/levels.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import { describeStops, stopsOfKeys } from './read.ts';
 
@@ -27,7 +25,6 @@ export function requireUnbound(stops: readonly Stop[], hasRollout: boolean): voi
 
 /** The stops that a direct write with `unlessStopped` meets. */
 export async function stopsOfWrite(services: Services, call: Call, namespace: string, operations: Changes): Promise<readonly Stop[]> {
-  await requireCommandLevel(services, call, KEY_STOPS_LEVEL, namespace);
   const { data } = await stopsOfKeys(services, linearizable(call), namespace, changedKeys(operations));
   return describeStops(services, data, (accounts) => accounts.asAuthor(call.principal));
 }

@@ -1,11 +1,9 @@
 /** Lists and ends stops. Every reader of a namespace sees its stops. */
-import { KEY_STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { StopsQuery } from '../../../lib/contract/schemas/queries.ts';
 import type { LiftedStops, RepeatedStops, StopAgreement, StopComparison, StopLift, StopList } from '../../../lib/contract/schemas/stops.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { requireNamespace, requireRight } from '../../services/guards.ts';
-import { requireCommandLevel } from '../../services/levels.ts';
 import { decodeCursor, encodeVectorCursor, isRevision, isText, withCursorVersion } from '../../services/lists/cursor.ts';
 import { fanOut, mergeReadFacts } from '../../services/lists/fan-out.ts';
 import { GroupsOfNamespaces } from '../../services/lists/needed-groups.ts';
@@ -85,6 +83,5 @@ export async function agreeWithStops(
   { stops }: StopAgreement,
 ): Promise<WriteResult<LiftedStops>> {
   requireNamespace(call.principal, 'write', namespace);
-  await requireCommandLevel(services, call, KEY_STOPS_LEVEL, namespace);
   return endStops(services, call, { type: 'agree-stops', namespace, stops });
 }

@@ -1,5 +1,4 @@
 /** Changes of the members, on whichever node they are asked for. They are made by the leader of each group, here or on another node. */
-import { SUCCESSION_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { MemberChange, MemberChangeOutcome } from '../../engine/types.ts';
 import { PeerError } from '../../peers/types.ts';
 import type { MemberInfo } from '../../state/member-info.ts';
@@ -68,7 +67,7 @@ export class Members {
       return refusal ?? this.#changeGroup(mainGroup, change, by, deadlineMs);
     }
     const replaces = change.type === 'add' ? change.replaces : null;
-    const refusal = replaces === null || replaces === change.name ? null : this.#validateReplacement(replaces, change.name);
+    const refusal = replaces === null || replaces === change.name ? null : this.#validateReplacement(replaces);
     if (refusal !== null) return refusal;
     const requested: GroupChange = change.type === 'add' ? { type: change.type, member: newMember(change, drawId), replaces } : change;
     const mainOutcome = await this.#changeGroup(mainGroup, requested, by, deadlineMs);
@@ -109,18 +108,14 @@ export class Members {
    * Refuses to replace a node that a group on selected nodes cannot do without. The main group may remove it before its successor has
    * caught up in that group, so the group's other members must suffice.
    */
-  #validateReplacement(oldName: string, name: string): MemberChangeOutcome | null {
-    const { host, groups, mainGroup } = this.#options;
+  #validateReplacement(oldName: string): MemberChangeOutcome | null {
+    const { host, groups } = this.#options;
     const present = new Set(host.members().flatMap((member) => (member.readReplica === true ? [] : member.name)));
     for (const { id, members, removed } of groups()) {
       const replicas = members?.filter((member) => present.has(member)) ?? [];
       if (removed || !replicas.includes(oldName)) continue;
       if (2 * (replicas.length - 1) <= replicas.length) {
         const detail = `the group ${id} is on ${replicas.join(' and ')} only, and cannot do without ${oldName}: move its namespaces to another group and remove it first, or replace ${oldName} under its own name`;
-        return { kind: 'refused', code: 'quorum-at-risk', detail };
-      }
-      if (host.view(mainGroup).level < SUCCESSION_LEVEL) {
-        const detail = `${name} can take the place of ${oldName} in the group ${id} only once the upgrade is finalized: finalize it first, or replace ${oldName} under its own name`;
         return { kind: 'refused', code: 'quorum-at-risk', detail };
       }
     }

@@ -96,7 +96,8 @@ export async function refusalOf(
     case 'type-changed':
       return error('too-busy', `the type of ${key} keeps changing: try again`, { retryAfterMs: 100 });
     case 'stops-uncompared':
-      throw new TypeError('a write with endsStops was returned');
+      // The level gate does not see a group that has no replica on this node.
+      return error('too-busy', 'the group of this namespace has not followed the upgrade yet: try again', { retryAfterMs: 100 });
     case 'value-stopped': {
       const { cause, actor: name, number } = refusal.stop;
       return error('value-stopped', stopText([key], { cause, by: { name }, request: number || undefined }));

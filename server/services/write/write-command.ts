@@ -1,6 +1,6 @@
 /** Proposes commands and reports their outcome. */
 import { hash } from 'node:crypto';
-import { assert, must, unreachable } from '../../../lib/kernel/assert.ts';
+import { must, unreachable } from '../../../lib/kernel/assert.ts';
 import { type ClockValue, compareClock, formatClock } from '../../clock/hlc.ts';
 import type { ProposedCommand, ProposeOptions, ProposeOutcome } from '../../engine/types.ts';
 import type { Applied, CommandBody, CommandResult, Precondition } from '../../state/types.ts';
@@ -69,12 +69,11 @@ export async function writeCommand(
   const actor = { keyId: call.principal.keyId, name: call.principal.name };
   const idempotency = { scope: idempotencyScope(call, idempotencyKey), request: call.write.bodyHash };
   const callerClock = call.write.clock;
-  let wanted = input.body;
   for (let attempt = 1; ; attempt += 1) {
     const { epoch, body } =
       namespace === null
         ? await checkClusterWrite(services, call, input)
-        : await checkWrite(services, call, { namespace, body: wanted, right, pointerTo, attempt });
+        : await checkWrite(services, call, { namespace, body: input.body, right, pointerTo, attempt });
     const placement = await placementOfWrite(services, namespace, call, deadlineMs);
     const { group } = placement;
     const encryptionKeyId = namespace === null ? null : rules.encryptionKeyId;
@@ -105,16 +104,12 @@ export async function writeCommand(
       if (data.epoch <= epoch) await waits.pause(RETRY_MS, deadlineMs, call.disconnectSignal());
       continue;
     }
-    const refusal = data.kind === 'refused' ? data.code : null;
-    if (refusal === 'stops-uncompared' && wanted === input.body) {
-      wanted = endingNoStops(wanted);
-      continue;
-    }
     // The group does not own the namespace and has done nothing: the same command goes to its next owner.
     if (namespace !== null && data.kind === 'moved') {
       await placements.waitForMove(namespace, { group }, call, deadlineMs);
       continue;
     }
+    const refusal = data.kind === 'refused' ? data.code : null;
     const isRetried = refusal === 'rules-changed' || refusal === 'type-changed';
     if (!isRetried) markProposed(call, data.kind.endsWith('refused') ? null : { idempotencyKey });
     // An engine may send a command twice. If this node generated the idempotency key, that is no replay for the caller.
@@ -133,12 +128,6 @@ async function checkClusterWrite(
   const epoch = clusterWriteEpoch(services, call);
   await check?.();
   return { epoch, body };
-}
-
-/** Level 12 wants to know which stops a write of a stopped key ends. */
-function endingNoStops(body: CommandBody): CommandBody {
-  assert(body.type === 'write' || body.type === 'restore', 'only a direct write is returned for its stops');
-  return { ...body, endsStops: [] };
 }
 
 /** The write is committed, so a failure to find its warnings must not fail it. */

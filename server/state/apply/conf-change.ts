@@ -1,9 +1,9 @@
 /** Records a configuration change that has taken effect: the configuration, its members, and an event for each that joined or left. */
-import { SUCCESSION_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import { assert } from '../../../lib/kernel/assert.ts';
 import type { ConfState } from '../../raft/types.ts';
 import { withSuccessors } from '../../shards/succession.ts';
+import { SUCCESSION_LEVEL } from '../levels.ts';
 import type { MemberInfo } from '../member-info.ts';
 import { parseRegistry, registryContent } from '../shards/registry-content.ts';
 import type { ApplyInput } from '../types.ts';

@@ -1,7 +1,6 @@
 /** A description that is saved while a request that sets one is open. */
 import { expect, test } from 'vitest';
-import { KEY_STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
-import { STOPS_LEVEL } from '../levels.ts';
+import { KEY_STOPS_LEVEL, STOPS_LEVEL } from '../levels.ts';
 import { SqliteStateMachine } from '../sqlite-state-machine.ts';
 import { GENESIS, Harness, put, write } from '../testing/harness.ts';
 import type { PublishBody } from '../types.ts';

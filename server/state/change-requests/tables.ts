@@ -1,5 +1,5 @@
 /** Declarations of the tables of change requests. */
-import { KEY_STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { KEY_STOPS_LEVEL } from '../levels.ts';
 import type { TableDeclaration } from '../tables/declaration.ts';
 import { changeRequests, passingBlocks, requestChanges, requestSteps } from './schema.ts';
 

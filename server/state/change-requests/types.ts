@@ -8,7 +8,6 @@ import {
   type RequestState,
   type StepKind,
 } from '../../../lib/contract/change-requests.ts';
-import { KEY_STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { ENTRY_TYPES, type EntryType } from '../../../lib/contract/model.ts';
 import type { Origin } from '../../shards/import.ts';
 import {
@@ -32,7 +31,7 @@ import type { Authorship, Participant } from './authorship.ts';
 import { ENDS_STOPS, OWN_EMERGENCIES, TERMS, type Terms, UNDOES } from '../stops/types.ts';
 import { BASIS, COMPATIBLE, PLAN, ROLLOUT_STEPS, type RolloutHead, SETTLED, UNTESTED, WAIT, WAIT_STEP } from '../rollouts/types.ts';
 import type { Plan, RolloutCause, Wait } from '../../../lib/contract/rollouts.ts';
-import { CHANGES_LEVEL, QUEUE_LEVEL } from '../levels.ts';
+import { CHANGES_LEVEL, KEY_STOPS_LEVEL, QUEUE_LEVEL } from '../levels.ts';
 
 export const PUT_CONDITIONS = {
   /** The key must be restricted. The proposer checks that, under the epoch of the command. */
@@ -314,7 +313,7 @@ export type RequestSortKey = readonly [createdMs: number, namespace: string, num
 export interface RequestQueries {
   /**
    * One request. `changes` adds its changes; `all` also their base values, and its steps. The changes are those of the iteration `asOf`,
-   * which the result repeats, because nodes of 0.9.0 check that.
+   * which the result repeats, so that a reveal is recorded for that iteration.
    */
   changeRequest: {
     readonly q: {

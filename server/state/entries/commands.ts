@@ -29,8 +29,7 @@ import {
 import { PUT_CONDITIONS, UNCHANGED } from '../change-requests/types.ts';
 import { ENDS_STOPS, OWN_EMERGENCIES, UNDOES } from '../stops/types.ts';
 import { BATCH_OPERATIONS_MAX } from '../../../lib/contract/batch-limits.ts';
-import { KEY_STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
-import { CHANGES_LEVEL } from '../levels.ts';
+import { CHANGES_LEVEL, KEY_STOPS_LEVEL } from '../levels.ts';
 
 /** Maximum number of operations that a write below `CHANGES_LEVEL` can encode. */
 const OPERATIONS_MAX_LEVEL_9 = 200;

@@ -141,7 +141,7 @@ export type EntryResult =
   | { readonly kind: 'refused'; readonly code: 'version-conflict'; readonly operation: number; readonly current: EntryState | null }
   | { readonly kind: 'refused'; readonly code: 'description-conflict'; readonly operation: number }
   | { readonly kind: 'refused'; readonly code: 'namespace-conflict'; readonly exists: boolean }
-  /** Only at level 12. The caller does not get this result: the proposer adds `endsStops`, and proposes again. */
+  /** Only at level 12, for a write of a stopped key without `endsStops`. */
   | { readonly kind: 'refused'; readonly code: 'stops-uncompared' }
   | {
       readonly kind: 'refused';

@@ -1,5 +1,5 @@
 /** Commands about API keys, users, access rules and policies. */
-import { REVEAL_SOURCES_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { REVEAL_SOURCES_LEVEL } from '../levels.ts';
 import { ROLES } from '../../../lib/contract/model.ts';
 import { applyCreateKey } from './apply/create-key.ts';
 import { applyGuard, applyPutDocument } from './apply/documents.ts';

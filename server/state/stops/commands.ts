@@ -1,6 +1,5 @@
 /** The commands that stop keys without a write or a rollback, and that end stops. */
-import { STOPS_LEVEL } from '../levels.ts';
-import { KEY_STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { KEY_STOPS_LEVEL, STOPS_LEVEL } from '../levels.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import { endCarriers } from '../change-requests/rivals.ts';

@@ -1,11 +1,10 @@
 /** Records and ends stops. Below command level 12, none of this does anything. */
-import { KEY_STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { type StopCause, isFailure } from '../../../lib/contract/stops.ts';
 import type { ApplyContext } from '../apply/context.ts';
 import { entryIdsAtLevel } from '../audit-ids.ts';
 import type { RequestHead } from '../change-requests/types.ts';
 import { findHead, liveRevision } from '../entries/apply/entries.ts';
-import { STOPS_LEVEL } from '../levels.ts';
+import { KEY_STOPS_LEVEL, STOPS_LEVEL } from '../levels.ts';
 import { stops } from './schema.ts';
 import type { StoredStop } from './store.ts';
 import type { StopName } from './types.ts';

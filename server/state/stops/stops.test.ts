@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { BATCH_OPERATIONS_MAX, COMMAND_EVENTS_MAX } from '../../../lib/contract/batch-limits.ts';
-import { KEY_STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
-import { STOPS_LEVEL } from '../levels.ts';
+import { KEY_STOPS_LEVEL, STOPS_LEVEL } from '../levels.ts';
 import { connectMemory } from '../database.ts';
 import { ALL_AUDIT, EXPIRE_NOTHING, type Harness, put, write } from '../testing/harness.ts';
 import { replayLevel11 } from '../testing/level-11-log.ts';

@@ -1,7 +1,7 @@
 /** Statements on the table of stops, for the writer and for readers. */
 import { and, eq, lt, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
-import { KEY_STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { KEY_STOPS_LEVEL } from '../levels.ts';
 import { audit } from '../schema.ts';
 import { stops } from './schema.ts';
 

@@ -1,6 +1,5 @@
 /** Commands and queries of stops, from command level 12 on. They are part of the contract in `../types.ts`. */
-import { STOPS_LEVEL } from '../levels.ts';
-import { KEY_STOPS_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { KEY_STOPS_LEVEL, STOPS_LEVEL } from '../levels.ts';
 import type { StopCause } from '../../../lib/contract/stops.ts';
 import type { Authorship } from '../change-requests/authorship.ts';
 import { type Infer, type InferShape, addedAtLevel, count, flag, list, nullable, object, setFlag, text } from '../commands/fields.ts';
@@ -57,8 +56,8 @@ export const AGREE_FIELDS = { namespace: text, stops: list(object({ key: text, i
 export type AgreeBody = { readonly type: 'agree-stops' } & InferShape<typeof AGREE_FIELDS>;
 
 export interface StopRow extends StopName {
-  /** Changes whenever the stop is recorded again, or moves. A node of the previous release sends none. */
-  readonly id?: number | undefined;
+  /** Changes whenever the stop is recorded again, or moves. */
+  readonly id: number;
   readonly namespace: string;
   readonly cause: StopCause;
   readonly actorId: string;

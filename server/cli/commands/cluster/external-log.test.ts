@@ -273,7 +273,7 @@ describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', ()
   logCommandSuite(() => store, PostgresLog);
   const { succeeds } = commandsOn(() => store);
 
-  test('for a node of 0.9.0, a replaced log goes on with a record that it cannot decode', async () => {
+  test('a replaced log ends with a seal, which no node can apply', async () => {
     await succeeds('create');
     await succeeds('create --from a --replace --confirm NAME');
     const row = store.server.sql(`SELECT first, last, term, encode(body, 'hex') FROM confman_record JOIN confman_log USING (log)
@@ -315,7 +315,7 @@ describe.runIf(hasEtcd)('with an etcd (apt-get install etcd-server)', () => {
     expect(await fails('delete --current --confirm NAME')).toMatch(/nodes may use the log.*space exceeded.*nothing was deleted/);
   });
 
-  test('a node of 0.9.0 finds the first log of a name, and nothing to follow or append to after a replacement', async () => {
+  test('the first log of a name has format 1, and its replacement leaves nothing there to follow or append to', async () => {
     const read = async (key: string): Promise<string | undefined> => (await store.client.get(`confman/${name}/${key}`))?.toString();
     await succeeds('create --from a');
     expect([JSON.parse((await read('log')) ?? ''), await read('at')]).toMatchObject([{ clusterId: 'c0c0c0c0' }, expect.any(String)]);

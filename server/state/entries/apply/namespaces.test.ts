@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { KEY_STOPS_LEVEL } from '../../../../lib/contract/command-levels.ts';
+import { KEY_STOPS_LEVEL } from '../../levels.ts';
 import { ALL_AUDIT, ALL_ENTRIES, Harness, START_MS, del, put, write } from '../../testing/harness.ts';
 import type { CommandBody, Precondition } from '../../types.ts';
 
