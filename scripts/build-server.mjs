@@ -6,7 +6,6 @@ import { dirname, join, relative } from 'node:path';
 
 import { entryPoints, stampFile } from './build.mjs';
 import { bundleServer } from './bundle.mjs';
-import { withCommonJs } from './commonjs.mjs';
 import { ROOT } from './install.mjs';
 import { whenOrphaned } from './orphan.mjs';
 import { dropStamp, filesUnder, readStamp, writeStamp } from './stamp.mjs';
@@ -18,7 +17,6 @@ const SETTINGS = [
   'scripts/entry-points.json',
   'scripts/build-server.mjs',
   'scripts/bundle.mjs',
-  'scripts/commonjs.mjs',
   'package.json',
   'package-lock.json',
   'tsconfig.json',
@@ -43,11 +41,9 @@ for (const [importer, { imports }] of Object.entries(result.metafile.inputs)) {
   process.exit(1);
 }
 
-const outputFiles = await withCommonJs(ROOT, result, `${OUT_DIR}/cli.mjs`);
-
 // Chunks are written first and entry points last, each with a rename. A process that starts meanwhile finds either the old program or the
 // new one, and never a mixture.
-const files = outputFiles.map(({ path, contents }) => ({ path: relative(ROOT, path), contents }));
+const files = result.outputFiles.map(({ path, contents }) => ({ path: relative(ROOT, path), contents }));
 const isChunk = (/** @type {string} */ path) => path.startsWith(`${OUT_DIR}/chunk-`);
 files.push({ path: join(OUT_DIR, 'build-id'), contents: Buffer.from(idOf(files)) });
 files.sort((a, b) => Number(isChunk(b.path)) - Number(isChunk(a.path)));

@@ -1,7 +1,7 @@
 // Bundles the server's entry points for Node. It does not decide where the bundles are written.
 
 import { createRequire } from 'node:module';
-import { join, relative } from 'node:path';
+import { join } from 'node:path';
 
 import { build } from 'esbuild';
 
@@ -12,23 +12,25 @@ import { build } from 'esbuild';
 const EXTERNAL_PACKAGES = ['better-sqlite3', '@node-rs/crc32', 'pino', 'next', 'react', 'react-dom'];
 
 /** Code that defines `require`. Packages in CommonJS call it to load built-in modules. */
-export const REQUIRE = "import { createRequire as confmanRequire } from 'node:module'; const require = confmanRequire(import.meta.url);";
+const REQUIRE = "import { createRequire as confmanRequire } from 'node:module'; const require = confmanRequire(import.meta.url);";
 
 /**
  * Loads some modules with `require`, because an `import` of them takes too long. For CommonJS packages, Node.js searches the text for
- * exported names, with a parser that each thread has to compile first. Here the build finds the names. An `import` of node:http reads all
- * of its exports, which loads a whole WebSocket client from Node.js 22 on.
+ * exported names, with a parser that each thread has to compile first. Here the build finds the names. An `import` of a built-in module
+ * reads all of its exports, and so loads what the module defers: for node:http, a whole WebSocket client from Node.js 22 on.
  * @type {import('esbuild').Plugin}
  */
 const REQUIRED = {
   name: 'required',
   setup(bundler) {
     const load = createRequire(join(bundler.initialOptions.absWorkingDir ?? '', 'package.json'));
-    bundler.onResolve({ filter: /^(?:node:http|@node-rs\/crc32|pino|next)$/ }, ({ path, kind }) =>
+    bundler.onResolve({ filter: /^(?:node:(?:crypto|dns|fs|http|net|util)|@node-rs\/crc32|pino|next)$/ }, ({ path, kind }) =>
       kind === 'import-statement' ? { path, namespace: 'required' } : { path, external: true },
     );
     bundler.onLoad({ filter: /./, namespace: 'required' }, ({ path }) => {
-      const names = Object.keys(/** @type {object} */ (load(path))).filter((name) => name !== 'default');
+      const names = Object.keys(/** @type {object} */ (load(path)))
+        .filter((name) => name !== 'default')
+        .toSorted();
       return {
         // `@vercel/nft` recognises packages in this form. It finds the files that the container image needs.
         contents: `import { createRequire } from 'node:module';
@@ -80,26 +82,6 @@ const QUIET_YAML = {
 };
 
 /**
- * Keeps all that a module imports in one chunk. esbuild makes a chunk for each set of `import()` targets that share code, which gives
- * dozens. Here each target imports the whole module.
- * @param {string} core the module, which is always loaded first
- * @returns {import('esbuild').Plugin}
- */
-const inOneChunk = (core) => ({
-  name: 'one-chunk',
-  setup(bundler) {
-    const root = bundler.initialOptions.absWorkingDir ?? '';
-    bundler.onResolve({ filter: /^\..*\.ts$/ }, ({ path, kind, resolveDir }) =>
-      kind === 'dynamic-import' ? { path: relative(root, join(resolveDir, path)), namespace: 'after-core' } : undefined,
-    );
-    bundler.onLoad({ filter: /./, namespace: 'after-core' }, ({ path }) => ({
-      contents: `import ${JSON.stringify(`./${core}`)}; export * from ${JSON.stringify(`./${path}`)};`,
-      resolveDir: root,
-    }));
-  },
-});
-
-/**
  * Groups of entry points that share chunks. Every other entry point becomes one file with only the code that it uses, because a thread
  * needs longer to find and link dozens of files than to compile them.
  */
@@ -120,8 +102,10 @@ export async function bundleServer({ root, entries, outDir, plugins = [], shares
   const results = await Promise.all(
     (sharesAll ? [all] : [...sharing, ...alone]).map((group) => {
       const own = Object.fromEntries(group);
+      // esbuild makes a chunk for each set of `import()` targets that share code, so every command would load dozens. Injected, `run-cli`
+      // is an import of every target, and stays in one chunk with all that it imports.
       const core = sharesAll ? undefined : own['run-cli'];
-      return bundle({ root, entries: own, outDir, plugins: core === undefined ? plugins : [...plugins, inOneChunk(core)] });
+      return bundle({ root, entries: own, outDir, plugins, inject: core === undefined ? [] : [core] });
     }),
   );
   return {
@@ -134,8 +118,8 @@ export async function bundleServer({ root, entries, outDir, plugins = [], shares
   };
 }
 
-/** @param {{ root: string, entries: Record<string, string>, outDir: string, plugins: import('esbuild').Plugin[] }} what */
-function bundle({ root, entries, outDir, plugins }) {
+/** @param {{ root: string, entries: Record<string, string>, outDir: string, plugins: import('esbuild').Plugin[], inject: string[] }} what */
+function bundle({ root, entries, outDir, plugins, inject }) {
   return build({
     absWorkingDir: root,
     entryPoints: entries,
@@ -145,6 +129,7 @@ function bundle({ root, entries, outDir, plugins }) {
     chunkNames: 'chunk-[hash]',
     bundle: true,
     splitting: true,
+    inject,
     format: 'esm',
     platform: 'node',
     target: 'node20.20',

@@ -37,7 +37,7 @@ async function main() {
     process.exit(1);
   }
   const startsNodes = parts.includes('web') || process.argv.includes('--no-web');
-  const program = join(startsNodes ? await buildFolder(parts) : ROOT, 'dist', 'cli.cjs');
+  const program = join(startsNodes ? await buildFolder(parts) : ROOT, 'dist', 'cli.mjs');
   process.argv[1] = program;
   createRequire(import.meta.url)(program);
 }

@@ -12,8 +12,8 @@ import { onPath } from './tools.mjs';
 
 const HOME = '/confman';
 /** Entry points that the command line needs without a server. */
-const ENTRIES = ['cli.mjs', 'cli.cjs', 'value-thread.mjs'];
-const SERVER_PACKAGE = /(?:from |load\()"(?:better-sqlite3|@node-rs\/crc32|pino|next)\b/;
+const ENTRIES = ['cli.mjs', 'value-thread.mjs'];
+const SERVER_PACKAGE = /(?:from |load\d*\()"(?:better-sqlite3|@node-rs\/crc32|pino|next)\b/;
 const WITHOUT_SERVER = "throw new Error('this folder has no server: use the confman image or package for this command');\n";
 /** Where Node.js and Debian keep the licences of what is copied. */
 const LICENCES = {
@@ -48,7 +48,7 @@ function copy(from, to) {
 const bundled = (file) => readFileSync(join(ROOT, 'dist', file), 'utf8');
 /** @type {(file: string, pattern: RegExp) => string[]} */
 const importsOf = (file, pattern) => [...bundled(file).matchAll(pattern)].map(([, name = '']) => name);
-const [STATIC, ANY] = [/(?:from|import) "\.\/(chunk-\w+\.mjs)"/g, /"\.\/(chunk-\w+\.[cm]js)"/g];
+const [STATIC, ANY] = [/(?:from|import) "\.\/(chunk-\w+\.mjs)"/g, /"\.\/(chunk-\w+\.mjs)"/g];
 
 /** @type {Map<string, boolean>} */
 const ofServer = new Map();

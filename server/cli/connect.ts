@@ -143,8 +143,7 @@ export async function connect(run: Caller, subscriber: Subscriber | null = null)
     retry: origins.timeout.kind === 'default' ? { attemptsMax: 8 } : undefined,
     timeouts: { totalMs: values.timeout, hedgeMs: io.hedgeMs },
   };
-  // The key of a change is random, and a read would load node:crypto only for that.
-  const client = kind === 'read' ? createClient(options) : createClient(options).withChange();
+  const client = createClient(options).withChange();
   const capabilityOptions = { ...(kind === 'read' || kind === 'update' ? reads.read : callOptions(values, io)), session: false };
   let capabilities: Promise<BatchLimits> | undefined;
   return {

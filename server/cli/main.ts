@@ -1,4 +1,4 @@
-/** Entry point of the command line. It is built as CommonJS, so it has no `await` at the top level. */
+/** Entry point of the command line. It is loaded with `require`, so it has no `await` at the top level. */
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ignoreDebugSignal } from '../main/debug-signal.ts';

@@ -197,10 +197,10 @@ describe('up', () => {
   });
 
   test('never leaves a node behind, even when it is killed itself', async () => {
-    const program = join(workspace.programs, 'cli.cjs');
+    const program = join(workspace.programs, 'cli.mjs');
     // The shipped program is copied beside the node of this test, because it looks for nodes in its own directory.
-    copyFileSync(join(builtPrograms, 'cli.cjs'), program);
-    for (const chunk of readdirSync(builtPrograms).filter((name) => /^chunk-.*\.[cm]js$/.test(name)))
+    copyFileSync(join(builtPrograms, 'cli.mjs'), program);
+    for (const chunk of readdirSync(builtPrograms).filter((name) => /^chunk-.*\.mjs$/.test(name)))
       symlinkSync(join(builtPrograms, chunk), join(workspace.programs, chunk));
     const parent = spawn(process.execPath, [program, 'up', '--data', join(workspace.cwd, 'data'), '--port', String(port), '--json'], {
       cwd: workspace.cwd,
