@@ -4,7 +4,7 @@ import { afterEach, expect, test } from 'vitest';
 import { IN_PROCESS, until } from '../../testing/harness/until.ts';
 import { TEST_ADMIN_SECRET } from '../engine/testing/test-cluster.ts';
 import { apiFixture } from '../features/testing/api-fixture.ts';
-import { UNFINISHED_BYTES_MAX } from './limits.ts';
+import { SMALL_BODY_BYTES_MAX, UNFINISHED_BYTES_MAX } from './limits.ts';
 
 const MIB = 2 ** 20;
 const SIGN_IN = 'POST /api/v1/session HTTP/1.1';
@@ -74,6 +74,15 @@ test.each(['ends', 'is too large', 'loses its client'])('a body that %s no longe
   }
   oldest.write('0\r\n\r\n');
   expect(await responseTo(oldest)).toContain('"code":"malformed-json"');
+});
+
+test('a body that grows too large is refused before its end, and the connection takes the next request', async () => {
+  const send = await listening();
+  const socket = await send(SIGN_IN, inChunks(2 * SMALL_BODY_BYTES_MAX, 1024));
+  expect(await responseTo(socket)).toMatch(/^HTTP\/1.1 413 [^]*"code":"body-too-large"/);
+  socket.write(inChunks(MIB, 1024));
+  socket.write('0\r\n\r\nGET /api/v1/namespaces HTTP/1.1\r\nHost: a\r\n\r\n');
+  expect(await responseTo(socket)).toMatch(/^HTTP\/1.1 401 /);
 });
 
 test('a large batch that is streamed in small chunks is accepted', async () => {
