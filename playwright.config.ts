@@ -1,7 +1,6 @@
 import { defineConfig, devices } from '@playwright/test';
 
 import { systemChromium } from './scripts/browser.mjs';
-import { chosenSuite, filesOf } from './scripts/suites.mjs';
 import { V8_FLAGS } from './scripts/v8-flags.ts';
 
 const executablePath = systemChromium();
@@ -29,9 +28,8 @@ const THRIFTY = [
 // Playwright has no option for the flags of its workers, which inherit these.
 process.execArgv.push(...V8_FLAGS.filter((flag) => !process.execArgv.includes(flag)));
 
-const QUICK = /@quick/;
-const LEFT_OUT = chosenSuite() === 'all' ? QUICK : [QUICK, /@nightly/];
-const { include, exclude } = filesOf({ name: 'browser', include: ['**/*.spec.ts'], exclude: [] }, chosenSuite());
+/** The files of `npm test`, which get a smaller cluster. */
+const SMALL = '**/*.quick.spec.ts';
 
 /** The release check `firefox` names the program, and runs only this project. */
 const firefox = process.env['CONFMAN_FIREFOX'];
@@ -54,8 +52,7 @@ const FIREFOX_PROJECTS =
 
 export default defineConfig<object, { readonly setup: object }>({
   testDir: 'e2e',
-  testMatch: include,
-  testIgnore: exclude,
+  testMatch: '**/*.spec.ts',
   outputDir: 'test-results',
   forbidOnly: true,
   // A test that passes at the second try has failed once.
@@ -74,14 +71,12 @@ export default defineConfig<object, { readonly setup: object }>({
     trace: process.env['CONFMAN_TRACE'] === '1' ? 'retain-on-failure' : 'off',
     screenshot: 'only-on-failure',
   },
-  projects:
-    FIREFOX_PROJECTS ??
-    [
-      // A save on a lagging node, which needs a leader and one follower.
-      { name: 'quick', grep: QUICK, workers: 1, use: { setup: { nodes: 2 } } },
-      // Holds, cuts and kills. A second worker would start a second cluster.
-      { name: 'failover', testDir: 'e2e/failover', grepInvert: LEFT_OUT, workers: 1, use: { setup: { nodes: 5, joining: 2, sso: true } } },
-      // The pages, on one node per worker. It comes last, so that both workers share what is left of it.
-      { name: 'console', testDir: 'e2e/console', grepInvert: LEFT_OUT },
-    ].filter(({ name }) => chosenSuite() === 'all' || (name === 'quick') === (chosenSuite() === 'quick')),
+  projects: FIREFOX_PROJECTS ?? [
+    // A save on a lagging node, which needs a leader and one follower.
+    { name: 'quick', testMatch: SMALL, workers: 1, use: { setup: { nodes: 2 } } },
+    // Holds, cuts and kills. A second worker would start a second cluster.
+    { name: 'failover', testDir: 'e2e/failover', testIgnore: SMALL, workers: 1, use: { setup: { nodes: 5, joining: 2, sso: true } } },
+    // The pages, on one node per worker. It comes last, so that both workers share what is left of it.
+    { name: 'console', testDir: 'e2e/console', testIgnore: SMALL },
+  ],
 });

@@ -1,8 +1,7 @@
 import { defineConfig, type TestProjectInlineConfiguration, type UserWorkspaceConfig } from 'vitest/config';
-import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 import { plainExports } from './scripts/plain-exports.ts';
-import { chosenSuite, filesOf } from './scripts/suites.mjs';
+import { globsOf } from './scripts/suites.mjs';
 import { V8_FLAGS } from './scripts/v8-flags.ts';
 
 /** Two cores is the size of machine that the whole suite is planned for. */
@@ -21,30 +20,6 @@ const shared = {
   // Where this is set, Node.js 20 parses all certificate authorities at the start of each program that a test runs.
   env: { NODE_EXTRA_CA_CERTS: '' },
 };
-
-/** The longest files, which come first, so that no stage ends with one of them alone. Vitest orders the others by their size. */
-const FIRST = [
-  ['disk-space', 'faults/upgrade', 'lagging/postgres', 'faults/external-log', 'upgrade-unfinalized', 'faults/no-space'],
-  // Files that leave a cluster in the pool, and those that use one up. A worker's pool ends with a file of another project.
-  ['faults/one-bad-node', 'faults/leader', 'faults/backpressure', 'faults/moves', 'faults/rollout'],
-  ['faults/seeded', 'faults/kill', 'crashes-of-all', 'full-batch', 'rollouts/credentials'],
-  ['inheritance/model'],
-  ['lagging-follower', 'lagging-read-replica', 'simulated/life-cycle', 'simulated/encryption'],
-].flatMap((names) => names.map((name) => `/${name}.test.ts`));
-
-function placeOf({ moduleId }: TestSpecification): number {
-  const at = FIRST.findIndex((end) => moduleId.endsWith(end));
-  if (at >= 0) return at;
-  // A file of `sim` in between would end the workers that have warmed up the product.
-  return FIRST.length + (moduleId.includes('/e2e/simulated/') ? 0 : 1);
-}
-
-class InOrder extends BaseSequencer {
-  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const sorted = await super.sort(files);
-    return sorted.toSorted((a, b) => placeOf(a) - placeOf(b));
-  }
-}
 
 const SOURCE_ONLY = ['**/node_modules/**', '**/dist/**', '**/.next/**'];
 /** Setups that build what is stale: everything, or only the server, for tests that need no pages. */
@@ -65,9 +40,10 @@ const IN_DOM = {
 
 type Options = NonNullable<UserWorkspaceConfig['test']>;
 
-/** A project with those of its files that belong to the chosen suite. */
-function project(name: string, include: string[], { exclude = [], ...options }: Options = {}): TestProjectInlineConfiguration {
-  const files = filesOf({ name, include, exclude: [...SOURCE_ONLY, ...exclude] }, chosenSuite());
+/** `scripts/suites.mjs` says which files a project has. */
+function project(name: string, options: Options): TestProjectInlineConfiguration {
+  const { include, exclude } = globsOf(name);
+  const files = { include, exclude: [...SOURCE_ONLY, ...exclude] };
   return { extends: true, test: { name, testTimeout: HANGS_MS, hookTimeout: HANGS_MS, ...options, ...files } };
 }
 
@@ -92,42 +68,37 @@ export default defineConfig({
     setupFiles: ['scripts/setup-waits.ts', 'testing/harness/setup-seed.ts'],
     allowOnly: false,
     restoreMocks: true,
-    sequence: { sequencer: InOrder },
     unstubEnvs: true,
     unstubGlobals: true,
     projects: [
-      project('architecture', ['testing/architecture/**/*.test.ts'], shared),
-      project('unit', ['{lib,server,app,components,testing}/**/*.test.ts', 'scripts/**/*.test.ts'], {
-        ...shared,
-        setupFiles: ['testing/harness/setup-client-timers.ts'],
-        exclude: ['testing/architecture/**', 'server/cli/**', '**/*.api.test.ts', '**/*.sim.test.ts'],
-      }),
-      project('components', ['components/**/*.test.tsx'], { ...shared, ...IN_DOM }),
+      project('architecture', shared),
+      project('unit', { ...shared, setupFiles: ['testing/harness/setup-client-timers.ts'] }),
+      project('components', { ...shared, ...IN_DOM }),
       // Its tests run the bundle that is shipped.
-      project('cli', ['server/cli/**/*.test.ts'], { ...shared, ...SERVER_BUILT }),
+      project('cli', { ...shared, ...SERVER_BUILT }),
       // It runs at a low priority, beside other stages.
-      project('sim', ['testing/sim/**/*.sim.test.ts'], { ...shared, testTimeout: 3_600_000 }),
+      project('sim', { ...shared, testTimeout: 3_600_000 }),
       // Each file has a simulated host of its own, which replaces globals and built-in modules until the file ends.
-      project('simulated', ['e2e/simulated/**/*.test.ts'], {
+      project('simulated', {
         ...shared,
         globalSetup: ['testing/sim/host/bundle.ts'],
         setupFiles: ['testing/sim/host/setup.ts'],
         testTimeout: 3_600_000,
         hookTimeout: 3_600_000,
       }),
-      project('api', ['{lib,server}/**/*.api.test.ts'], { ...shared, ...BUILT }),
+      project('api', { ...shared, ...BUILT }),
       // The longest take a minute where nothing else runs.
-      project('faults', ['e2e/faults/**/*.test.ts'], { ...shared, ...BUILT, testTimeout: 2 * HANGS_MS, hookTimeout: 2 * HANGS_MS }),
+      project('faults', { ...shared, ...BUILT, testTimeout: 2 * HANGS_MS, hookTimeout: 2 * HANGS_MS }),
       // Rollouts to real programs, through outages of minutes.
-      project('rollouts', ['e2e/rollouts/*.test.ts'], { ...shared, ...SERVER_BUILT, testTimeout: 2 * HANGS_MS }),
+      project('rollouts', { ...shared, ...SERVER_BUILT, testTimeout: 2 * HANGS_MS }),
       // Encryption, rotation and purge through upgrades and crashes, on every kind of log.
-      project('encryption', ['e2e/encryption/*.test.ts'], { ...shared, ...SERVER_BUILT, testTimeout: 2 * HANGS_MS }),
+      project('encryption', { ...shared, ...SERVER_BUILT, testTimeout: 2 * HANGS_MS }),
       // The frozen data of every release.
-      project('stored', ['e2e/stored/*.test.ts'], { ...shared, ...SERVER_BUILT }),
+      project('stored', { ...shared, ...SERVER_BUILT }),
       // Packages come from the registry when nothing was installed on this machine before.
-      project('packages', ['e2e/packages/*.test.ts'], { ...BUILT, hookTimeout: 600_000 }),
+      project('packages', { ...BUILT, hookTimeout: 600_000 }),
       // Trials with heavy outside programs, each by a command of its own.
-      project('trials', ['e2e/packages/trials/*.test.ts'], { ...BUILT, testTimeout: 1_800_000, hookTimeout: 1_800_000 }),
+      project('trials', { ...BUILT, testTimeout: 1_800_000, hookTimeout: 1_800_000 }),
     ],
   },
 });

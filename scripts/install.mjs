@@ -14,7 +14,6 @@ export const ROOT = fileURLToPath(new URL('..', import.meta.url));
 /** Folder for locks, stamps, reports and the builds that nodes run from. It can be deleted while no node runs. */
 export const WORK_DIR = join(ROOT, '.build');
 
-const NODE_MIN = /** @type {const} */ ([20, 20]);
 const STAMP = join(ROOT, 'node_modules', '.confman-install.json');
 
 /** A problem that users can solve. They see only its message. */
@@ -34,8 +33,9 @@ export function logProgress(message) {
 /** @throws {SetupError} if this version of Node is too old */
 export function checkNode() {
   const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-  if (major > NODE_MIN[0] || (major === NODE_MIN[0] && minor >= NODE_MIN[1])) return;
-  throw new SetupError(`Node ${NODE_MIN.join('.')} or later is needed, and this is ${process.versions.node} (${process.execPath}).`);
+  // The versions in between cannot load the command line, an ES module, with `require`.
+  if (major > 22 || (major === 22 && minor >= 14) || (major === 20 && minor >= 20)) return;
+  throw new SetupError(`Node.js 22.14 or later is needed, and this is ${process.versions.node} (${process.execPath}).`);
 }
 
 /** Returns everything that determines the packages in node_modules: the lockfile and the platform. */

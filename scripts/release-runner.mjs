@@ -55,8 +55,8 @@ function judgeOutput(output) {
  */
 async function execute({ command, minutesMax = MINUTES_MAX }, log, { root, stop }) {
   const output = openSync(log, 'w');
-  // These variables would leave tests out, or run them on an old build.
-  const env = { ...process.env, CONFMAN_SUITE: undefined, CONFMAN_BUILD: undefined };
+  // This variable would run tests on an old build.
+  const env = { ...process.env, CONFMAN_BUILD: undefined };
   const child = spawn(command, { shell: true, cwd: root, env, stdio: ['ignore', output, output], detached: true });
   closeSync(output);
   const timeout = AbortSignal.timeout(minutesMax * 60_000);
@@ -155,13 +155,13 @@ function choiceOf(checks, args) {
 
 /**
  * @param {readonly Check[]} checks
- * @param {{ root: string, args: string[], prepare?: () => Promise<unknown> }} options
+ * @param {{ root: string, script: string, args: string[], prepare?: () => Promise<unknown> }} options
  * @returns {Promise<number>} exit code; 0 only if every chosen check has passed at the commit
  */
-export async function runRelease(checks, { root, args, prepare }) {
+export async function runRelease(checks, { root, script, args, prepare }) {
   const choice = choiceOf(checks, args);
   if (choice === null) {
-    console.error(`usage: npm run test:release -- [CHECK…] [--retry]\nchecks: ${checks.map(({ name }) => name).join(', ')}`);
+    console.error(`usage: npm run ${script} -- [CHECK…] [--retry]\nchecks: ${checks.map(({ name }) => name).join(', ')}`);
     return 2;
   }
   const commit = commitOf(root);

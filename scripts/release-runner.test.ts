@@ -32,7 +32,7 @@ async function release(commands: Readonly<Record<string, string>>, ...args: stri
   const script = `import { runRelease } from ${JSON.stringify(new URL('release-runner.mjs', import.meta.url))};
     const special = { unmet: { needs: [{ title: 'buildah', isMet: () => false }] }, hangs: { minutesMax: 0 } };
     const checks = ${JSON.stringify(Object.entries(commands))}.map(([name, command]) => ({ name, command, ...special[name] }));
-    process.exitCode = await runRelease(checks, ${JSON.stringify({ root, args })});`;
+    process.exitCode = await runRelease(checks, ${JSON.stringify({ root, script: 'test:release', args })});`;
   runner = spawn(process.execPath, ['--input-type=module', '-e', script]);
   const [output] = await Promise.all([text(runner.stdout!), once(runner, 'exit')]);
   const rows = output.split('\n\n')[1]?.split('\n').slice(1) ?? [];

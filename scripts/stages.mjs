@@ -1,15 +1,16 @@
-// The stages of each suite, in the order in which they begin.
+// The stages of a test run, in the order in which they begin.
 
 /**
  * @typedef {object} Stage
- * @property {string} name for `--only`
+ * @property {string} name for the command line
  * @property {string} title
  * @property {'check' | 'audit' | 'vitest' | 'playwright'} kind how its outcome is counted; a check counts as one test, an audit that got no
  * response as one skipped
  * @property {readonly string[]} command a program of node_modules/.bin, or node, and its arguments; reporters are added by kind
  * @property {'packages' | 'installation' | 'build'} needs what must be there before: packages as they come, SQLite compiled as well, or
  * what `npm run build` makes too
- * @property {readonly string[]} [projects] projects of vitest.config.ts whose files share one queue; by default the one of its name
+ * @property {readonly string[]} [projects] projects of `suites.mjs` whose files share one queue
+ * @property {readonly string[]} [files] those of its projects that this run has selected
  * @property {number} [workers] files that run at once, if not one per processor
  * @property {'waits' | 'computes'} [beside] it runs concurrently with later stages: `waits` if it often leaves a processor idle, `computes`
  * if it is CPU-bound and independent of time, so it gets a low priority
@@ -18,44 +19,28 @@
  */
 
 /** @type {(name: string, title: string, needs: Stage['needs']) => Stage} */
-const vitest = (name, title, needs) => ({ name, title, kind: 'vitest', command: ['vitest', 'run'], needs });
+const vitest = (name, title, needs) => ({ name, title, kind: 'vitest', command: ['vitest', 'run'], needs, projects: [name] });
 /** @type {(name: string, title: string, ...command: string[]) => Stage} */
 const check = (name, title, ...command) => ({ name, title, kind: 'check', command, needs: 'packages' });
 
 /** The build, needed by the stages that start nodes. It begins first, and the stages before the first of those run meanwhile. */
 export const BUILD = check('build', 'build', 'node', 'scripts/build.mjs');
 
-/** Static analysis, which takes minutes. */
-export const ANALYSIS = [
+/** Takes its place where only the CLI's tests need a build. */
+export const SERVER_BUILD = { ...BUILD, command: [...BUILD.command, '--only', 'server'] };
+
+/** The checks that run no test files. @type {readonly Stage[]} */
+export const CHECKS = [
+  check('format', 'formatting', 'oxfmt', '--check'),
   // The type checker keeps most of what it allocates, so Go's garbage collector finds little.
   { ...check('lint', 'lint and types', 'oxlint'), env: { GOGC: '400' } },
   check('dead', 'dead code', 'knip'),
   check('unshipped', 'code that only tests call', 'knip', '--production'),
 ];
 
-/** The build, and the fast checks that run beside it. @type {readonly Stage[]} */
-const CHECKS = [
-  BUILD,
-  check('format', 'formatting', 'oxfmt', '--check'),
-  { ...check('audit', 'vulnerabilities of packages', 'node', 'scripts/audit.mjs'), kind: 'audit' },
-  vitest('architecture', 'architecture rules', 'packages'),
-];
-
 /** @type {Stage} */
-const SIM = { ...vitest('sim', 'simulation', 'installation'), beside: 'computes' };
-/** With the whole nodes on the simulated host. @type {Stage} */
-const LONG_SIM = { ...SIM, projects: ['sim', 'simulated'] };
-const UNIT = vitest('unit', 'unit tests', 'installation');
-const COMPONENTS = vitest('components', 'components', 'installation');
-const CLI = vitest('cli', 'command line', 'build');
-/** No other stage with nodes runs beside it at night, when it packs the product and so writes to dist/. */
-const PACKAGES = vitest('packages', 'packages and manual', 'build');
-/** Many of these files mostly wait, so they run beside those that compute. @type {Stage} */
-const PROCESSES = {
-  ...vitest('processes', 'real processes', 'build'),
-  projects: ['api', 'faults', 'rollouts', 'encryption', 'stored'],
-  workers: 5,
-};
+export const AUDIT = { ...check('audit', 'vulnerabilities of packages', 'node', 'scripts/audit.mjs'), kind: 'audit', beside: 'waits' };
+
 /** @type {Stage} */
 const BROWSER = {
   name: 'browser',
@@ -63,22 +48,38 @@ const BROWSER = {
   kind: 'playwright',
   command: ['playwright', 'test'],
   needs: 'build',
+  projects: ['browser'],
   beside: 'waits',
   ports: 6,
 };
 
-/** Three nodes, and the commands of README and tutorial. @type {Stage} */
-const QUICK_PROCESSES = { ...PROCESSES, projects: ['faults', 'packages'], workers: 1, beside: 'waits', ports: 3 };
+/** Many of these files mostly wait, so they run beside those that compute. @type {Stage} */
+const PROCESSES = { ...vitest('processes', 'real processes', 'build'), projects: ['api', 'faults', 'rollouts', 'encryption', 'stored'] };
 
-/** The browser begins early, so that most of it runs beside tests that a busy machine cannot disturb. */
-const LONG = [PACKAGES, BROWSER, UNIT, COMPONENTS, CLI, PROCESSES];
+/** The stages that every suite begins with. @type {readonly Stage[]} */
+const OPENING = [
+  AUDIT,
+  ...CHECKS,
+  vitest('architecture', 'architecture rules', 'packages'),
+  { ...vitest('simulation', 'simulation', 'installation'), projects: ['sim', 'simulated'], beside: 'computes' },
+];
 
-/** Three workers let waits overlap. A fourth would use the ports of `QUICK_PROCESSES`. @type {Stage} */
-const QUICK_UNIT = { ...UNIT, workers: 3 };
+/** Three workers let waits overlap. A fourth would use the ports of the real processes. @type {readonly Stage[]} */
+const IN_MEMORY = [
+  { ...vitest('unit', 'unit tests', 'installation'), workers: 3 },
+  vitest('components', 'components', 'installation'),
+  { ...vitest('cli', 'command line', 'build'), workers: 3 },
+];
 
-/** @type {Readonly<Record<import('./suites.mjs').Suite, readonly Stage[]>>} */
-export const STAGES = {
-  quick: [...CHECKS, SIM, BROWSER, QUICK_PROCESSES, QUICK_UNIT, CLI],
-  long: [LONG_SIM, BUILD, ...ANALYSIS, ...LONG],
-  all: [LONG_SIM, ...ANALYSIS, ...CHECKS, ...LONG],
-};
+/**
+ * Returns all stages. A run leaves out those for which it has no files.
+ * @param {string} suite
+ * @returns {readonly Stage[]}
+ */
+export function stagesOf(suite) {
+  // No other stage with nodes may run beside the long suite's `packages`, which packs the product and so writes to dist/.
+  if (suite === 'long')
+    return [...OPENING, vitest('packages', 'packages and manual', 'build'), BROWSER, ...IN_MEMORY, { ...PROCESSES, workers: 5 }];
+  const projects = [...(PROCESSES.projects ?? []), 'packages'];
+  return [...OPENING, BROWSER, { ...PROCESSES, projects, workers: 2, beside: 'waits', ports: 3 }, ...IN_MEMORY];
+}

@@ -1,42 +1,48 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 
 import { ROOT } from './install.mjs';
-import { STAGES } from './stages.mjs';
-import { filesOf, NIGHTLY, QUICK, SLOW } from './suites.mjs';
+import { globsOf, isInCi, projectOf, suiteOf, testFiles } from './suites.mjs';
+import { planOf } from './test-plan.mjs';
 
-const projectsOf = (suite: keyof typeof STAGES): string[] => STAGES[suite].flatMap(({ name, projects }) => projects ?? [name]);
-
-test('every listed file or folder exists', () => {
-  const paths = [...Object.values(QUICK).flat(), ...SLOW, ...Object.keys(NIGHTLY)];
-  expect(paths.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);
+test.each([
+  ['server/raft/reads.test.ts', 'unit', 'quick', true],
+  ['server/raft/reads.ci.test.ts', 'unit', 'ci', true],
+  ['server/raft/reads.long.property.test.ts', 'unit', 'long', false],
+  ['server/raft/long.test.ts', 'unit', 'quick', true],
+  ['server/cli/output.test.ts', 'cli', 'ci', true],
+  ['server/http/door.api.test.ts', 'api', 'long', false],
+  ['components/ui/menu.test.ts', 'unit', 'quick', true],
+  ['components/ui/menu.test.tsx', 'components', 'ci', true],
+  ['testing/architecture/docs.test.ts', 'architecture', 'static', true],
+  ['testing/sim/seeds.quick.sim.test.ts', 'sim', 'quick', true],
+  ['e2e/faults/kill.test.ts', 'faults', 'long', false],
+  ['e2e/console/sign-in.ci.spec.ts', 'browser', 'ci', true],
+  ['e2e/packages/trials/image.test.ts', 'trials', 'release', false],
+  ['server/log/testing/log-store-suite.ts', undefined, undefined, false],
+])('%s belongs to the project %s and the suite %s', (path, ...expected) => {
+  expect([projectOf(path)?.name, suiteOf(path), isInCi(path)]).toEqual(expected);
 });
 
-test('the long suite has every file that is neither quick nor nightly', () => {
-  const project = { name: 'sim', include: ['testing/sim/**'], exclude: ['dist'] };
-  const [files, exclude] = [QUICK['sim']!, ['dist', ...Object.keys(NIGHTLY)]];
-  expect(filesOf(project, 'quick')).toEqual({ include: files, exclude });
-  expect(filesOf(project, 'long')).toEqual({ include: ['testing/sim/**'], exclude: [...exclude, ...files] });
-  expect(filesOf(project, 'all')).toEqual({ include: ['testing/sim/**'], exclude: ['dist'] });
+test('Vitest gets the files of a project without those of the projects before it', () => {
+  expect(globsOf('packages')).toEqual({
+    include: ['e2e/packages/**/*.test.ts'],
+    exclude: expect.arrayContaining(['e2e/packages/trials/**/*.test.ts']) as unknown,
+  });
 });
 
-test('the slow files of a quick folder are in the long suite alone', () => {
-  const project = { name: 'unit', include: ['server/**'], exclude: [] };
-  for (const files of [filesOf(project, 'quick').include, filesOf(project, 'long').exclude]) {
-    expect(files).toContain('server/log/crash.test.ts');
-    expect(files.filter((file) => SLOW.includes(file) || !/\.(?:test|spec)\.ts$/.test(file))).toEqual([]);
-  }
+test('every test file runs in exactly one suite, or before a release', () => {
+  const planned = ['static', 'quick', 'ci', 'long'].flatMap((suite) =>
+    planOf(['--suite', suite]).stages.flatMap(({ files = [] }) => files),
+  );
+  const beforeRelease = testFiles().filter((file) => suiteOf(file) === 'release');
+  expect([...planned, ...beforeRelease].toSorted()).toEqual(testFiles());
+  expect(planned.length).toBeGreaterThan(500);
 });
 
-test('a project that is split runs in both suites, and every other one in exactly one', () => {
+test('Vitest has every project but those of Playwright', () => {
   const config = readFileSync(join(ROOT, 'vitest.config.ts'), 'utf8');
-  const projects = [...config.matchAll(/^ +project\('(\w+)'/gm)].map(([, name]) => name!).filter((name) => name !== 'trials');
-  const runs = (name: string): number => [...projectsOf('quick'), ...projectsOf('long')].filter((each) => each === name).length;
-  expect(projects).toEqual(expect.arrayContaining(Object.keys(QUICK)));
-  expect(projects.map((name) => [name, runs(name)])).toEqual(projects.map((name) => [name, name in QUICK ? 2 : 1]));
-});
-
-test('the two suites together have every stage', () => {
-  expect(new Set([...projectsOf('quick'), ...projectsOf('long')])).toEqual(new Set(projectsOf('all')));
+  const configured = [...config.matchAll(/^ +project\('(\w+)'/gm)].map(([, name]) => name);
+  expect(new Set([...configured, 'browser', 'firefox'])).toEqual(new Set(testFiles().map((file) => projectOf(file)?.name)));
 });

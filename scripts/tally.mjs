@@ -90,6 +90,18 @@ export function tallyEvents(events) {
 }
 
 /**
+ * Returns the files that a second run has to repeat: all but those that began, and in which everything ended well.
+ *
+ * @param {readonly string[]} files
+ * @param {readonly TestEvent[]} events
+ * @param {boolean} isStrict whether a skipped test fails
+ */
+export function unpassedFiles(files, events, isStrict) {
+  const failures = [...unfinished(events), ...events.filter(({ status }) => status === 'failed' || (isStrict && status === 'skipped'))];
+  return files.filter((file) => failures.some(({ path }) => path[0] === file) || !events.some(({ path }) => path[0] === file));
+}
+
+/**
  * Compares a tally with the way in which the program ended. It counts a failure if the program failed although all tests passed, or if no
  * test ran.
  *

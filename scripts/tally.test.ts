@@ -7,7 +7,7 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { until } from '../testing/harness/until.ts';
 import { ROOT, WORK_DIR } from './install.mjs';
 import { signalGroup } from './process-group.mjs';
-import { closingLine, failSkipped, reconcile, tallyEvents, type TestEvent } from './tally.mjs';
+import { closingLine, failSkipped, reconcile, tallyEvents, type TestEvent, unpassedFiles } from './tally.mjs';
 
 const GREEN = { passed: 3, failed: 0, skipped: 0, notes: [] };
 
@@ -99,4 +99,17 @@ test('a test whose start is reported after its result has ended', () => {
       { path, status: 'running' },
     ]),
   ).toMatchObject({ passed: 1, failed: 0 });
+});
+
+test('a second run repeats the files that failed, hung or never began, and those with skipped tests if that fails', () => {
+  const events: TestEvent[] = [
+    { path: ['good', 'a'], status: 'passed' },
+    { path: ['bad', 'a'], status: 'passed' },
+    { path: ['bad', 'b'], status: 'failed' },
+    { path: ['hangs', 'a'], status: 'running' },
+    { path: ['skips', 'a'], status: 'skipped' },
+  ];
+  const files = ['good', 'bad', 'hangs', 'skips', 'waits'];
+  expect(unpassedFiles(files, events, false)).toEqual(['bad', 'hangs', 'waits']);
+  expect(unpassedFiles(files, events, true)).toEqual(['bad', 'hangs', 'skips', 'waits']);
 });

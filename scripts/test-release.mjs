@@ -1,4 +1,4 @@
-// `npm run test:release`: the checks under "Before a release" in docs/internals/testing.md.
+// `npm run test:release`, and with `--vm` `npm run test:vm`: the checks of docs/internals/release-checks.md.
 
 import { checkNode, ensureInstalled, ROOT, SetupError } from './install.mjs';
 import { ensureNode, OTHER_LINES } from './nodes.mjs';
@@ -54,13 +54,8 @@ const CHECKS = [
   { name: 'faults-etcd', command: `${FAULTS} --standby etcd`, needs: [etcd] },
   // Shorter runs miss the write that is acknowledged without a quorum.
   { name: 'faults-mistakes', command: 'npm run faults -- --mistakes --seconds 12' },
-  { name: 'all-faults', command: 'npm test -- --suite all --only faults', needs: [postgres, etcd, userNamespaces] },
-  { name: 'all-rollouts', command: 'npm test -- --suite all --only rollouts', needs: [postgres] },
-  { name: 'all-sim', command: 'CONFMAN_SEED_DATE=2027-01-01 npm test -- --suite all --only sim' },
-  { name: 'all-packages', command: 'npm test -- --suite all --only packages' },
-  { name: 'all-browser', command: 'npm test -- --suite all --only browser' },
+  { name: 'seeds', command: 'CONFMAN_SEED_DATE=2027-01-01 npx vitest run --project sim --project simulated' },
   { name: 'firefox', command: 'CONFMAN_FIREFOX=firefox-esr npx playwright test', needs: commands('firefox-esr') },
-  { name: 'encryption', command: 'npx vitest run --project encryption --project simulated encryption', needs: [postgres, etcd] },
   {
     name: 'nodes',
     command: 'node scripts/test-nodes.mjs',
@@ -73,9 +68,6 @@ const CHECKS = [
   { name: 'upgrade', command: `${TRIALS} upgrade` },
   { name: 'image', command: `${TRIALS} image`, needs: [root, ...commands('buildah', 'debootstrap')] },
   { name: 'kubernetes', command: `${TRIALS} kubernetes`, needs: [postgres, etcd, ...commands('micromamba')] },
-  // Each of their tests builds on the one before it.
-  { name: 'systemd', command: `${TRIALS} --bail 1 systemd`, needs: [...virtualMachines, node(24)] },
-  { name: 'kubelet', command: `${TRIALS} --bail 1 kubelet`, needs: [...virtualMachines, etcd, ...commands('buildah', 'micromamba')] },
   {
     name: 'agent',
     command: `${TRIALS} agent`,
@@ -91,9 +83,18 @@ const CHECKS = [
   { name: 'soak-etcd', command: 'npm run soak -- etcd', needs: [linux, etcd] },
 ];
 
+/** The checks in virtual machines. Each of their tests builds on the one before it. @type {typeof CHECKS} */
+const VM_CHECKS = [
+  { name: 'systemd', command: `${TRIALS} --bail 1 systemd`, needs: [...virtualMachines, node(24)] },
+  { name: 'kubelet', command: `${TRIALS} --bail 1 kubelet`, needs: [...virtualMachines, etcd, ...commands('buildah', 'micromamba')] },
+];
+
 try {
   checkNode();
-  process.exitCode = await runRelease(CHECKS, { root: ROOT, args: process.argv.slice(2), prepare: ensureInstalled });
+  const isVm = process.argv[2] === '--vm';
+  const [checks, script] = isVm ? [VM_CHECKS, 'test:vm'] : [CHECKS, 'test:release'];
+  const args = process.argv.slice(isVm ? 3 : 2);
+  process.exitCode = await runRelease(checks, { root: ROOT, script, args, prepare: ensureInstalled });
 } catch (error) {
   if (!(error instanceof SetupError)) throw error;
   console.error(error.message);

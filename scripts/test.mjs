@@ -1,4 +1,4 @@
-// `npm test` and `npm run test:long`: installs and builds what is missing, runs every stage, goes on after one that fails, and ends with one line of numbers.
+// Runs a suite of tests: installs and builds what is missing, goes on after a stage that fails, and ends with one line of numbers.
 // It may use nothing but what Node ships, because on a fresh clone there is nothing else.
 
 import { spawn } from 'node:child_process';
@@ -6,28 +6,26 @@ import { once } from 'node:events';
 import { appendFileSync, closeSync, existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { constants, setPriority } from 'node:os';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
 
 import { NOT_RUN } from './audit.mjs';
 import { ensureChromium } from './browser.mjs';
 import { checkNode, ensureInstalled, ensurePackages, isInstalled as isCompiled, ROOT, SetupError } from './install.mjs';
-import { ANALYSIS, BUILD, STAGES } from './stages.mjs';
 import { watchNodeStarts } from './node-starts.mjs';
 import { ensureParsers } from './parsers.mjs';
 import { signalGroup } from './process-group.mjs';
 import { ensureStores } from './stores.mjs';
-import { chosenSuite } from './suites.mjs';
-import { closingLine, failSkipped, parseEvents, reconcile, tallyEvents } from './tally.mjs';
+import { closingLine, failSkipped, parseEvents, reconcile, tallyEvents, unpassedFiles } from './tally.mjs';
+import { commandFor, planOf } from './test-plan.mjs';
 import { REPORTS } from './timings.mjs';
 
 /** @typedef {import('./stages.mjs').Stage} Stage */
 /** @typedef {import('./tally.mjs').Tally} Tally */
-/** @typedef {{ title: string, seconds: number, tally: Tally }} Outcome */
+/** @typedef {{ title: string, seconds: number, tally: Tally, stage?: Stage }} Outcome */
 
 const REPORTER = join(ROOT, 'scripts', 'reporter.mjs');
 
-/** Time after which a run hangs. `.ci/run` gives its two suites one deadline, in CONFMAN_TEST_DEADLINE. */
-const MINUTES_MAX = { quick: 30, long: 65, all: 240 };
+/** Time after which a run hangs. `.ci/run` gives its suites one deadline, in CONFMAN_TEST_DEADLINE. */
+const MINUTES_MAX = { long: 240, others: 45 };
 /** Aborted at the deadline. */
 const deadline = new AbortController();
 
@@ -36,8 +34,11 @@ const PASSED = { passed: 1, failed: 0, skipped: 0, notes: [] };
 /** @param {string} note @returns {Tally} */
 const failed = (note) => ({ passed: 0, failed: 1, skipped: 0, notes: [note] });
 
+/** What this run does. It is set before the first stage. @type {import('./test-plan.mjs').Plan} */
+let plan;
+
 /** @type {(stage: Stage, extension: 'jsonl' | 'log' | 'nodes') => string} */
-const reportOf = ({ name }, extension) => join(REPORTS, `${chosenSuite()}-${name}.${extension}`);
+const reportOf = ({ name }, extension) => join(REPORTS, `${plan.suite}-${name}.${extension}`);
 
 /** Process groups of running stages: each is ended with the runner. @type {Set<number>} */
 const groups = new Set();
@@ -88,16 +89,13 @@ async function run([program = '', ...args], env, stage, output) {
   }
 }
 
-/** Whether a skipped test fails, as it does in the long suite and with `--strict`. */
-let isStrict = false;
-
 /**
  * @param {string} file
  * @param {number | string} exitStatus
  */
 function tallyOf(file, exitStatus) {
   const tally = reconcile(tallyEvents(parseEvents(readFileSync(file, 'utf8'))), exitStatus);
-  return isStrict ? failSkipped(tally) : tally;
+  return plan.isStrict ? failSkipped(tally) : tally;
 }
 
 /**
@@ -107,10 +105,10 @@ function tallyOf(file, exitStatus) {
  */
 async function runStage(stage, output) {
   if (deadline.signal.aborted) return failed('not run before the deadline');
+  const { projects = [], files = [] } = stage;
   const file = reportOf(stage, 'jsonl');
   const ports = output === 'inherit' || stage.ports === undefined ? {} : { TEST_PORTS: String(stage.ports) };
   const env = { CONFMAN_BUILD: 'none', CONFMAN_TEST_EVENTS: file, ...ports };
-  writeFileSync(file, '');
   switch (stage.kind) {
     case 'check': {
       const exitStatus = await run(stage.command, stage.env ?? {}, stage, output);
@@ -122,14 +120,19 @@ async function runStage(stage, output) {
       return exitStatus === 0 ? PASSED : failed(`it ended with ${exitStatus}`);
     }
     case 'vitest': {
-      const projects = (stage.projects ?? [stage.name]).map((name) => `--project=${name}`);
       const workers = stage.workers === undefined ? {} : { VITEST_MAX_WORKERS: String(stage.workers) };
-      const command = [...stage.command, ...projects, '--reporter=default', `--reporter=${REPORTER}`];
+      const command = [
+        ...stage.command,
+        ...files,
+        ...projects.map((name) => `--project=${name}`),
+        '--reporter=default',
+        `--reporter=${REPORTER}`,
+      ];
       return tallyOf(file, await run(command, { ...env, ...workers }, stage, output));
     }
     case 'playwright':
       ensureChromium();
-      return tallyOf(file, await run([...stage.command, `--reporter=list,${REPORTER}`], env, stage, output));
+      return tallyOf(file, await run([...stage.command, ...files, `--reporter=list,${REPORTER}`], env, stage, output));
     default:
       throw new Error(`a stage of unknown kind: ${stage.name}`);
   }
@@ -177,7 +180,7 @@ function startInBackground(stage, obstacle) {
     console.log(`\n── ${stage.title}, begun beside the stages above`);
     const outcome = await ended;
     console.log(`${readFileSync(file, 'utf8')}${describe(outcome)}`);
-    return outcome;
+    return { ...outcome, stage };
   };
   return { ended, print };
 }
@@ -189,37 +192,18 @@ function describe({ title, seconds, tally }) {
   return `${tally.failed > 0 ? '✗' : '✓'} ${title.padEnd(28)} ${counts.padEnd(32)} ${seconds.toFixed(1).padStart(7)} s${notes}`;
 }
 
-const USAGE = 'usage: npm test [-- --suite quick|long|all] [--only STAGE,STAGE] [--strict]';
-
-/** @param {string[]} args */
-function optionsOf(args) {
-  try {
-    return parseArgs({
-      args,
-      options: { suite: { type: 'string', default: 'quick' }, only: { type: 'string' }, strict: { type: 'boolean' } },
-    }).values;
-  } catch {
-    throw new SetupError(USAGE);
-  }
-}
-
-/** @param {string[]} args */
-function choiceOf(args) {
-  const { suite: requested, only, strict } = optionsOf(args);
-  const suite = /** @type {const} */ (['quick', 'long', 'all']).find((known) => known === requested);
-  if (suite === undefined) throw new SetupError(USAGE);
-  // `--only` selects static analysis in any suite, and single projects of a stage that has several.
-  const stages = only === undefined ? STAGES[suite] : [...new Set([...ANALYSIS, ...STAGES[suite]])];
-  const known = stages.flatMap(({ name, projects = [] }) => [name, ...projects]);
-  const names = only?.split(',') ?? known;
-  if (names.some((name) => !known.includes(name)))
-    throw new SetupError(`${USAGE}; with --suite ${suite}, the stages are ${known.join(', ')}`);
-  const chosen = stages.flatMap((stage) => {
-    const projects = stage.projects?.filter((name) => names.includes(name)) ?? [];
-    return names.includes(stage.name) ? [stage] : projects.length > 0 ? [{ ...stage, projects }] : [];
+/**
+ * Returns the command that repeats what has failed. A stage that has failed outside its files is repeated whole.
+ * @param {readonly Outcome[]} outcomes
+ */
+function repeatCommand(outcomes) {
+  const names = outcomes.flatMap(({ stage, tally }) => {
+    if (stage === undefined || tally.failed === 0) return [];
+    const { files = [], name } = stage;
+    const unpassed = unpassedFiles(files, parseEvents(readFileSync(reportOf(stage, 'jsonl'), 'utf8')), plan.isStrict);
+    return unpassed.length > 0 ? unpassed : files.length > 0 ? files : name;
   });
-  const lacksBuild = chosen.some(({ needs }) => needs === 'build') && !chosen.includes(BUILD);
-  return { suite, stages: lacksBuild ? [BUILD, ...chosen] : chosen, strict: strict ?? suite === 'long' };
+  return commandFor(plan, names);
 }
 
 /**
@@ -241,14 +225,14 @@ async function obstacleAfter(...steps) {
   return null;
 }
 
-/**
- * @param {readonly Stage[]} stages
- * @returns {Promise<Outcome[]>}
- */
-async function runAll(stages) {
+/** @returns {Promise<Outcome[]>} */
+async function runAll() {
+  const { stages, needsPrograms } = plan;
+  for (const stage of stages) writeFileSync(reportOf(stage, 'jsonl'), '');
   // Downloads mostly wait for the network, so only the stages that need the programs wait for them.
-  const programs =
-    chosenSuite() === 'quick' ? undefined : timed('other programs', async () => installed(Promise.all([ensureStores(), ensureParsers()])));
+  const programs = needsPrograms
+    ? timed('other programs', async () => installed(Promise.all([ensureStores(), ensureParsers()])))
+    : undefined;
   const packages = await runAndPrint('installation', async () => installed(ensurePackages()));
   if (packages.tally.failed > 0) return [packages];
 
@@ -257,7 +241,8 @@ async function runAll(stages) {
   const compilation = timed('compiled packages', async () => installed(ensureInstalled())).finally(() => {
     isCompiling = false;
   });
-  const build = stages.includes(BUILD) ? startInBackground(BUILD, obstacleAfter()) : undefined;
+  const buildStage = stages.find(({ name }) => name === 'build');
+  const build = buildStage === undefined ? undefined : startInBackground(buildStage, obstacleAfter());
   const obstacles = {
     packages: obstacleAfter(),
     installation: obstacleAfter(compilation, programs),
@@ -266,13 +251,16 @@ async function runAll(stages) {
 
   const outcomes = [];
   const background = build === undefined ? [] : [build];
-  for (const stage of stages.filter((each) => each !== BUILD)) {
+  for (const stage of stages.filter((each) => each !== buildStage)) {
     if (stage.beside !== undefined && stage !== stages.at(-1)) {
       background.push(startInBackground(stage, obstacles[stage.needs]));
       continue;
     }
     const reason = await obstacles[stage.needs];
-    outcomes.push(await runAndPrint(stage.title, async () => (reason === null ? runStage(stage, 'inherit') : failed(reason))));
+    outcomes.push({
+      ...(await runAndPrint(stage.title, async () => (reason === null ? runStage(stage, 'inherit') : failed(reason)))),
+      stage,
+    });
   }
   for (const { print } of background) outcomes.push(await print());
   return [packages, await compilation, ...(programs === undefined ? [] : [await programs]), ...outcomes];
@@ -287,19 +275,20 @@ for (const signal of /** @type {const} */ (['SIGINT', 'SIGTERM', 'SIGHUP'])) {
 
 try {
   checkNode();
-  const { suite, stages, strict } = choiceOf(process.argv.slice(2));
-  isStrict = strict;
-  const deadlineMs = 1000 * Number(process.env['CONFMAN_TEST_DEADLINE'] ?? Date.now() / 1000 + 60 * MINUTES_MAX[suite]);
+  plan = planOf(process.argv.slice(2));
+  const minutesMax = plan.suite === 'long' ? MINUTES_MAX.long : MINUTES_MAX.others;
+  const deadlineMs = 1000 * Number(process.env['CONFMAN_TEST_DEADLINE'] ?? Date.now() / 1000 + 60 * minutesMax);
   setTimeout(() => {
     deadline.abort();
     for (const group of groups) signalGroup(group, 'SIGKILL');
   }, deadlineMs - Date.now()).unref();
-  process.env['CONFMAN_SUITE'] = suite;
   mkdirSync(REPORTS, { recursive: true });
-  const outcomes = await runAll(stages);
+  const outcomes = await runAll();
   const tallies = outcomes.map(({ tally }) => tally);
-  console.log(`\n── summary\n${outcomes.map(describe).join('\n')}\n\n${closingLine(tallies)}`);
-  process.exitCode = tallies.some((tally) => tally.failed > 0) ? 1 : 0;
+  const hasFailed = tallies.some((tally) => tally.failed > 0);
+  const repeat = hasFailed ? `To repeat what has failed:\n    ${repeatCommand(outcomes)}\n\n` : '';
+  console.log(`\n── summary\n${outcomes.map(describe).join('\n')}\n\n${repeat}${closingLine(tallies)}`);
+  process.exitCode = hasFailed ? 1 : 0;
   // An installation may still hang.
   if (deadline.signal.aborted) process.stdout.write('', () => process.exit());
 } catch (error) {

@@ -15,7 +15,7 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  # Unlike the stage of `npm test`, this also fails if the registry does not respond.
+  # Unlike the stage of `.ci/run`, this also fails if the registry does not respond.
   audit:
     runs-on: ubuntu-24.04
     timeout-minutes: 5
@@ -51,10 +51,10 @@ jobs:
       fail-fast: false
       matrix:
         # The oldest Node.js and that of the image load different SQLite drivers.
-        # The nightly tests pack the product for all versions, which only the oldest can do.
+        # The long suite packs the product for all versions, which only the oldest can do.
         node: ${{ fromJSON(github.event_name == 'schedule' && '["oldest"]' || '["oldest", "image"]') }}
     # Above the runner's own deadlines, at which it prints its results.
-    timeout-minutes: ${{ github.event_name == 'schedule' && 250 || 85 }}
+    timeout-minutes: ${{ github.event_name == 'schedule' && 340 || 85 }}
     steps:
       - uses: actions/checkout@v7
         with:
@@ -76,8 +76,14 @@ jobs:
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - if: github.event_name != 'schedule'
         run: .ci/run
+      # Every test, with more seeds and with new ones that follow from the date.
       - if: github.event_name == 'schedule'
-        run: npm test -- --suite all --strict
+        run: |
+          export CONFMAN_SEED_DATE
+          CONFMAN_SEED_DATE=$(date -u +%F)
+          status=0
+          for suite in quick ci long; do npm test -- --suite "$suite" --strict || status=1; done
+          exit "$status"
       # The duration of each test and file. `node scripts/timings.mjs FOLDER` summarizes them.
       - if: always()
         uses: actions/upload-artifact@v7

@@ -45,35 +45,31 @@ test('has accessible pages, on a desktop and on a phone', async ({ as, api, name
   await expectUsableEverywhere(page);
 });
 
-test(
-  'has accessible pages of a shared value, with row menus that its mark does not move',
-  { tag: '@nightly' },
-  async ({ as, api, namespace }) => {
-    const [source, prod] = [`${namespace}/shared`, `${namespace}/shop/prod`];
-    await api.fill(source, { broker: 'amqp://one', pool: 3 });
-    await api.fill(prod, { port: 80 });
-    await api.client.policies.put(source, { sharedWith: [prod] });
-    await api.client.policies.put(prod, { inherits: [source] });
-    const { version } = (await api.client.config.put(prod, 'broker', { value: 'amqp://mine', message: 'Own broker' })).data;
-    const page = await as('editor', { at: paths.service(`${namespace}/shop`) });
-    // The mark loads late, so the buttons have to be in the same place with and without it.
-    await expect(page.getByRole('row', { name: /broker/ })).toContainText('overrides shared');
-    const placeOf = async (key: string) => (await page.getByRole('button', { name: `Menu of ${key} in prod` }).boundingBox())!.x;
-    expect(await placeOf('broker')).toBe(await placeOf('port'));
+test('has accessible pages of a shared value, with row menus that its mark does not move', async ({ as, api, namespace }) => {
+  const [source, prod] = [`${namespace}/shared`, `${namespace}/shop/prod`];
+  await api.fill(source, { broker: 'amqp://one', pool: 3 });
+  await api.fill(prod, { port: 80 });
+  await api.client.policies.put(source, { sharedWith: [prod] });
+  await api.client.policies.put(prod, { inherits: [source] });
+  const { version } = (await api.client.config.put(prod, 'broker', { value: 'amqp://mine', message: 'Own broker' })).data;
+  const page = await as('editor', { at: paths.service(`${namespace}/shop`) });
+  // The mark loads late, so the buttons have to be in the same place with and without it.
+  await expect(page.getByRole('row', { name: /broker/ })).toContainText('overrides shared');
+  const placeOf = async (key: string) => (await page.getByRole('button', { name: `Menu of ${key} in prod` }).boundingBox())!.x;
+  expect(await placeOf('broker')).toBe(await placeOf('port'));
 
-    await page.goto(paths.entry(prod, 'pool'));
-    await expect(new EntryPage(page).editor).toHaveText('3');
-    await expectAccessible(page);
+  await page.goto(paths.entry(prod, 'pool'));
+  await expect(new EntryPage(page).editor).toHaveText('3');
+  await expectAccessible(page);
 
-    await page.goto(paths.text(prod));
-    await expect(page.locator('.cm-content')).toBeFocused();
-    await expectAccessible(page);
+  await page.goto(paths.text(prod));
+  await expect(page.locator('.cm-content')).toBeFocused();
+  await expectAccessible(page);
 
-    await page.goto(paths.change(prod, version));
-    await expect(page.getByRole('region', { name: 'Change', exact: true })).toContainText('amqp://mine');
-    await expectUsableEverywhere(page);
-  },
-);
+  await page.goto(paths.change(prod, version));
+  await expect(page.getByRole('region', { name: 'Change', exact: true })).toContainText('amqp://mine');
+  await expectUsableEverywhere(page);
+});
 
 test('has accessible menus, popovers and dialogs', async ({ as, api, namespace }) => {
   await api.client.config.put(namespace, 'greeting', { value: 'hello' });

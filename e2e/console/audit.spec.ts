@@ -16,7 +16,7 @@ test('loads what matches without a jump, and exports it line by line', async ({ 
   expect(lines.map((line) => (JSON.parse(line) as { message: string }).message)).toEqual(['to three', 'to two']);
 });
 
-test('the dialog of a redaction is accessible', { tag: '@nightly' }, async ({ as, api, namespace }) => {
+test('the dialog of a redaction is accessible', async ({ as, api, namespace }) => {
   const password = `pasted-${namespace.slice(-12)}`;
   await api.client.config.put(namespace, 'dsn', { value: 'x', message: `Now ${password}` });
   const page = await as('admin');

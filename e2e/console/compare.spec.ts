@@ -1,6 +1,5 @@
 import type { Page } from '@playwright/test';
 import { paths } from '../../components/shell/paths.ts';
-import { casesOf } from '../../scripts/suites.mjs';
 import { ServicePage } from '../pages/service-page.ts';
 import { Shell } from '../pages/shell.ts';
 import { expect, test } from '../support/fixtures.ts';
@@ -8,7 +7,7 @@ import { expectUsableEverywhere } from '../support/appearance.ts';
 
 const dialogOf = (page: Page) => page.getByRole('dialog').and(page.locator(':not([aria-modal=false])'));
 
-test('a comparison is accessible, on a desktop and on a phone', { tag: '@nightly' }, async ({ as, api, namespace }) => {
+test('a comparison is accessible, on a desktop and on a phone', async ({ as, api, namespace }) => {
   const [staging, production] = [`${namespace}/staging`, `${namespace}/prod`];
   await api.fill(staging, { 'db/pool': 'new', 'db/url': 'staging', timeout: 'new', same: 'x' });
   await api.fill(production, { 'db/pool': 'old', 'db/url': 'production', same: 'x', 'left/over': 'y' });
@@ -20,7 +19,7 @@ test('a comparison is accessible, on a desktop and on a phone', { tag: '@nightly
 
 test('compares and edits thousands of keys in three environments by keyboard', async ({ as, api, namespace }) => {
   test.slow();
-  const count = Math.max(...casesOf([2000], [10_000]));
+  const count = 10_000;
   const keyAt = (at: number): string => `key-${String(at).padStart(5, '0')}`;
   const [first, middle, beforeLast, last] = [keyAt(0), keyAt(count / 2), keyAt(count - 2), keyAt(count - 1)];
   const [staging, production] = [`${namespace}/staging`, `${namespace}/prod`];

@@ -34,7 +34,7 @@ test('compares any two revisions, and restores one after saying what it will do'
   expect(await api.entry(namespace, 'limits')).toMatchObject({ revision: 4, type: 'json', message: 'Back to the first' });
 });
 
-test('aligns line numbers in the single-column diff, also with reduced motion', { tag: '@nightly' }, async ({ as, api, namespace }) => {
+test('aligns line numbers in the single-column diff, also with reduced motion', async ({ as, api, namespace }) => {
   const { config } = api.client;
   for (const max of [1, 2]) await config.put(namespace, 'limits', { value: `{\n  "max": ${max}\n}\n`, type: 'json' });
   const page = await as('viewer');

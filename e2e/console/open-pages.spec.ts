@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import type { Page } from '@playwright/test';
 import { paths } from '../../components/shell/paths.ts';
 import { AUDIT_ACTIONS } from '../../lib/contract/audit-actions.ts';
-import { casesOf } from '../../scripts/suites.mjs';
 import { Shell } from '../pages/shell.ts';
 import { expect, test } from '../support/fixtures.ts';
 import { Browser } from '../support/open-pages/browser.ts';
@@ -17,8 +16,6 @@ test.use({ setup: { nodes: 1 }, tolerated: /status of 403/ });
 
 /** Longer than a page delays a refresh, or a node the news of a client. */
 const QUIET_MS = 1500;
-/** Those with values, secrets and access. Component tests follow the requests and rollouts of the later rounds. */
-const CI_ROUNDS = 5;
 
 async function make(scene: Scene, { run, actions }: Write): Promise<void> {
   const events = async () => (await scene.root.audit({ limit: 30 }).page()).data.items;
@@ -73,7 +70,7 @@ test('after every kind of write, every open page equals a fresh load or says tha
       await expect.poll(async () => requestsAfterUnrelatedWrites(scene, both, attempt++), { timeout: 300_000 }).toEqual([]);
     });
 
-    for (const round of casesOf(ROUNDS.slice(0, CI_ROUNDS), ROUNDS.slice(CI_ROUNDS)))
+    for (const round of ROUNDS)
       await test.step(round.map(({ title }) => title).join('; '), async () => {
         for (const write of round) await make(scene, write);
         await Promise.all(both.map(async (browser) => browser.expectCurrent()));

@@ -127,43 +127,39 @@ test.describe('where a policy requires rollouts', () => {
   // The dry run of a review is refused there.
   test.use({ tolerated: /403.*dryRun=true/ });
 
-  test(
-    'the queue and the review of an emergency are accessible, on a desktop and on a phone',
-    { tag: '@nightly' },
-    async ({ as, api, namespace }) => {
-      const { changeRequests, policies } = api.client;
-      const prod = `${namespace}/prod`;
-      await api.fill(prod, { pool: 40 });
-      const endpoints = api.cluster.nodes.map(({ url }) => url);
-      const instance = createClient({ endpoints, key: api.cluster.adminKey, onNotice: () => undefined });
-      const view = await instance.subscribe(prod, { apply: () => undefined });
-      try {
-        await expect.poll(async () => (await changeRequests.previewRollout(prod)).data.instances).toBe(1);
-        await policies.put(prod, { rollout: { required: true, bake: 'manual' } }, { confirm: true });
-        for (const key of ['pool', 'ttl', 'idle']) {
-          const { data } = await changeRequests.create(prod, { title: `Set ${key}`, operations: [{ op: 'put', key, value: '0' }] });
-          await changeRequests.publish(data, { iteration: 1, whenApproved: true, rollout: {} });
-        }
-        const page = await as('admin', { at: paths.request({ namespace: prod, number: 3 }) });
-        const queue = page.getByRole('list', { name: 'Queue' }).getByRole('listitem');
-        await expect(queue).toHaveText([/^1 prod #2/, /^2 prod #3/]);
-        await expectUsableEverywhere(page);
-        await page.goto(paths.service(namespace));
-        await expect(queue).toHaveCount(2);
-        await expectUsableEverywhere(page);
-        const service = new ServicePage(page);
-        await service.edit('pool in prod', '7');
-        await service.review.click();
-        await page.getByLabel('Publish as an emergency').check();
-        await page.getByLabel('Reason for the emergency').fill('Outage');
-        await expect(service.dialog).toContainText(`${prod} #1: Set pool`);
-        await expectDialogFits(page, { needsDiff: true });
-        await expectUsableEverywhere(page, 'dialog');
-        await page.getByRole('button', { name: 'Emergency publish' }).click();
-        await expect.poll(async () => api.values(prod)).toEqual({ pool: '7' });
-      } finally {
-        view.close();
+  test('the queue and the review of an emergency are accessible, on a desktop and on a phone', async ({ as, api, namespace }) => {
+    const { changeRequests, policies } = api.client;
+    const prod = `${namespace}/prod`;
+    await api.fill(prod, { pool: 40 });
+    const endpoints = api.cluster.nodes.map(({ url }) => url);
+    const instance = createClient({ endpoints, key: api.cluster.adminKey, onNotice: () => undefined });
+    const view = await instance.subscribe(prod, { apply: () => undefined });
+    try {
+      await expect.poll(async () => (await changeRequests.previewRollout(prod)).data.instances).toBe(1);
+      await policies.put(prod, { rollout: { required: true, bake: 'manual' } }, { confirm: true });
+      for (const key of ['pool', 'ttl', 'idle']) {
+        const { data } = await changeRequests.create(prod, { title: `Set ${key}`, operations: [{ op: 'put', key, value: '0' }] });
+        await changeRequests.publish(data, { iteration: 1, whenApproved: true, rollout: {} });
       }
-    },
-  );
+      const page = await as('admin', { at: paths.request({ namespace: prod, number: 3 }) });
+      const queue = page.getByRole('list', { name: 'Queue' }).getByRole('listitem');
+      await expect(queue).toHaveText([/^1 prod #2/, /^2 prod #3/]);
+      await expectUsableEverywhere(page);
+      await page.goto(paths.service(namespace));
+      await expect(queue).toHaveCount(2);
+      await expectUsableEverywhere(page);
+      const service = new ServicePage(page);
+      await service.edit('pool in prod', '7');
+      await service.review.click();
+      await page.getByLabel('Publish as an emergency').check();
+      await page.getByLabel('Reason for the emergency').fill('Outage');
+      await expect(service.dialog).toContainText(`${prod} #1: Set pool`);
+      await expectDialogFits(page, { needsDiff: true });
+      await expectUsableEverywhere(page, 'dialog');
+      await page.getByRole('button', { name: 'Emergency publish' }).click();
+      await expect.poll(async () => api.values(prod)).toEqual({ pool: '7' });
+    } finally {
+      view.close();
+    }
+  });
 });

@@ -63,7 +63,7 @@ test('unsaved input shows on every page, and closing the tab asks', async ({ as,
   await expect(count).toHaveText('2 unsaved');
 });
 
-test('seven environments with long keys can be told apart, and the menus fit', { tag: '@nightly' }, async ({ as, api, namespace }) => {
+test('seven environments with long keys can be told apart, and the menus fit', async ({ as, api, namespace }) => {
   for (const name of ENVIRONMENTS)
     await api.fill(`${namespace}/${name}`, {
       [POOL]: 5,
@@ -90,7 +90,7 @@ test('seven environments with long keys can be told apart, and the menus fit', {
   await expect(page.getByLabel('Filter namespaces')).toBeHidden();
 });
 
-test('a phone shows the values first, one environment at a time', { tag: '@nightly' }, async ({ as, api, namespace }) => {
+test('a phone shows the values first, one environment at a time', async ({ as, api, namespace }) => {
   const prod = `${namespace}/prod`;
   for (const name of ['dev', 'prod']) await api.fill(`${namespace}/${name}`, { dsn: `in-${name}` });
   await api.client.namespaces.put(prod, { description: 'Takes orders' });
@@ -123,7 +123,7 @@ test('a phone shows the values first, one environment at a time', { tag: '@night
   await expect(page).toHaveURL(/\/compare\?/);
 });
 
-test("a request's badge leaves a value readable", { tag: '@nightly' }, async ({ as, api, namespace }) => {
+test("a request's badge leaves a value readable", async ({ as, api, namespace }) => {
   const [prod, host] = [`${namespace}/prod`, 'db.example.org'];
   for (const name of ['dev', 'staging', 'prod']) await api.fill(`${namespace}/${name}`, { host: name === 'prod' ? host : name });
   const operations = [{ op: 'put', key: 'host', value: 'a-much-longer-name.eu-central-1.example.org' } as const];

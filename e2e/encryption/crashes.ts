@@ -4,7 +4,6 @@ import { watch } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect } from 'vitest';
-import { casesOf } from '../../scripts/suites.mjs';
 import { expectAllWritten } from '../cluster/convergence.ts';
 import { type Load, TRICKLE_MS } from '../cluster/load.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
@@ -67,7 +66,7 @@ interface Plan extends Readonly<Record<'scrub' | 'rewrite', readonly NamedStep[]
 /** Activating a key is the same on every log, so CI has it only on the simulated host. */
 function planOn(log: LogKind): Plan {
   const scrub = [...COPYING, SWITCHING, CLEANING, ...(log === RAFT ? [] : [STORING])];
-  return { batches: 100, scrub, rewrite: casesOf([REWRITING], [ACTIVATING]) };
+  return { batches: 100, scrub, rewrite: [REWRITING, ACTIVATING] };
 }
 
 /** The simulated host reports no files, and its kills are never late. */

@@ -9,11 +9,11 @@ import { RealCluster } from '../cluster/cluster.ts';
 import { until } from '../../testing/harness/until.ts';
 import { entryPath } from '../../lib/contract/api-paths.ts';
 import { EncryptionFixture, LATEST, OLD_KEY } from './fixture.ts';
-import { logsOf, POSTGRES, RAFT, type Store } from './logs.ts';
+import { ETCD, POSTGRES, type Store } from './logs.ts';
 
 const PATH = entryPath('shop', 'password');
 
-for (const log of logsOf(POSTGRES).filter((kind) => kind !== RAFT))
+for (const log of [POSTGRES, ETCD])
   describe.runIf(log.isInstalled)(log.title, () => {
     async function storeFrom(data: string): Promise<Store> {
       const store = must(await log.startStore?.(), 'an external log has a store');

@@ -1,6 +1,5 @@
 /** From plaintext through a purge to encryption, on each log. */
 import { expect, test } from 'vitest';
-import { casesOf } from '../../scripts/suites.mjs';
 import { expectEqualContents } from '../cluster/convergence.ts';
 import { EncryptionFixture, OLD_KEY } from './fixture.ts';
 import { ETCD, POSTGRES, RAFT } from './logs.ts';
@@ -42,7 +41,7 @@ async function expectPurgeAndActivationToRemoveTraces(fixture: EncryptionFixture
 const alone = [RAFT, POSTGRES, ETCD].map((log) => ({ log, nodes: 1 }));
 const replicated = [RAFT, POSTGRES, ETCD].map((log) => ({ log, nodes: 3 }));
 
-for (const { log, nodes } of casesOf(alone, replicated))
+for (const { log, nodes } of [...alone, ...replicated])
   test.runIf(log.isInstalled)(`${log.title}, a purge and an activation remove every trace from ${nodes} node(s)`, async () => {
     await expectPurgeAndActivationToRemoveTraces(await EncryptionFixture.start(log, { nodes }));
   });

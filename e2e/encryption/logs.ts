@@ -1,6 +1,5 @@
 /** The kinds of log that the tests run on, and dumps of the external ones. */
 import { gunzipSync } from 'node:zlib';
-import { casesOf } from '../../scripts/suites.mjs';
 import { EtcdServer, hasEtcd } from '../../server/external-log/testing/etcd-server.ts';
 import { hasPostgres, PostgresServer } from '../../server/external-log/testing/postgres-server.ts';
 
@@ -55,8 +54,4 @@ export const POSTGRES: LogKind = {
 };
 export const ETCD: LogKind = { title: 'with an etcd (apt-get install etcd-server)', isInstalled: hasEtcd, startStore: startEtcd };
 
-/** The logs of a test: these in CI, and the others too at night. Both stores share all code above their drivers. */
-export function logsOf(...always: readonly LogKind[]): readonly LogKind[] {
-  const others = [RAFT, POSTGRES, ETCD].filter((log) => !always.includes(log));
-  return casesOf(always, others);
-}
+export const LOGS: readonly LogKind[] = [RAFT, POSTGRES, ETCD];

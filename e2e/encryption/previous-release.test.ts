@@ -7,7 +7,7 @@ import { HAS_PREVIOUS_RELEASE, previousRelease } from '../cluster/builds.ts';
 import { PROGRAM } from '../cluster/node-process.ts';
 import { until } from '../../testing/harness/until.ts';
 import { EncryptionFixture, OLD_KEY } from './fixture.ts';
-import { logsOf, RAFT } from './logs.ts';
+import { LOGS, RAFT } from './logs.ts';
 import { Markers } from './markers.ts';
 import { findTraces } from './traces.ts';
 
@@ -40,7 +40,7 @@ function previousRun(cli: string, { cluster }: EncryptionFixture, key: string): 
   return run;
 }
 
-for (const log of logsOf(RAFT))
+for (const log of LOGS)
   test.runIf(HAS_PREVIOUS_RELEASE && log.isInstalled)(`its data is encrypted after an upgrade, ${log.title}`, async () => {
     const { program } = await previousRelease();
     const fixture = await EncryptionFixture.start(log, { nodes: 1, program });

@@ -31,13 +31,13 @@ test('downloads a backup after saying what is in it', async ({ as }) => {
 });
 
 for (const view of SCREENS)
-  test(`draws the lag, is accessible and has no layout shift, ${view.where}`, { tag: '@nightly' }, async ({ as }) => {
+  test(`draws the lag, is accessible and has no layout shift, ${view.where}`, async ({ as }) => {
     const page = await as('admin');
     await page.setViewportSize(view.viewport);
     const cluster = new ClusterPage(page);
     await cluster.openPainted();
     await cluster.showCharts();
     await expect(cluster.chart('Log entries behind the leader').locator('canvas')).toBeVisible();
-    await expectUsable(page, view);
+    await expectUsable(page);
     await expectNothingMoved(page);
   });

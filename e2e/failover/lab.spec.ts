@@ -47,7 +47,7 @@ test('shows what each mode does on a follower whose applying is paused', async (
   }
 });
 
-test('is accessible, on a desktop and on a phone', { tag: '@nightly' }, async ({ as }) => {
+test('is accessible, on a desktop and on a phone', async ({ as }) => {
   test.slow();
   const page = await as('admin');
   await page.setViewportSize(PHONE);

@@ -119,7 +119,7 @@ test('says which group did not answer instead of an audit with holes, and which 
   await expect(shards.moves).toHaveCount(0, LONG);
 });
 
-test('has an accessible shards page whose dialogs fit, on a desktop and on a phone', { tag: '@nightly' }, async ({ as }) => {
+test('has an accessible shards page whose dialogs fit, on a desktop and on a phone', async ({ as }) => {
   test.slow();
   const page = await as('admin');
   const shards = new ShardsPage(page);

@@ -5,7 +5,6 @@ import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { afterEach, expect, test } from 'vitest';
 import { mapConcurrently } from '../../lib/kernel/concurrently.ts';
-import { casesOf } from '../../scripts/suites.mjs';
 import { until } from '../../testing/harness/until.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
@@ -78,17 +77,13 @@ async function peakMiBUnder(node: NodeProcess, { heads, connections, bodyBytes }
 const FEW = { heads: API_HEADS, connections: 100, bodyBytes: 10_000 };
 const WEB = { CONFMAN_WEB: 'true' };
 
-const CASES = casesOf<[string, Load & { env?: Record<string, string>; hasTls?: boolean }]>(
-  [
-    ['over TLS', { ...FEW, hasTls: true }],
-    ['to pages', { ...FEW, heads: ['GET /sign-in HTTP/1.1'], env: WEB }],
-  ],
-  [
-    ['to the API', FEW],
-    ['on many connections', { heads: [SIGN_IN], connections: 1000, bodyBytes: 1000 }],
-    ['to the API through Next', { ...FEW, env: { ...WEB, CONFMAN_API_DOOR: 'next' } }],
-  ],
-);
+const CASES: [string, Load & { env?: Record<string, string>; hasTls?: boolean }][] = [
+  ['over TLS', { ...FEW, hasTls: true }],
+  ['to pages', { ...FEW, heads: ['GET /sign-in HTTP/1.1'], env: WEB }],
+  ['to the API', FEW],
+  ['on many connections', { heads: [SIGN_IN], connections: 1000, bodyBytes: 1000 }],
+  ['to the API through Next', { ...FEW, env: { ...WEB, CONFMAN_API_DOOR: 'next' } }],
+];
 
 test.each(CASES)(
   'bodies in one-byte chunks %s take little more resident memory than in one chunk',

@@ -1,7 +1,6 @@
 /** Upgraded nodes in a cluster of the previous release that was never finalized, and so is below the level at which they serve. */
 import { expect, test } from 'vitest';
 import { COMMAND_LEVEL_FLOOR } from '../../lib/contract/command-levels.ts';
-import { casesOf } from '../../scripts/suites.mjs';
 import { until, untilSettled } from '../../testing/harness/until.ts';
 import { HAS_PREVIOUS_RELEASE, previousRelease } from '../cluster/builds.ts';
 import { confman } from '../cluster/cli.ts';
@@ -66,7 +65,7 @@ async function forceElection(cluster: RealCluster, old: NodeProcess): Promise<vo
 }
 
 // The two clusters spend most of their time waiting for elections and rollouts.
-for (const log of casesOf([RAFT], [POSTGRES]))
+for (const log of [RAFT, POSTGRES])
   test
     .runIf(HAS_PREVIOUS_RELEASE && log.isInstalled)
     .concurrent(`the old nodes keep serving beside one and two upgraded ones, which say what to do, ${log.title}`, async (context) => {

@@ -9,7 +9,7 @@ import { groupBy } from '../../lib/kernel/group-by.ts';
 import { until } from '../../testing/harness/until.ts';
 import type { RawResponse } from '../cluster/http.ts';
 import { EncryptionFixture, OLD_KEY } from '../encryption/fixture.ts';
-import { ETCD, RAFT, logsOf } from '../encryption/logs.ts';
+import { ETCD, LOGS, RAFT } from '../encryption/logs.ts';
 import { Fleet } from './fleet.ts';
 import { KEYS, RUN, puts } from './full-batch.ts';
 
@@ -105,7 +105,7 @@ async function writeLargest(fixture: EncryptionFixture, { client, namespace }: F
   return post(largest);
 }
 
-for (const log of logsOf(RAFT))
+for (const log of LOGS)
   test.runIf(log.isInstalled)(`no subscriber has a mixture of a full batch, encrypted and ${log.title}`, async () => {
     const fixture = await EncryptionFixture.start(log, { nodes: 2, keys: [OLD_KEY] });
     const { cluster } = fixture;

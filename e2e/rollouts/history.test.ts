@@ -3,7 +3,6 @@ import { test } from 'vitest';
 import { isConfmanError } from '../../lib/client/errors.ts';
 import { createNodeClient } from '../../lib/client/node/create-node-client.ts';
 import type { Snapshot } from '../../lib/client/view/state.ts';
-import { casesOf } from '../../scripts/suites.mjs';
 import type { RealCluster } from '../cluster/cluster.ts';
 import { until } from '../../testing/harness/until.ts';
 import { SHARED } from '../nemesis/workload.ts';
@@ -16,7 +15,7 @@ const SHORT: RunOptions = {
   readReplicas: 1,
   only: ['kill', 'pause', 'isolate', 'one-way', 'partial', 'delay', 'reset', 'transfer', 'hold-apply', 'clock'],
 };
-const RUNS = casesOf([SHORT], [{ seed: 1, seconds: 40 }]);
+const RUNS = [SHORT, { seed: 1, seconds: 40 }];
 
 test.for(RUNS)('the history checker passes while candidates for a contended key come and go for $seconds s', async (run, { expect }) => {
   const seen: Snapshot[] = [];

@@ -3,7 +3,6 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { idOfKey } from '../../server/libraries/encryption/keyring.ts';
-import { casesOf } from '../../scripts/suites.mjs';
 import { expectEqualContents } from '../cluster/convergence.ts';
 import { confman } from '../cluster/cli.ts';
 import { until } from '../../testing/harness/until.ts';
@@ -28,7 +27,7 @@ async function expectRotated(fixture: EncryptionFixture, markers: Markers, befor
 
 export function rotationTests(log: LogKind): void {
   describe.runIf(log.isInstalled)(log.title, () => {
-    test.each(casesOf([3], [1]))('%i node(s) encrypt from their first write, and a rotation disrupts no client', async (nodes) => {
+    test.each([3, 1])('%i node(s) encrypt from their first write, and a rotation disrupts no client', async (nodes) => {
       const fixture = await EncryptionFixture.prepare(log, { nodes, keys: [OLD_KEY, NEW_KEY] });
       for (const node of fixture.cluster.nodes) node.start();
       const first = new Markers(fixture, 'first');

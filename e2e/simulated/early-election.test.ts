@@ -1,7 +1,6 @@
 /** What ends the wait for the election timeout, and what does not. Times are those of the simulated host. */
 import { afterEach, describe, expect, test } from 'vitest';
 import { createClient } from '../../lib/client/create-client.ts';
-import { casesOf } from '../../scripts/suites.mjs';
 import { until } from '../../testing/harness/until.ts';
 import { RealCluster, type RealClusterOptions } from '../cluster/cluster.ts';
 import { expectEqualContents } from '../cluster/convergence.ts';
@@ -35,40 +34,37 @@ async function timeToElect(old: NodeProcess, fault: () => unknown): Promise<numb
 }
 
 describe('a killed leader', () => {
-  test.each(casesOf([3], [5]))(
-    'of %i nodes pauses no client for a quarter of the timeout, with one election and no write lost',
-    async (nodes) => {
-      let old = await start({ nodes });
-      for (let kill = 0; kill < 4; kill += 1) {
-        const others = cluster.others(old);
-        const [term = 0] = await terms([old]);
-        // One client has only a follower, and another begins at the leader.
-        const writers = [[others[kill % others.length]!], [old, ...others]].map((endpoints, at) => ({
-          client: createClient({ endpoints: endpoints.map(({ url }) => url), key: cluster.adminKey }),
-          key: `${kill}/${at}`,
-          writes: 0,
-          pauseMs: 0,
-        }));
-        const writing = writers.map(async (writer) => {
-          while (writer.writes < 20) {
-            const startMs = performance.now();
-            const { data } = await writer.client.config.put('failover', writer.key, { value: String(writer.writes) });
-            writer.pauseMs = Math.max(writer.pauseMs, performance.now() - startMs);
-            writer.writes += 1;
-            expect(data.revision).toBe(writer.writes);
-            if (writer === writers[0] && writer.writes === 5) setTimeout(() => void old.kill(), kill + 1);
-          }
-        });
-        await Promise.all(writing);
-        for (const { pauseMs } of writers) expect(pauseMs).toBeLessThan(SHORT_MS);
-        expect(await terms(others)).toEqual(others.map(() => term + 1));
-        old.start();
-        await cluster.ready();
-        old = await cluster.leader();
-      }
-      await expectEqualContents(cluster.nodes);
-    },
-  );
+  test.each([3, 5])('of %i nodes pauses no client for a quarter of the timeout, with one election and no write lost', async (nodes) => {
+    let old = await start({ nodes });
+    for (let kill = 0; kill < 4; kill += 1) {
+      const others = cluster.others(old);
+      const [term = 0] = await terms([old]);
+      // One client has only a follower, and another begins at the leader.
+      const writers = [[others[kill % others.length]!], [old, ...others]].map((endpoints, at) => ({
+        client: createClient({ endpoints: endpoints.map(({ url }) => url), key: cluster.adminKey }),
+        key: `${kill}/${at}`,
+        writes: 0,
+        pauseMs: 0,
+      }));
+      const writing = writers.map(async (writer) => {
+        while (writer.writes < 20) {
+          const startMs = performance.now();
+          const { data } = await writer.client.config.put('failover', writer.key, { value: String(writer.writes) });
+          writer.pauseMs = Math.max(writer.pauseMs, performance.now() - startMs);
+          writer.writes += 1;
+          expect(data.revision).toBe(writer.writes);
+          if (writer === writers[0] && writer.writes === 5) setTimeout(() => void old.kill(), kill + 1);
+        }
+      });
+      await Promise.all(writing);
+      for (const { pauseMs } of writers) expect(pauseMs).toBeLessThan(SHORT_MS);
+      expect(await terms(others)).toEqual(others.map(() => term + 1));
+      old.start();
+      await cluster.ready();
+      old = await cluster.leader();
+    }
+    await expectEqualContents(cluster.nodes);
+  });
 
   test('is replaced as soon in each of its groups', async () => {
     await start();

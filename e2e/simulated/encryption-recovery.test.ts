@@ -2,7 +2,6 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { casesOf } from '../../scripts/suites.mjs';
 import { idOfKey } from '../../server/libraries/encryption/keyring.ts';
 import { confman } from '../cluster/cli.ts';
 import { EncryptionFixture, NEW_KEY, OLD_KEY } from '../encryption/fixture.ts';
@@ -10,13 +9,13 @@ import { RAFT } from '../encryption/logs.ts';
 import { Markers } from '../encryption/markers.ts';
 import { envelopeTraces, findTraces } from '../encryption/traces.ts';
 
-const always = { behind: 'default', what: 'a rotation' };
-const nightly = [
-  { ...always, what: 'the first activation' },
-  { ...always, behind: 'other' },
+const CASES = [
+  { behind: 'default', what: 'a rotation' },
+  { behind: 'default', what: 'the first activation' },
+  { behind: 'other', what: 'a rotation' },
 ];
 
-test.each(casesOf([always], nightly))('a recovery completes $what that group $behind has missed', async ({ behind, what }) => {
+test.each(CASES)('a recovery completes $what that group $behind has missed', async ({ behind, what }) => {
   const options = what === 'a rotation' ? { keys: [OLD_KEY] } : {};
   const fixture = await EncryptionFixture.start(RAFT, { nodes: 1, ...options });
   const node = fixture.cluster.node('n1');

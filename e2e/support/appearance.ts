@@ -1,5 +1,4 @@
 import type { Locator, Page } from '@playwright/test';
-import { chosenSuite } from '../../scripts/suites.mjs';
 import { expect, expectAccessible } from './fixtures.ts';
 
 /** Size of a phone's window. */
@@ -7,8 +6,8 @@ export const PHONE = { width: 390, height: 844 };
 
 /** Viewports in which every page has to be usable. */
 export const SCREENS = [
-  { where: 'at a desk', viewport: { width: 1280, height: 800 }, checksColours: true, columns: 2 },
-  { where: 'on a phone', viewport: PHONE, checksColours: chosenSuite() === 'all', columns: 1 },
+  { where: 'at a desk', viewport: { width: 1280, height: 800 }, columns: 2 },
+  { where: 'on a phone', viewport: PHONE, columns: 1 },
 ] as const;
 
 /** Nothing is wider than the screen. */
@@ -17,10 +16,9 @@ export async function expectNoSidewaysScroll(page: Page): Promise<void> {
   await expect.poll(() => page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth)).toBe(0);
 }
 
-/** Checks a page, or a part of it, on a desktop or a phone. The colour rules are slow, so CI runs them only on the desktop. */
-export async function expectUsable(page: Page, { checksColours }: (typeof SCREENS)[number], within?: 'dialog'): Promise<void> {
+/** Checks a page, or a part of it, in both themes. */
+export async function expectUsable(page: Page, within?: 'dialog'): Promise<void> {
   await expectNoSidewaysScroll(page);
-  if (!checksColours) return expectAccessible(page, within, 'structure');
   await expectAccessible(page, within);
   await inTheme(page, 'dark');
   await expectAccessible(page, within, 'colours');
@@ -37,7 +35,7 @@ export async function expectUsableEverywhere(page: Page, within?: 'dialog', comp
   for (const view of SCREENS) {
     await page.setViewportSize(view.viewport);
     if (comparison !== undefined) await expect(comparison.locator('.cm-content')).toHaveCount(view.columns);
-    await expectUsable(page, view, within);
+    await expectUsable(page, within);
   }
 }
 

@@ -218,7 +218,6 @@ const REPEATED_ROWS = 'nav[aria-label=Namespaces] li:nth-child(n+5):not(:has([ar
 const RULES = {
   all: {},
   colours: { runOnly: COLOUR_RULES },
-  structure: { rules: Object.fromEntries(COLOUR_RULES.map((id) => [id, { enabled: false }])) },
 };
 
 /**

@@ -5,7 +5,7 @@ import { type Sentence, cliCommand, sentence } from './sentence.ts';
 
 export const FINALIZE_COMMAND = cliCommand('finalize-upgrade');
 
-/** The release whose level is the floor. All nodes can return to it from there, as docs/internals/testing.md#rollbacks describes. */
+/** The release whose level is the floor. All nodes can return to it from there, as docs/internals/testing.md#upgrades-and-rollbacks describes. */
 export const PREVIOUS_RELEASE = '0.10.0';
 
 /** The main features that each level above the floor enables. */

@@ -36,7 +36,7 @@ const DEFAULT_EXPORTS =
 
 const ARCHITECTURE = 'docs/internals/architecture.md';
 
-const FILE_NAME = /^[a-z0-9]+(?:-[a-z0-9]+)*(?:\.(?:api|sim|property|spec|test|config|d|setup))*\.[a-z]+$/;
+const FILE_NAME = /^[a-z0-9]+(?:-[a-z0-9]+)*(?:\.(?:quick|ci|long|api|sim|property|spec|test|config|d|setup))*\.[a-z]+$/;
 
 function* deterministicFiles({ graph }: Subject): Iterable<ParsedFile> {
   for (const file of graph.files.values()) {

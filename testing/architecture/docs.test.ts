@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { NIGHTLY } from '../../scripts/suites.mjs';
+import { isInCi } from '../../scripts/suites.mjs';
 import { isCode, isTest, readTree, ROOT } from './source-tree.ts';
 
 const tree = readTree();
@@ -123,14 +123,13 @@ describe('documents', () => {
   });
 
   test('cite a test that CI runs for every promise', () => {
-    const isInCi = (path: string): boolean => !(path in NIGHTLY) && !path.startsWith('e2e/packages/trials/');
     // The README of a module may name the tests beside it by their titles alone.
     const rows = documents.flatMap(([from, text]) =>
       promisesIn(from, text).filter(({ cited }) => from === 'e2e/EVIDENCE.md' || cited.length > 0),
     );
     expect(
       rows.filter(({ cited }) => !cited.some(isInCi)),
-      'cite another test, or take one out of NIGHTLY',
+      'cite another test, or give one the suffix .ci',
     ).toEqual([]);
     expect(rows.length).toBeGreaterThan(100);
   });

@@ -1,5 +1,4 @@
-/** The seeds of random tests. CI has fixed ones. The nightly run has more of those, and new ones that follow from the date. */
-import { chosenSuite } from '../../scripts/suites.mjs';
+/** The seeds of random tests. They are fixed. `CONFMAN_SEED_DATE` adds more of those, and new ones that follow from the date. */
 
 export interface SeedRange {
   readonly from: number;
@@ -10,11 +9,11 @@ const DAY_MS = 86_400_000;
 /** New seeds lie between one and nine million above the fixed ones, because each ten million select a kind of rollout scenario. */
 const NEW_SEEDS = { offset: 1_000_000, perDay: 1000, days: 8000 };
 
-/** Distance of a day's new seeds from the fixed ones; null if this run has none. `CONFMAN_SEED_DATE` repeats those of another day. */
-export function newSeedOffset(env: Readonly<Record<string, string | undefined>> = process.env, nowMs = Date.now()): number | null {
-  const date = env['CONFMAN_SEED_DATE'];
-  if (date === undefined && env['CONFMAN_SUITE'] !== 'all') return null;
-  const day = Math.floor((date === undefined ? nowMs : Date.parse(date)) / DAY_MS);
+/** Distance of a day's new seeds from the fixed ones; null if this run has none. */
+export function newSeedOffset(): number | null {
+  const date = process.env['CONFMAN_SEED_DATE'];
+  if (date === undefined) return null;
+  const day = Math.floor(Date.parse(date) / DAY_MS);
   if (Number.isNaN(day)) throw new TypeError(`CONFMAN_SEED_DATE has to be a date such as 2027-01-31, not "${date}"`);
   return NEW_SEEDS.offset + (day % NEW_SEEDS.days) * NEW_SEEDS.perDay;
 }
@@ -22,12 +21,15 @@ export function newSeedOffset(env: Readonly<Record<string, string | undefined>> 
 /**
  * The ranges that this run tests. Only for fixed seeds may a test assert what has happened in them.
  *
- * @param nightly the fixed seeds at night, and when a test is run directly. The night also has as many new ones
+ * @param more the fixed seeds of a run with a date, which also has as many new ones
  */
-export function seedRanges(ci: SeedRange, nightly: SeedRange): readonly (SeedRange & { readonly isFixed: boolean })[] {
-  const fixed = { ...(chosenSuite() === 'all' ? nightly : ci), isFixed: true };
+export function seedRanges(usual: SeedRange, more: SeedRange): readonly (SeedRange & { readonly isFixed: boolean })[] {
   const offset = newSeedOffset();
-  return offset === null ? [fixed] : [fixed, { from: nightly.from + offset, count: nightly.count, isFixed: false }];
+  if (offset === null) return [{ ...usual, isFixed: true }];
+  return [
+    { ...more, isFixed: true },
+    { from: more.from + offset, count: more.count, isFixed: false },
+  ];
 }
 
 export const seedsIn = ({ from, count }: SeedRange): number[] => Array.from({ length: count }, (_, at) => from + at);
@@ -35,8 +37,8 @@ export const newSeeds = (fixed: SeedRange): number[] => seedRanges(fixed, fixed)
 export const rangeText = ({ from, count }: SeedRange): string => `the seeds ${from} to ${from + count - 1}`;
 
 /** As `seedRanges`, for a test with a case for each seed from 1 on. `CONFMAN_SEEDS` sets another count. */
-export function modelSeeds(ciCount: number, nightlyCount: number): number[] {
+export function modelSeeds(usualCount: number, moreCount: number): number[] {
   const count = process.env['CONFMAN_SEEDS'];
   if (count !== undefined) return seedsIn({ from: 1, count: Number(count) });
-  return seedRanges({ from: 1, count: ciCount }, { from: 1, count: nightlyCount }).flatMap(seedsIn);
+  return seedRanges({ from: 1, count: usualCount }, { from: 1, count: moreCount }).flatMap(seedsIn);
 }

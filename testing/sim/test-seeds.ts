@@ -26,9 +26,9 @@ export async function tallyOf(
   return tally;
 }
 
-/** Tests every guarantee under the seeds of this run. Without `nightly`, they are the same in every run. */
-export function testSeeds(ci: SeedRange, nightly?: SeedRange, overrides: ProfileOverrides = {}): void {
-  for (const range of nightly === undefined ? [{ ...ci, isFixed: true }] : seedRanges(ci, nightly))
+/** Tests every guarantee under the seeds of this run. Without `more`, they are the same in every run. */
+export function testSeeds(usual: SeedRange, more?: SeedRange, overrides: ProfileOverrides = {}): void {
+  for (const range of more === undefined ? [{ ...usual, isFixed: true }] : seedRanges(usual, more))
     test(`every promise is kept under ${rangeText(range)}`, async ({ annotate }) => {
       const tally = await tallyOf(range, overrides, annotate);
       expect(tally.runs).toBe(range.count);

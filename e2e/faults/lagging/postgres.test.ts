@@ -1,6 +1,5 @@
 /** The matrix of routes at a node that lags behind an external log. */
 import { describe } from 'vitest';
-import { chosenSuite } from '../../../scripts/suites.mjs';
 import { hasPostgres } from '../../../server/external-log/testing/postgres-server.ts';
 import { laggingMatrix } from './matrix.ts';
 import { NODE_ROWS } from './node-rows.ts';
@@ -15,5 +14,5 @@ const REACH_THE_LOG = [
 ].flat();
 
 describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', () => {
-  laggingMatrix('follower on PostgreSQL', chosenSuite() === 'all' ? undefined : REACH_THE_LOG);
+  laggingMatrix('follower on PostgreSQL', REACH_THE_LOG);
 });

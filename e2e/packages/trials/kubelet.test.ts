@@ -1,6 +1,6 @@
 /**
  * Follows the manual's steps for the Helm chart and the examples, under a kubelet and containerd in a virtual machine:
- * `npm run test:release -- kubelet`. Each test continues where the one before it has ended.
+ * `npm run test:vm -- kubelet`. Each test continues where the one before it has ended.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,5 +1,5 @@
 /**
- * Follows the manual's steps for systemd in a virtual machine: `npm run test:release -- systemd`. The machine runs n1. The other two nodes
+ * Follows the manual's steps for systemd in a virtual machine: `npm run test:vm -- systemd`. The machine runs n1. The other two nodes
  * run outside it, by the manual's command for a node without systemd. Each test continues where the one before it has ended.
  */
 import { copyFileSync, realpathSync } from 'node:fs';

@@ -19,7 +19,7 @@ import { waitForOutput } from './wait-for-output.ts';
 const MEMORY = '/dev/shm';
 const PROGRAMS = programsOf(ETCD);
 
-/** Whether this machine can run etcd. If not, its tests are skipped, which fails the long suite. */
+/** Whether this machine can run etcd. If not, its tests are skipped, which fails CI. */
 export const hasEtcd = PROGRAMS !== null;
 export const ETCD_PROGRAM = etcdProgram();
 

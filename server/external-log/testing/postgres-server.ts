@@ -19,7 +19,7 @@ const POLL_MS = 20;
 
 const PROGRAMS = programsOf(POSTGRES);
 
-/** Whether this machine can run PostgreSQL. If not, its tests are skipped, which fails the long suite. */
+/** Whether this machine can run PostgreSQL. If not, its tests are skipped, which fails CI. */
 export const hasPostgres = PROGRAMS !== null;
 
 /** Account for the server, which refuses to run as root. */

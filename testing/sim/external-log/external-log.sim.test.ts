@@ -1,10 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { casesOf } from '../../../scripts/suites.mjs';
 import { seedRanges } from '../../harness/seeds.ts';
 import { loadBundled } from '../bundled.ts';
-import { alarmsUntil, loadMutant } from '../mutant-simulation.ts';
-import type * as Simulation from './log-simulation.ts';
-import { LOG_MUTANTS } from './mutants.ts';
 import type * as Runs from './runs.ts';
 
 const RANGES = seedRanges({ from: 1, count: 20 }, { from: 1, count: 60 });
@@ -69,15 +65,4 @@ describe('a shared log', () => {
     expect(counts.parted).toBeGreaterThan(1 / 12);
     expect(counts.trimmed).toBeGreaterThan(5);
   });
-});
-
-describe('the checkers of the shared log detect', () => {
-  for (const mutant of casesOf(LOG_MUTANTS.slice(0, 1), LOG_MUTANTS.slice(1))) {
-    test(`${mutant.name} (${mutant.rule})`, async () => {
-      const { simulateLog } = await loadMutant<typeof Simulation>('testing/sim/external-log/log-simulation.ts', mutant);
-      const { alarm, firstSeed = 1, seedsMax, world } = mutant;
-      const alarms = await alarmsUntil(alarm, firstSeed, seedsMax, async (seed) => simulateLog({ seed, world }));
-      expect(alarms).toContainEqual(expect.stringMatching(alarm));
-    });
-  }
 });

@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import { casesOf } from '../../../scripts/suites.mjs';
 import { loadFleet } from './bundle.ts';
 import { REGRESSIONS } from './regressions.ts';
 
@@ -11,8 +10,7 @@ describe.each(REGRESSIONS.map((one) => [one.name, one] as const))('%s', (_, regr
   });
 
   // This tests the seed, not the product.
-  for (const mutant of casesOf([], [regression]))
-    test('and the seed fails without the fix', async () => {
-      expect((await (await loadFleet(mutant)).runSeed(seed)).alarm?.message ?? 'no alarm').toMatch(alarm);
-    });
+  test('and the seed fails without the fix', async () => {
+    expect((await (await loadFleet(regression)).runSeed(seed)).alarm?.message ?? 'no alarm').toMatch(alarm);
+  });
 });

@@ -1,5 +1,5 @@
 /**
- * Seeds that have found a fault, each with a mutant that takes its fix out. CI runs the seeds. The nightly run checks that each still
+ * Seeds that have found a fault, each with a mutant that takes its fix out. A test runs each seed, and checks that it still
  * catches its mutant, because a change of the product makes a seed another run. A unit test or a script does not drift, so prefer those.
  */
 import type { FleetMutant } from './mutants.ts';

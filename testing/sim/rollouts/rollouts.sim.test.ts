@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import { casesOf } from '../../../scripts/suites.mjs';
-import { type SeedRange, rangeText, seedRanges } from '../../harness/seeds.ts';
+import { type SeedRange, newSeedOffset, rangeText, seedRanges } from '../../harness/seeds.ts';
 import { loadFleet } from './bundle.ts';
 import { HOLD_SEEDS_FROM, VARIED_SEEDS_FROM } from './scenario.ts';
 
@@ -20,7 +19,7 @@ for (const range of seedRanges({ from: 5, count: 15 }, { from: 1, count: 84 }))
     expect(failed, report).toEqual([]);
     // Runs in which nothing happens would prove nothing.
     const rare = ['paused left', 'paused unhealthy', 'rolled-back silent', 'rolled-back timeout'];
-    const ends = casesOf(['published', 'rolled-back rejected'], rare);
+    const ends = ['published', 'rolled-back rejected', ...(newSeedOffset() === null ? [] : rare)];
     if (range.isFixed) expect(Object.keys(seen)).toEqual(expect.arrayContaining([...ends, 'hold of a write']));
   });
 
