@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 
-import { condaForge, debian, ensureTool, onPath } from './tools.mjs';
+import { condaForge, debian, onPath } from './tools.mjs';
 
 /** @typedef {import('./tools.mjs').Tool} Tool */
 
@@ -52,8 +52,3 @@ export const PARSERS = {
     ways: () => [...debian('mariadb-client'), ...condaForge()],
   },
 };
-
-/** Installs the programs that are missing. */
-export async function ensureParsers() {
-  for (const tool of Object.values(PARSERS)) await ensureTool(tool);
-}

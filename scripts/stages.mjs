@@ -15,7 +15,7 @@
  * @property {'waits' | 'computes'} [beside] it runs concurrently with later stages: `waits` if it often leaves a processor idle, `computes`
  * if it is CPU-bound and independent of time, so it gets a low priority
  * @property {Record<string, string>} [env] variables for the command of a check
- * @property {3 | 6} [ports] `TEST_PORTS` for its nodes, if it runs beside other stages that start some
+ * @property {3 | 7} [ports] `TEST_PORTS` for its nodes, if it runs beside other stages that start some
  */
 
 /** @type {(name: string, title: string, needs: Stage['needs']) => Stage} */
@@ -50,7 +50,7 @@ const BROWSER = {
   needs: 'build',
   projects: ['browser'],
   beside: 'waits',
-  ports: 6,
+  ports: 7,
 };
 
 /** Many of these files mostly wait, so they run beside those that compute. @type {Stage} */
@@ -81,5 +81,5 @@ export function stagesOf(suite) {
   if (suite === 'long')
     return [...OPENING, vitest('packages', 'packages and manual', 'build'), BROWSER, ...IN_MEMORY, { ...PROCESSES, workers: 5 }];
   const projects = [...(PROCESSES.projects ?? []), 'packages'];
-  return [...OPENING, BROWSER, { ...PROCESSES, projects, workers: 2, beside: 'waits', ports: 3 }, ...IN_MEMORY];
+  return [...OPENING, BROWSER, { ...PROCESSES, projects, workers: 3, beside: 'waits', ports: 3 }, ...IN_MEMORY];
 }

@@ -5,21 +5,27 @@ import { parseArgs } from 'node:util';
 
 import { changedFiles, testsFor } from './changed-tests.mjs';
 import { ROOT, SetupError } from './install.mjs';
+import { PARSERS } from './parsers.mjs';
 import { AUDIT, BUILD, CHECKS, SERVER_BUILD, stagesOf } from './stages.mjs';
+import { ETCD, POSTGRES } from './stores.mjs';
 import { projectOf, suiteOf, testFiles } from './suites.mjs';
 
 /** @typedef {import('./stages.mjs').Stage} Stage */
+/** @typedef {import('./tools.mjs').Tool} Tool */
 
 /**
  * @typedef {object} Plan
  * @property {string} suite
  * @property {readonly Stage[]} stages
  * @property {boolean} isStrict whether a skipped test fails
- * @property {boolean} needsPrograms whether it has tests that may need PostgreSQL, etcd or the parsers of other languages
+ * @property {readonly Tool[]} programs the outside programs that its tests may need
  */
 
 /** The suites that the command line takes, with their stages that run no test files. @type {Readonly<Record<string, readonly Stage[]>>} */
 const CHECKS_OF = { check: CHECKS, static: [BUILD, AUDIT, ...CHECKS], quick: [], ci: [], long: [] };
+
+/** @type {Readonly<Record<string, readonly Tool[]>>} */
+const PROGRAMS_OF = { ci: [POSTGRES, ETCD, PARSERS.python, PARSERS.git], long: [POSTGRES, ETCD, ...Object.values(PARSERS)] };
 
 const USAGE = `usage: npm test -- [--suite ${Object.keys(CHECKS_OF).join('|')}] [--strict] [STAGE | FOLDER | FILE]…
        npm run check -- [--since COMMIT]`;
@@ -82,8 +88,8 @@ export function planOf(args, { files = testFiles(), changedSince = (commit) => c
   const built = stages.filter(({ needs }) => needs === 'build');
   const needsConsole = checks.includes(BUILD) || built.some(({ name }) => name !== 'cli');
   const build = needsConsole ? [BUILD] : built.map(() => SERVER_BUILD);
-  const needsPrograms = chosen.some((file) => ['ci', 'long'].includes(suiteOf(file) ?? ''));
-  return { suite, stages: [...build, ...stages], isStrict: strict, needsPrograms };
+  const programs = [...new Set(chosen.flatMap((file) => PROGRAMS_OF[suiteOf(file) ?? ''] ?? []))];
+  return { suite, stages: [...build, ...stages], isStrict: strict, programs };
 }
 
 /**

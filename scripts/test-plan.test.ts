@@ -36,7 +36,8 @@ test('a stage, a project or a folder selects among the files of the suite', () =
 
 test('a file or a check runs whatever its suite is', () => {
   expect(stagesOf('lint e2e/faults/disk.test.ts')).toEqual(['build', 'lint', 'processes e2e/faults/disk.test.ts']);
-  expect([plan('').needsPrograms, plan('e2e/faults/disk.test.ts').needsPrograms]).toEqual([false, true]);
+  expect(plan('').programs).toEqual([]);
+  expect(plan('e2e/faults/disk.test.ts').programs.map(({ title }) => title)).toContain('PostgreSQL');
 });
 
 test.each([

@@ -11,12 +11,11 @@ import { NOT_RUN } from './audit.mjs';
 import { ensureChromium } from './browser.mjs';
 import { checkNode, ensureInstalled, ensurePackages, isInstalled as isCompiled, ROOT, SetupError } from './install.mjs';
 import { watchNodeStarts } from './node-starts.mjs';
-import { ensureParsers } from './parsers.mjs';
 import { signalGroup } from './process-group.mjs';
-import { ensureStores } from './stores.mjs';
 import { closingLine, failSkipped, parseEvents, reconcile, tallyEvents, unpassedFiles } from './tally.mjs';
 import { commandFor, planOf } from './test-plan.mjs';
 import { REPORTS } from './timings.mjs';
+import { ensureTool } from './tools.mjs';
 
 /** @typedef {import('./stages.mjs').Stage} Stage */
 /** @typedef {import('./tally.mjs').Tally} Tally */
@@ -227,12 +226,11 @@ async function obstacleAfter(...steps) {
 
 /** @returns {Promise<Outcome[]>} */
 async function runAll() {
-  const { stages, needsPrograms } = plan;
+  const { stages, programs: tools } = plan;
   for (const stage of stages) writeFileSync(reportOf(stage, 'jsonl'), '');
   // Downloads mostly wait for the network, so only the stages that need the programs wait for them.
-  const programs = needsPrograms
-    ? timed('other programs', async () => installed(Promise.all([ensureStores(), ensureParsers()])))
-    : undefined;
+  const programs =
+    tools.length > 0 ? timed('other programs', async () => installed(Promise.all(tools.map(async (tool) => ensureTool(tool))))) : undefined;
   const packages = await runAndPrint('installation', async () => installed(ensurePackages()));
   if (packages.tally.failed > 0) return [packages];
 

@@ -9,7 +9,7 @@ import { RealCluster } from '../cluster/cluster.ts';
 import { until } from '../../testing/harness/until.ts';
 import { entryPath } from '../../lib/contract/api-paths.ts';
 import { EncryptionFixture, LATEST, OLD_KEY } from './fixture.ts';
-import { ETCD, POSTGRES, type Store } from './logs.ts';
+import { ETCD, POSTGRES, RAFT, type Store } from './logs.ts';
 
 const PATH = entryPath('shop', 'password');
 

@@ -1,6 +1,6 @@
 /**
  * Mixes commits, old jobs, proposals, approvals, pauses, rollbacks, undos, emergencies, lifts, stopped services and elections in seeded
- * orders, under required rollouts, with and without review. `CONFMAN_SEEDS=50` runs more seeds. `stops-model.test.ts` of the CLI
+ * orders, under required rollouts, with and without review. `CONFMAN_SEEDS=50` runs more seeds. `stops-model.long.test.ts` of the CLI
  * has the other kinds of pipelines and values.
  */
 import { beforeAll, expect, onTestFinished, test } from 'vitest';

@@ -14,7 +14,7 @@ function commandOf(hint: string): string {
   const name = [...commands.keys()].findLast((one) => `${hint} `.startsWith(`${one} `)) ?? '';
   const command = commands.get(name);
   expect(command?.commands, hint).toEqual([]);
-  // It has a parser of its own, on which `every-hint.test.ts` runs its hint.
+  // It has a parser of its own, on which `every-hint.long.test.ts` runs its hint.
   if (name === 'restore-backup') return name;
   const { operands, unknown } = command!.parseOptions(hint.split(' ').slice(name.split(' ').length));
   const declared = command!.registeredArguments;

@@ -27,7 +27,7 @@ export function withHints<T>(invocation: Invocation, run: () => T): T {
 
 /**
  * Returns a command to paste: `hint('history', 'shop')` is `confman --context prod history shop`. Give it the whole command, with
- * placeholders in capitals: `every-hint.test.ts` runs what it returns.
+ * placeholders in capitals: `every-hint.long.test.ts` runs what it returns.
  *
  * @param line the name of a command, and any words that need no quotes or have them
  * @param words further words, which are quoted as needed

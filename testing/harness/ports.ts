@@ -16,7 +16,7 @@ const TRIES = 500;
 const RANGES = 6;
 const RANGE_PORTS = (PORT_MAX - PORT_MIN) / (2 * RANGES);
 const processNumber = Number(process.env['TEST_PARALLEL_INDEX'] ?? process.env['VITEST_POOL_ID'] ?? 0) % RANGES;
-/** `TEST_PORTS` is the first range of a run. `npm test` uses 0, 3 and 6, which leaves 9 for a second run with two workers. */
+/** `TEST_PORTS` is the first range of a run. `npm test` uses 0, 3 and 7, which leaves 9 for a second run with two workers. */
 const rangeStart = PORT_MIN + ((processNumber + Number(process.env['TEST_PORTS'] ?? 0)) % (2 * RANGES)) * RANGE_PORTS;
 
 /** Ports that this process has returned recently. Tests may start to listen on them later. */

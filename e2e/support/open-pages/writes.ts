@@ -229,7 +229,7 @@ export const OTHER_ACTIONS: Readonly<Partial<Record<AuditAction, string>>> = {
   'member.promoted': NEEDS_NODES,
   'member.role-changed': NEEDS_NODES,
   'cluster.formed': 'it precedes every page',
-  'cluster.restored': 'it needs a restart; see e2e/failover/restore.spec.ts',
+  'cluster.restored': 'it needs a restart; see e2e/failover/restore.ci.spec.ts',
   'cluster.level-raised': 'it needs an earlier release',
   'retention.applied': 'it needs history that has aged',
   'group.retired': 'it needs a second move',

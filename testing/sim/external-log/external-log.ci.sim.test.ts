@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { seedRanges } from '../../harness/seeds.ts';
 import { loadBundled } from '../bundled.ts';
+import type * as Simulation from './log-simulation.ts';
 import type * as Runs from './runs.ts';
 
 const RANGES = seedRanges({ from: 1, count: 20 }, { from: 1, count: 60 });

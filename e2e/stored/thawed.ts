@@ -2,11 +2,9 @@
 import { createHmac } from 'node:crypto';
 import { cpSync, readFileSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished } from 'vitest';
 import { entryPath, namespacePath } from '../../lib/contract/api-paths.ts';
-import { COMMAND_LEVEL_FLOOR, COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
-import { hasEtcd } from '../../server/external-log/testing/etcd-server.ts';
-import { hasPostgres } from '../../server/external-log/testing/postgres-server.ts';
+import { COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
 import { Database } from '../../server/libraries/sqlite/driver.ts';
 import { until } from '../../testing/harness/until.ts';
 import { confman } from '../cluster/cli.ts';
@@ -21,7 +19,7 @@ type Json = Readonly<Record<string, unknown>>;
 type Origin = 'folder' | 'backup' | 'store';
 
 /** A node whose clock begins a minute after the data was frozen, so that nothing has expired. It does not run yet. */
-class Thawed {
+export class Thawed {
   readonly cluster: RealCluster;
   readonly node: NodeProcess;
   readonly manifest: Manifest;
@@ -148,53 +146,4 @@ class Thawed {
   }
 }
 
-const archivesOf = (...kinds: readonly string[]): readonly Archive[] => listArchives().filter(({ kind }) => kinds.includes(kind));
-
-describe.each(archivesOf('plain', 'encrypted'))('$kind data of $release', (archive) => {
-  test('a data folder opens, and the tail of its log is replayed', async () => {
-    const thawed = await Thawed.from(archive, 'folder');
-    expect(new Set(thawed.storedNamespaces().map((name) => name.split('/')[0]))).toEqual(new Set(['state']));
-    thawed.node.start();
-    await thawed.expectWhole();
-  });
-
-  test('a backup is restored', async () => {
-    const thawed = await Thawed.from(archive, 'backup');
-    thawed.node.start();
-    await thawed.expectWhole();
-  });
-});
-
-describe.each(archivesOf('postgres', 'etcd'))('a log of $release in $kind', (archive) => {
-  test.runIf(archive.kind === 'postgres' ? hasPostgres : hasEtcd).each([
-    ['its data folder', 'folder'],
-    ['an empty folder', 'store'],
-  ] as const)('a node follows it with %s', async (_, origin) => {
-    const thawed = await Thawed.from(archive, origin);
-    thawed.node.start();
-    await thawed.expectWhole();
-    const reportsLoss = async (): Promise<boolean> => JSON.stringify(await thawed.cluster.status(thawed.node)).includes('writes-lost');
-    await expect.poll(reportsLoss).toBe(thawed.manifest.hasLostWrite === true);
-  });
-});
-
-test.each(['folder', 'backup'] as const)('without auto-finalize, an old %s keeps its level until finalize-upgrade', async (origin) => {
-  const thawed = await Thawed.from({ release: '0.1.0', kind: 'plain' }, origin);
-  const { cluster, node, manifest } = thawed;
-  node.spec = { ...node.spec, env: { ...node.spec.env, CONFMAN_AUTO_FINALIZE: 'false' } };
-  node.start();
-  await node.listening();
-  await until('the node waits', async () => JSON.stringify(await cluster.status(node)).includes('level-too-low'));
-  await cluster.leader();
-  expect(await cluster.get(node, 'state/app', 'text')).toMatchObject({ status: 503, code: 'node-not-ready' });
-  expect(await cluster.api(node, '/health/ready')).toMatchObject({ status: 503 });
-  expect((await cluster.status(node)).cluster.level).toBe(manifest.level);
-
-  const env = { HOME: cluster.folder, CONFMAN_ENDPOINT: node.url, CONFMAN_KEY: cluster.adminKey };
-  // The first step is the one that members of the previous release can take too.
-  for (const level of new Set([COMMAND_LEVEL_FLOOR, COMMAND_LEVEL_MAX])) {
-    expect((await confman(['finalize-upgrade', '--yes'], env)).out).toContain(`has command level ${level}`);
-    await cluster.ready();
-  }
-  await thawed.expectWhole();
-});
+export const archivesOf = (...kinds: readonly string[]): readonly Archive[] => listArchives().filter(({ kind }) => kinds.includes(kind));
