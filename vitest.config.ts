@@ -65,7 +65,7 @@ export default defineConfig({
     execArgv: V8_FLAGS,
     // A test that passes because it looked at nothing is not a test.
     expect: { requireAssertions: true, poll: { timeout: 60_000 } },
-    setupFiles: ['scripts/setup-waits.ts', 'testing/harness/setup-seed.ts'],
+    setupFiles: ['scripts/setup-waits.ts', 'testing/harness/setup-seed.ts', 'testing/harness/setup-stubs.ts'],
     allowOnly: false,
     restoreMocks: true,
     unstubEnvs: true,
