@@ -6,8 +6,19 @@ import { posix } from 'node:path';
 
 import { SetupError } from './install.mjs';
 
-/** A feature has a folder of the same name in the server, the CLI and the console. */
+/** The folders of features in the server, the CLI and the console. */
 const FEATURE = /^(?:server\/features|server\/cli\/commands|components)\/([^/]+)\//;
+
+/**
+ * Whether a test is in a folder of a feature, or is named after it, as `commands/entries/undo-queue.test.ts` is after `undo`.
+ * @param {string} test
+ * @param {string} feature
+ */
+function isAbout(test, feature) {
+  const folder = FEATURE.exec(test)?.[1];
+  const [name = ''] = posix.basename(test).split('.');
+  return folder === feature || (folder !== undefined && `-${name}-`.includes(`-${feature}-`));
+}
 
 /**
  * Returns the files that differ from a commit, including new and deleted ones.
@@ -45,8 +56,7 @@ export function testsFor(changed, tests) {
     changed.flatMap((path) => {
       if (/\.(?:test|spec)\.tsx?$|\.md$/.test(path)) return path;
       const feature = FEATURE.exec(path)?.[1];
-      // `components/testing` and its namesakes hold fixtures, and are no feature.
-      const ofFeature = feature === undefined ? [] : tests.filter((test) => FEATURE.exec(test)?.[1] === feature);
+      const ofFeature = feature === undefined ? [] : tests.filter((test) => isAbout(test, feature));
       return ofFeature.length > 0 ? ofFeature : testsBeside(path, tests);
     }),
   );

@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { changedFiles, testsFor } from './changed-tests.mjs';
 
 const [PAGE, PUT, OUTPUT, JOB, READS, VOTES] = [
-  'components/webhooks/page.test.tsx',
+  'components/settings/new-webhooks.test.tsx',
   'server/cli/commands/webhooks/put.test.ts',
   'server/cli/output.test.ts',
   'server/features/webhooks/job.test.ts',
@@ -18,6 +18,7 @@ const [PAGE, PUT, OUTPUT, JOB, READS, VOTES] = [
 test.each([
   ['server/features/webhooks/job.ts', [PAGE, PUT, JOB]],
   ['components/webhooks/dialogs/secret.tsx', [PAGE, PUT, JOB]],
+  ['server/features/hooks/job.ts', []],
   ['server/raft/leader.ts', [READS, VOTES]],
   ['server/cli/target/context.ts', [OUTPUT]],
   [READS, [READS]],

@@ -74,12 +74,25 @@ function unfinished(events) {
 }
 
 /**
+ * Returns a failure for each file that has reported nothing.
+ *
+ * @param {readonly string[]} files
  * @param {readonly TestEvent[]} events
+ * @returns {TestEvent[]}
+ */
+function notBegun(files, events) {
+  const begun = new Set(events.map(({ path }) => path[0]));
+  return files.filter((file) => !begun.has(file)).map((file) => ({ path: [file], status: 'failed', message: 'did not run' }));
+}
+
+/**
+ * @param {readonly TestEvent[]} events
+ * @param {readonly string[]} [files] those that had to run
  * @returns {Tally}
  */
-export function tallyEvents(events) {
+export function tallyEvents(events, files = []) {
   const withStatus = (/** @type {TestEvent['status']} */ wanted) => events.filter(({ status }) => status === wanted);
-  const failures = [...unfinished(events), ...withStatus('failed')];
+  const failures = [...unfinished(events), ...withStatus('failed'), ...notBegun(files, events)];
   const skipped = withStatus('skipped');
   return {
     passed: withStatus('passed').length,
@@ -97,8 +110,9 @@ export function tallyEvents(events) {
  * @param {boolean} isStrict whether a skipped test fails
  */
 export function unpassedFiles(files, events, isStrict) {
-  const failures = [...unfinished(events), ...events.filter(({ status }) => status === 'failed' || (isStrict && status === 'skipped'))];
-  return files.filter((file) => failures.some(({ path }) => path[0] === file) || !events.some(({ path }) => path[0] === file));
+  const ended = events.filter(({ status }) => status === 'failed' || (isStrict && status === 'skipped'));
+  const failures = [...ended, ...unfinished(events), ...notBegun(files, events)];
+  return files.filter((file) => failures.some(({ path }) => path[0] === file));
 }
 
 /**

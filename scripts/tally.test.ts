@@ -113,3 +113,8 @@ test('a second run repeats the files that failed, hung or never began, and those
   expect(unpassedFiles(files, events, false)).toEqual(['bad', 'hangs', 'waits']);
   expect(unpassedFiles(files, events, true)).toEqual(['bad', 'hangs', 'skips', 'waits']);
 });
+
+test('a file that was selected and has reported nothing is a failure', () => {
+  const tally = tallyEvents([{ path: ['ran', 'a'], status: 'passed' }], ['ran', 'missed']);
+  expect(tally).toEqual({ passed: 1, failed: 1, skipped: 0, notes: ['missed\n  did not run'] });
+});

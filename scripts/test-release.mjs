@@ -54,7 +54,12 @@ const CHECKS = [
   { name: 'faults-etcd', command: `${FAULTS} --standby etcd`, needs: [etcd] },
   // Shorter runs miss the write that is acknowledged without a quorum.
   { name: 'faults-mistakes', command: 'npm run faults -- --mistakes --seconds 12' },
-  { name: 'seeds', command: 'CONFMAN_SEED_DATE=2027-01-01 npx vitest run --project sim --project simulated' },
+  {
+    name: 'seeds',
+    command:
+      'CONFMAN_SEED_DATE=2027-01-01 npx vitest run --project sim --project simulated --project unit --project cli --project components',
+    needs: [postgres, etcd, ...Object.values(PARSERS).map(tool)],
+  },
   { name: 'firefox', command: 'CONFMAN_FIREFOX=firefox-esr npx playwright test', needs: commands('firefox-esr') },
   {
     name: 'nodes',

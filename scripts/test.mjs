@@ -39,6 +39,9 @@ let plan;
 /** @type {(stage: Stage, extension: 'jsonl' | 'log' | 'nodes') => string} */
 const reportOf = ({ name }, extension) => join(REPORTS, `${plan.suite}-${name}.${extension}`);
 
+/** @param {Stage} stage */
+const eventsOf = (stage) => parseEvents(readFileSync(reportOf(stage, 'jsonl'), 'utf8'));
+
 /** Process groups of running stages: each is ended with the runner. @type {Set<number>} */
 const groups = new Set();
 
@@ -89,11 +92,11 @@ async function run([program = '', ...args], env, stage, output) {
 }
 
 /**
- * @param {string} file
+ * @param {Stage} stage
  * @param {number | string} exitStatus
  */
-function tallyOf(file, exitStatus) {
-  const tally = reconcile(tallyEvents(parseEvents(readFileSync(file, 'utf8'))), exitStatus);
+function tallyOf(stage, exitStatus) {
+  const tally = reconcile(tallyEvents(eventsOf(stage), stage.files), exitStatus);
   return plan.isStrict ? failSkipped(tally) : tally;
 }
 
@@ -127,11 +130,11 @@ async function runStage(stage, output) {
         '--reporter=default',
         `--reporter=${REPORTER}`,
       ];
-      return tallyOf(file, await run(command, { ...env, ...workers }, stage, output));
+      return tallyOf(stage, await run(command, { ...env, ...workers }, stage, output));
     }
     case 'playwright':
       ensureChromium();
-      return tallyOf(file, await run([...stage.command, ...files, `--reporter=list,${REPORTER}`], env, stage, output));
+      return tallyOf(stage, await run([...stage.command, ...files, `--reporter=list,${REPORTER}`], env, stage, output));
     default:
       throw new Error(`a stage of unknown kind: ${stage.name}`);
   }
@@ -199,7 +202,7 @@ function repeatCommand(outcomes) {
   const names = outcomes.flatMap(({ stage, tally }) => {
     if (stage === undefined || tally.failed === 0) return [];
     const { files = [], name } = stage;
-    const unpassed = unpassedFiles(files, parseEvents(readFileSync(reportOf(stage, 'jsonl'), 'utf8')), plan.isStrict);
+    const unpassed = unpassedFiles(files, eventsOf(stage), plan.isStrict);
     return unpassed.length > 0 ? unpassed : files.length > 0 ? files : name;
   });
   return commandFor(plan, names);

@@ -82,7 +82,7 @@ jobs:
           export CONFMAN_SEED_DATE
           CONFMAN_SEED_DATE=$(date -u +%F)
           status=0
-          for suite in quick ci long; do npm test -- --suite "$suite" --strict || status=1; done
+          for suite in static quick ci long; do npm test -- --suite "$suite" --strict || status=1; done
           exit "$status"
       # The duration of each test and file. `node scripts/timings.mjs FOLDER` summarizes them.
       - if: always()
