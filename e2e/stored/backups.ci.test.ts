@@ -1,8 +1,3 @@
-import { test } from 'vitest';
-import { archivesOf, Thawed } from './thawed.ts';
+import { backupTests, isFirstOrLatest } from './cases.ts';
 
-test.each(archivesOf('plain', 'encrypted'))('the $kind backup of $release is restored', async (archive) => {
-  const thawed = await Thawed.from(archive, 'backup');
-  thawed.node.start();
-  await thawed.expectWhole();
-});
+backupTests(isFirstOrLatest);

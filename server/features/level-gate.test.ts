@@ -57,6 +57,19 @@ test.each([5, OLD.level])('a node at level %i is neither ready nor readable unti
   expect((await sendRequest(app, 'PUT', ENTRY, { value: '1' })).statusCode).toBe(201);
 });
 
+test('a write that a group below the floor hands back may be retried', async () => {
+  const { app, apis } = start();
+  const engine = apis.cluster.engine('n1');
+  const propose = engine.propose.bind(engine);
+  vi.spyOn(engine, 'propose').mockImplementationOnce(async (...args) => {
+    const outcome = await propose(...args);
+    const result = { kind: 'refused', code: 'stops-uncompared' } as const;
+    return outcome.kind === 'applied' ? { ...outcome, applied: { ...outcome.applied, result } } : outcome;
+  });
+  const response = await sendRequest(app, 'PUT', ENTRY, { value: '1' });
+  expect([codeOf(response), response.headers['retry-after']]).toEqual(['too-busy', '1']);
+});
+
 test('the session promises no capability until the upgrade is finalized', async () => {
   const { app } = startHeld();
   expect((await sendRequest(app, 'GET', '/api/v1/session')).json()).not.toHaveProperty('capabilities');

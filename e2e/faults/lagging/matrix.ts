@@ -53,14 +53,8 @@ async function start(role: Role, stops: (() => Promise<void>)[]): Promise<readon
   return [stage, node];
 }
 
-/**
- * Declares the tests. They share a cluster, and those that read come first, while every list still fits on one page.
- *
- * @param only the rows to run; all by default
- */
-export function laggingMatrix(role: Role, only?: readonly string[]): void {
-  const unknown = only?.find((id) => !(id in { ...READ_ROWS, ...WRITE_ROWS, ...NODE_ROWS }));
-  if (unknown !== undefined) throw new Error(`there is no row ${unknown}`);
+/** Declares the tests. They share a cluster, and those that read come first, while every list still fits on one page. */
+export function laggingMatrix(role: Role): void {
   const stops: (() => Promise<void>)[] = [];
   let started: readonly [Stage, NodeProcess];
   let trial: Trial;
@@ -69,7 +63,7 @@ export function laggingMatrix(role: Role, only?: readonly string[]): void {
     started = await start(role, stops);
   });
   beforeEach(async () => {
-    trial = new Trial(...started, role !== 'follower on PostgreSQL', only);
+    trial = new Trial(...started, role !== 'follower on PostgreSQL');
     await trial.signUp();
   });
   afterEach(async () => trial.stage.cluster.lab(trial.node, { holdApply: false, dropPeers: [] }));

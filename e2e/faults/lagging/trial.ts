@@ -52,15 +52,13 @@ export class Trial {
   readonly node: NodeProcess;
   readonly admin: Credential;
   readonly #isRaft: boolean;
-  readonly #only: readonly string[] | undefined;
   #user: Credential = {};
 
-  constructor(stage: Stage, node: NodeProcess, isRaft: boolean, only?: readonly string[]) {
+  constructor(stage: Stage, node: NodeProcess, isRaft: boolean) {
     this.stage = stage;
     this.node = node;
     this.admin = bearer(stage.cluster.adminKey);
     this.#isRaft = isRaft;
-    this.#only = ONLY ?? only;
   }
 
   async signUp(): Promise<void> {
@@ -82,7 +80,7 @@ export class Trial {
     prefixes: readonly string[] = this.#isRaft ? ['near', 'far'] : ['near'],
   ): Promise<void> {
     for (const [id, row] of Object.entries(rows)) {
-      if (this.#only?.includes(id) === false || (row.needs === 'raft' && !this.#isRaft)) continue;
+      if (ONLY?.includes(id) === false || (row.needs === 'raft' && !this.#isRaft)) continue;
       for (const prefix of prefixes) {
         const scene = new Scene(this.stage, prefix, this.#user);
         const call = await run(id, scene, row);

@@ -96,7 +96,7 @@ export async function refusalOf(
     case 'type-changed':
       return error('too-busy', `the type of ${key} keeps changing: try again`, { retryAfterMs: 100 });
     case 'stops-uncompared':
-      // The level gate does not see a group that has no replica on this node.
+      // Only a node of 0.10.0 proposes below the floor. This node relays to one if it has no replica of the group.
       return error('too-busy', 'the group of this namespace has not followed the upgrade yet: try again', { retryAfterMs: 100 });
     case 'value-stopped': {
       const { cause, actor: name, number } = refusal.stop;

@@ -1,0 +1,3 @@
+import { backupTests, isFirstOrLatest, logTests } from './cases.ts';
+
+for (const tests of [backupTests, logTests]) tests((archive) => !isFirstOrLatest(archive));
