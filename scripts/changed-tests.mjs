@@ -10,7 +10,7 @@ import { SetupError } from './install.mjs';
 const FEATURE = /^(?:server\/features|server\/cli\/commands|components)\/([^/]+)\//;
 
 /**
- * Whether a test is in a folder of a feature, or is named after it, as `commands/entries/undo-queue.test.ts` is after `undo`.
+ * Whether a test is in a folder of a feature, or is named after it, as `commands/entries/undo-queue.long.test.ts` is after `undo`.
  * @param {string} test
  * @param {string} feature
  */

@@ -44,12 +44,12 @@ function optionsOf(args) {
 }
 
 /**
- * Returns the files of `npm run check`: the architecture rules, and the tests in memory that CI has for the changed files.
+ * Returns the files of `npm run check`: the architecture rules, and the tests in memory for the changed files, whatever their suite.
  * @param {readonly string[]} files
  * @param {readonly string[]} changed
  */
 function filesToCheck(files, changed) {
-  const inMemory = files.filter((file) => ['unit', 'cli', 'components'].includes(projectOf(file)?.name ?? '') && suiteOf(file) !== 'long');
+  const inMemory = files.filter((file) => ['unit', 'cli', 'components'].includes(projectOf(file)?.name ?? ''));
   return [...files.filter((file) => suiteOf(file) === 'static'), ...testsFor(changed, inMemory)];
 }
 

@@ -53,13 +53,14 @@ test.each([
   expect(() => plan(line)).toThrow('usage: npm test');
 });
 
-test('the check has the tests of CI for the changed files, and does not build the console', () => {
+test('the check has the tests in memory for the changed files, and does not build the console', () => {
   const changed = { main: ['server/features/webhooks/job.ts', 'e2e/faults/kill.ci.test.ts'] };
   const checks = ['format', 'lint', 'dead', 'unshipped', 'architecture testing/architecture/docs.test.ts'];
   expect(stagesOf('--suite check', changed)).toEqual(checks);
   expect(stagesOf('--suite check --since main', changed)).toEqual([
     'build',
     ...checks,
+    'unit server/features/webhooks/model.long.test.ts',
     'components components/webhooks/page.test.tsx',
     'cli server/cli/commands/webhooks/put.test.ts',
   ]);
