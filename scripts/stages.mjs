@@ -64,22 +64,26 @@ const OPENING = [
   { ...vitest('simulation', 'simulation', 'installation'), projects: ['sim', 'simulated'], beside: 'computes' },
 ];
 
-/** Three workers let waits overlap. A fourth would use the ports of the real processes. @type {readonly Stage[]} */
-const IN_MEMORY = [
-  { ...vitest('unit', 'unit tests', 'installation'), workers: 3 },
-  vitest('components', 'components', 'installation'),
-  { ...vitest('cli', 'command line', 'build'), workers: 3 },
-];
+/** Three workers let waits overlap. A fourth would use the ports of the real processes. @type {Stage} */
+const UNIT = { ...vitest('unit', 'unit tests', 'installation'), workers: 3 };
+const COMPONENTS = vitest('components', 'components', 'installation');
+/** @type {Stage} */
+const CLI = { ...vitest('cli', 'command line', 'build'), workers: 3 };
+const PACKAGES = vitest('packages', 'packages and manual', 'build');
+
+/** @type {(stage: Stage, ports: 3 | 7) => Stage} */
+const beside = (stage, ports) => ({ ...stage, beside: 'waits', ports });
 
 /**
- * Returns all stages. A run leaves out those for which it has no files.
+ * Returns all stages of a suite. A run leaves out those for which it has no files.
  * @param {string} suite
  * @returns {readonly Stage[]}
  */
 export function stagesOf(suite) {
+  // A few files leave a processor idle, which the static checks then use.
+  if (suite === 'check') return [beside(COMPONENTS, 7), beside(CLI, 3), ...OPENING, UNIT];
   // No other stage with nodes may run beside the long suite's `packages`, which packs the product and so writes to dist/.
-  if (suite === 'long')
-    return [...OPENING, vitest('packages', 'packages and manual', 'build'), BROWSER, ...IN_MEMORY, { ...PROCESSES, workers: 5 }];
+  if (suite === 'long') return [...OPENING, PACKAGES, BROWSER, UNIT, COMPONENTS, CLI, { ...PROCESSES, workers: 5 }];
   const projects = [...(PROCESSES.projects ?? []), 'packages'];
-  return [...OPENING, BROWSER, { ...PROCESSES, projects, workers: 3, beside: 'waits', ports: 3 }, ...IN_MEMORY];
+  return [...OPENING, BROWSER, beside({ ...PROCESSES, projects, workers: 3 }, 3), UNIT, COMPONENTS, CLI];
 }

@@ -24,8 +24,16 @@ import { projectOf, suiteOf, testFiles } from './suites.mjs';
 /** The suites that the command line takes, with their stages that run no test files. @type {Readonly<Record<string, readonly Stage[]>>} */
 const CHECKS_OF = { check: CHECKS, static: [BUILD, AUDIT, ...CHECKS], quick: [], ci: [], long: [] };
 
-/** @type {Readonly<Record<string, readonly Tool[]>>} */
-const PROGRAMS_OF = { ci: [POSTGRES, ETCD, PARSERS.python, PARSERS.git], long: [POSTGRES, ETCD, ...Object.values(PARSERS)] };
+/**
+ * Returns the outside programs that a test file may need. Only long unit tests compare with the parsers of all languages.
+ * @param {string} file
+ * @returns {readonly Tool[]}
+ */
+function programsFor(file) {
+  const [project, suite] = [projectOf(file)?.name, suiteOf(file)];
+  if (project === 'components' || (suite !== 'ci' && suite !== 'long')) return [];
+  return [POSTGRES, ETCD, ...(project === 'unit' && suite === 'long' ? Object.values(PARSERS) : [PARSERS.python, PARSERS.git])];
+}
 
 const USAGE = `usage: npm test -- [--suite ${Object.keys(CHECKS_OF).join('|')}] [--strict] [STAGE | FOLDER | FILE]…
        npm run check -- [--since COMMIT]`;
@@ -44,12 +52,15 @@ function optionsOf(args) {
 }
 
 /**
- * Returns the files of `npm run check`: the architecture rules, and the tests in memory for the changed files, whatever their suite.
+ * Returns the files of `npm run check`: the architecture rules, and the tests in memory for the changed files, without long unit tests.
  * @param {readonly string[]} files
  * @param {readonly string[]} changed
  */
 function filesToCheck(files, changed) {
-  const inMemory = files.filter((file) => ['unit', 'cli', 'components'].includes(projectOf(file)?.name ?? ''));
+  const inMemory = files.filter((file) => {
+    const project = projectOf(file)?.name;
+    return project === 'cli' || project === 'components' || (project === 'unit' && suiteOf(file) !== 'long');
+  });
   return [...files.filter((file) => suiteOf(file) === 'static'), ...testsFor(changed, inMemory)];
 }
 
@@ -88,7 +99,7 @@ export function planOf(args, { files = testFiles(), changedSince = (commit) => c
   const built = stages.filter(({ needs }) => needs === 'build');
   const needsConsole = checks.includes(BUILD) || built.some(({ name }) => name !== 'cli');
   const build = needsConsole ? [BUILD] : built.map(() => SERVER_BUILD);
-  const programs = [...new Set(chosen.flatMap((file) => PROGRAMS_OF[suiteOf(file) ?? ''] ?? []))];
+  const programs = [...new Set(chosen.flatMap(programsFor))];
   return { suite, stages: [...build, ...stages], isStrict: strict, programs };
 }
 

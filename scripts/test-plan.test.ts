@@ -8,7 +8,7 @@ const files = [
   'e2e/faults/disk.test.ts',
   'e2e/faults/kill.ci.test.ts',
   'e2e/packages/trials/image.test.ts',
-  'server/cli/commands/webhooks/put.test.ts',
+  'server/cli/commands/webhooks/put.long.test.ts',
   'server/features/webhooks/model.long.test.ts',
   'server/raft/reads.test.ts',
   'testing/architecture/docs.test.ts',
@@ -24,6 +24,7 @@ test('a suite has the stages of its files, and builds only if one needs that', (
     'build',
     'browser e2e/console/layout.spec.ts',
     'unit server/features/webhooks/model.long.test.ts',
+    'cli server/cli/commands/webhooks/put.long.test.ts',
     'processes e2e/faults/disk.test.ts',
   ]);
   expect(stagesOf('--suite static').join()).toBe('build,audit,format,lint,dead,unshipped,architecture testing/architecture/docs.test.ts');
@@ -59,10 +60,9 @@ test('the check has the tests in memory for the changed files, and does not buil
   expect(stagesOf('--suite check', changed)).toEqual(checks);
   expect(stagesOf('--suite check --since main', changed)).toEqual([
     'build',
-    ...checks,
-    'unit server/features/webhooks/model.long.test.ts',
     'components components/webhooks/page.test.tsx',
-    'cli server/cli/commands/webhooks/put.test.ts',
+    'cli server/cli/commands/webhooks/put.long.test.ts',
+    ...checks,
   ]);
   expect(plan('--suite check --since main', changed).stages[0]?.command.join(' ')).toContain('--only server');
 });
