@@ -7,7 +7,7 @@ import { ConsensusNode } from '../consensus-node.ts';
 import type { GroupLister } from '../loop/group-manager.ts';
 import type { NodeIdentity } from '../loop/identity.ts';
 import { UnreadableLog } from '../loop/unreadable-log.ts';
-import type { StateStorage } from '../../node/snapshots/state-storage.ts';
+import type { StagedState, StateStorage } from '../../node/snapshots/state-storage.ts';
 
 /** Identity of an empty data directory. */
 export const empty: NodeIdentity = {
@@ -69,14 +69,14 @@ function fakeTransport(transportCalls: string[]): PeerTransport {
 }
 
 function memoryStorage(
-  images: Map<string, Uint8Array>,
+  { states: images, installed }: Disk,
   open: Set<SqliteStateMachine>,
   patchMachine: (machine: SqliteStateMachine) => void,
 ): StateStorage {
   const unused = (): never => {
     throw new Error('nothing is copied here');
   };
-  return {
+  const storage: StateStorage = {
     create: (identity, { position, voters, level }) => {
       const confState = { voters: voters.map(({ id }) => id), learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false };
       const machine = SqliteStateMachine.open(':memory:', { create: { identity, confState, members: voters, position, level } });
@@ -94,7 +94,7 @@ function memoryStorage(
         close();
       };
       patchMachine(machine);
-      return { machine, generation: 1, installedAt: null };
+      return { machine, generation: 1, installedAt: installed.get(group) ?? null };
     },
     remove: (group) => void images.delete(group),
     setAside: (group) => void images.delete(group),
@@ -102,14 +102,24 @@ function memoryStorage(
     updateAside: () => undefined,
     copy: unused,
     stage: unused,
-    install: unused,
+    // The state that arrives has the node's own identity and members, and no data.
+    install: (group, { position }, old) => {
+      const { identity } = old.machine;
+      old.machine.close();
+      storage.create(identity, { position, voters: formed.members, level: 1 });
+      installed.set(group, position);
+      return storage.open(group) ?? unused();
+    },
   };
+  return storage;
 }
 
 /** The parts of a node that outlive its process. */
 export interface Disk {
   readonly log: MemoryDisk;
   readonly states: Map<string, Uint8Array>;
+  /** Positions of the snapshots that were installed, by group. */
+  readonly installed: Map<string, StagedState['position']>;
   identity: NodeIdentity;
 }
 
@@ -124,7 +134,7 @@ export interface NodeFixtureOptions {
 }
 
 export function newDisk(identity: NodeIdentity): Disk {
-  return { log: new MemoryDisk((task) => void setImmediate(task)), states: new Map(), identity };
+  return { log: new MemoryDisk((task) => void setImmediate(task)), states: new Map(), installed: new Map(), identity };
 }
 
 /** Starts one node in memory, with a transport that reaches nobody. */
@@ -156,7 +166,7 @@ export function nodeFixture(first: NodeIdentity, options: NodeFixtureOptions = {
       },
     },
     log: damage === undefined ? log : new UnreadableLog(damage),
-    storage: memoryStorage(disk.states, open, patchMachine),
+    storage: memoryStorage(disk, open, patchMachine),
     identities: { load: () => disk.identity, save: (next) => void (disk.identity = next) },
     createTransport: () => fakeTransport(transportCalls),
     logger: () => undefined,
