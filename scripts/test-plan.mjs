@@ -46,8 +46,8 @@ function optionsOf(args) {
       allowPositionals: true,
       options: { suite: { type: 'string', default: 'quick' }, since: { type: 'string' }, strict: { type: 'boolean' } },
     });
-  } catch {
-    throw new SetupError(USAGE);
+  } catch (error) {
+    throw new SetupError(`${/** @type {Error} */ (error).message}\n${USAGE}`);
   }
 }
 
@@ -72,7 +72,8 @@ function filesToCheck(files, changed) {
 export function planOf(args, { files = testFiles(), changedSince = (commit) => changedFiles(ROOT, commit) } = {}) {
   const { values, positionals: names } = optionsOf(args);
   const { suite, since, strict = suite !== 'quick' } = values;
-  if (!Object.hasOwn(CHECKS_OF, suite) || (since !== undefined && suite !== 'check')) throw new SetupError(USAGE);
+  if (!Object.hasOwn(CHECKS_OF, suite)) throw new SetupError(`There is no suite ${suite}.\n${USAGE}`);
+  if (since !== undefined && suite !== 'check') throw new SetupError(`Only npm run check takes --since.\n${USAGE}`);
   const all = stagesOf(suite);
   const stageOf = (/** @type {string} */ file) => all.find(({ projects = [] }) => projects.includes(projectOf(file)?.name ?? ''));
   const ofSuite = suite === 'check' ? filesToCheck(files, changedSince(since ?? 'HEAD')) : files.filter((file) => suiteOf(file) === suite);
