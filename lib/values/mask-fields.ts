@@ -103,3 +103,16 @@ export function maskFields(before: EntryVersion, after: EntryVersion): MaskedPai
   const pair = [mask(before, oldFields), mask(after, newFields)] as const;
   return pair[0] === undefined || pair[1] === undefined ? null : { before: pair[0], after: pair[1] };
 }
+
+/** Whether a secret field is added, removed or changed. If that is unknown, any change of a value that contains a secret counts. */
+export function changesSecretField(before: EntryVersion, after: EntryVersion): boolean {
+  if (before?.value === after?.value) return false;
+  const [oldSecrets, newSecrets] = [before, after].map((version) => {
+    if (typeof version?.value !== 'string') return '[]';
+    const secrets = fieldsOf(version.type, version.value)?.filter(({ isSecret }) => isSecret) ?? [];
+    if (secrets.length === 0 && !hasCredential(version.value)) return '[]';
+    if (maskFields(null, version) === null) return null;
+    return JSON.stringify(secrets.map(({ path, text }) => `${path.replaceAll(/\/\d+(?=\/|$)/g, '')}=${text}`).toSorted());
+  });
+  return oldSecrets === null || oldSecrets !== newSecrets;
+}
