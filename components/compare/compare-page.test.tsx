@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import { paths } from '../shell/paths.ts';
 import { consoleTest } from '../testing/console-test.ts';
-import { all, click, dialog, expectNoDialog, expectText, find, main, press, row, the } from '../testing/page.ts';
+import { all, click, dialog, expectNoDialog, expectText, find, isDisabled, main, press, row, submitButton, the } from '../testing/page.ts';
 import { submitDialog } from '../testing/steps.ts';
 
 const test = consoleTest();
@@ -42,7 +42,11 @@ test('a viewer can select nothing to promote, and is told why', async ({ as, api
   expect(all('checkbox')).toEqual([]);
 });
 
-test('a promotion skips detected secrets, and its review hides only the secret field of a document', async ({ as, api, namespace }) => {
+test('a promotion skips detected secrets, and its review masks the secret field of a document and asks about it', async ({
+  as,
+  api,
+  namespace,
+}) => {
   const [staging, prod] = [`${namespace}/staging`, `${namespace}/prod`];
   await api.fill(staging, { APP_KEY: '0f1e2d3c4b5a69788796a5b4', PASSWORD: 'hunter1', LOGIN: 'app/hunter1', name: 'shop' });
   await api.client.config.put(staging, 'db', { type: 'yaml', value: 'pool: 5000\npassword: hunter2\n' });
@@ -61,25 +65,37 @@ test('a promotion skips detected secrets, and its review hides only the secret f
   await expectText(dialog, 'pool: 5000');
   await expectText(dialog, 'password: ******** (changed)');
   expect(dialog()).not.toHaveTextContent('hunter');
+
+  // The document's password needs a confirmation of its own, and again after the target has changed.
+  const consent = the('checkbox', `Copy the secret fields of db to ${prod}`);
+  expect(submitButton()).toSatisfy(isDisabled);
+  await click(consent);
+  await api.client.config.put(prod, 'db', { value: 'pool: 5\npassword: hunter4\n' });
+  await press('Save 2 changes');
+  await expectText(dialog, 'Somebody else has just changed db');
+  expect(consent()).not.toBeChecked();
+  await click(consent);
+  await submitDialog();
+  expect(await api.values(prod)).toEqual({ db: 'pool: 5000\npassword: hunter2\n', name: 'shop' });
 });
 
-test('select all leaves out what the target has set or deleted, and the page says why', async ({ as, api, namespace }) => {
+test('select all leaves out and lists marked keys in any state, and ignores who wrote a value first', async ({ as, api, namespace }) => {
   const [staging, prod] = [`${namespace}/staging`, `${namespace}/prod`];
-  for (const one of [staging, prod]) await api.fill(one, { debug: 'on', host: 'staging-db', pool: '5' });
-  await api.fill(prod, { host: 'prod-db' });
+  await api.fill(prod, { old: 'x', pool: '5', port: 80 });
+  await api.fill(staging, { fake: 'on', pool: '5', port: '8080' });
   await api.fill(staging, { pool: '20' });
+  await api.client.policies.put(staging, { own: ['fake', 'port'] });
   await as('editor', paths.compare(staging, prod));
-  await expectText(row('host'), 'prod-dbset here');
-  await api.client.config.delete(prod, 'debug');
-  await expectText(row('debug'), 'deleted here');
-  await expectText(main, `Select all skips 2 keys that ${prod} has set or deleted: history does not show`);
+  await expectText(main, 'Select all leaves out deletions (old), environment-specific keys (fake, port).');
+  await expectText(row('fake'), 'environment-specific');
+  expect(the('button', 'Promote to prod')()).toSatisfy(isDisabled);
   await click(the('checkbox', 'Select all differences shown'));
   await press('Promote 1 change to prod');
   await submitDialog();
-  expect(await api.values(prod)).toEqual({ host: 'prod-db', pool: '20' });
-  await click(the('checkbox', 'Select host'));
+  expect(await api.values(prod)).toEqual({ old: 'x', pool: '20', port: '80' });
+  await click(the('checkbox', 'Select fake'));
   await press('Promote 1 change to prod');
-  await expectText(dialog, 'staging-db');
+  await expectText(dialog, 'This key is marked as environment-specific.');
 });
 
 test.for([

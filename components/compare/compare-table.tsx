@@ -8,7 +8,7 @@ import { MASK } from '../policies/secret-masking.tsx';
 import { cx } from '../ui/cx.ts';
 import { type Selection, useRowKeys } from '../ui/row-keys.ts';
 import { SelectCell, VirtualTable } from '../ui/virtual-table.tsx';
-import { type ComparedRow, isPromotable, skipReason } from '../../lib/changes/promotion.ts';
+import { type ComparedRow, isPromotable } from '../../lib/changes/promotion.ts';
 import { type Sides, isInSelectAll, stateText, renamedHint } from './sides.ts';
 import { StateTag } from './state-tag.tsx';
 import { RestrictedTag } from '../restricted/restricted-tag.tsx';
@@ -150,9 +150,7 @@ function Line({ row, sides, index, chosen, tabIndex, onFocus, onChoose, onOpen }
         <td key={at} className={cell}>
           <span className="flex items-center justify-between gap-3 max-md:*:not-first:hidden">
             <Value side={side} secret={row.secret} />
-            {at === 1 && skipReason(row) === 'diverged' ? (
-              <span className="shrink-0 text-xs text-warn">{side === null ? 'deleted here' : 'set here'}</span>
-            ) : null}
+            {at === 1 && row.isMarkedOwn && !row.own ? <span className="truncate text-xs text-ink-soft">environment-specific</span> : null}
             {side?.origin === undefined ? null : (
               <Origin consumer={at === 0 ? sides.from : sides.to} entry={{ namespace: side.origin, key: row.key }} tabIndex={tabIndex} />
             )}

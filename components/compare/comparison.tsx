@@ -1,28 +1,28 @@
 'use client';
 
-import { useMutation } from '@tanstack/react-query';
 import { type ReactElement, Suspense, useDeferredValue, useMemo, useState } from 'react';
 import { formatNumber, pluralize } from '../ui/format.ts';
-import { openReview } from '../entries/review/proposal.ts';
 import { useDebouncedAddress } from '../shell/navigation/use-debounced-address.ts';
 import { useHasRole } from '../shell/permissions.ts';
 import { CompareTable } from './compare-table.tsx';
-import { type ComparedRow, countStates, isDifference, isPromotable, promotionEdits, skipReason } from '../../lib/changes/promotion.ts';
-import { type Sides, promoteLabel, recheck } from './sides.ts';
+import { type ComparedRow, countStates, isDifference, isPromotable, skippedKeys } from '../../lib/changes/promotion.ts';
+import { joinTruncated } from '../../lib/kernel/truncate.ts';
+import { type Sides, promoteLabel } from './sides.ts';
+import { usePromotion } from './use-promotion.ts';
 import { EmptyState } from '../ui/empty-state.tsx';
 import { Button } from '../ui/button.tsx';
 import { NativeSelect } from '../ui/field.tsx';
 import { lazyPart } from '../ui/lazy-part.ts';
 import { SkeletonLines } from '../ui/skeleton.tsx';
-import { toast } from '../ui/toast.ts';
 import { usePolicies } from '../policies/environment.tsx';
 import { MissingKey } from '../entries/missing-key.tsx';
 import { VersionLine } from '../entries/version-line.tsx';
-import { type ComparisonState, useComparison } from './use-comparison.tsx';
+import { useComparison } from './use-comparison.tsx';
 import { Options } from '../ui/form-fields.tsx';
 import { KeyFilter } from '../entries/table/toolbar.tsx';
 import { MissingPermission } from '../shell/missing-permission.tsx';
 
+const SKIPPED_NAMED_MAX = 8;
 const VIEW_LABELS = { differences: 'Differences', all: 'All keys' } as const;
 
 const DetailDialog = lazyPart(async () => (await import('./detail-dialog.tsx')).DetailDialog);
@@ -91,7 +91,7 @@ export function Comparison({ sides, at, hasRollout, view, onView }: ComparisonPr
         >
           <Options values={['differences', 'all']} labels={VIEW_LABELS} />
         </NativeSelect>
-        {rows === null ? null : <Summary rows={rows} chosen={isRestore ? null : chosen} />}
+        {rows === null ? null : <Summary rows={rows} isRestore={isRestore} />}
         {canWrite ? (
           <Button
             variant="primary"
@@ -108,7 +108,7 @@ export function Comparison({ sides, at, hasRollout, view, onView }: ComparisonPr
         )}
       </div>
       {notices}
-      {rows === null ? null : <DivergedNote sides={sides} rows={rows} />}
+      {canWrite && !isRestore ? <SkippedNote rows={shown} /> : null}
       {isRestore && isLinked ? (
         <p className="border-b px-4 py-1.5 text-xs text-ink-soft">
           Only the values set here are compared and restored. Revert an inherited change in the timeline.
@@ -145,34 +145,6 @@ function withKeys(chosen: ReadonlySet<string>, keys: readonly string[], on: bool
   return next;
 }
 
-/** Opens the review for some keys with their latest values. null restores all keys. */
-function usePromotion(
-  { from, to, names, moment }: Sides,
-  at: string | null,
-  latestRows: ComparisonState['latestRows'],
-  onDone: () => void,
-): { readonly promote: (picked: readonly ComparedRow[] | null) => void; readonly isPending: boolean } {
-  const { mutate, isPending } = useMutation({ mutationFn: latestRows });
-  const promote = (picked: readonly ComparedRow[] | null): void => {
-    if (at !== null) {
-      const undo = { namespace: to, to: at, keys: picked?.map(({ key }) => key) };
-      return openReview({ undo, edits: [], title: `Restore ${to}`, lead: `As of ${moment}.`, onDone });
-    }
-    // These callbacks run only for the last click, and not after the user has left the page.
-    mutate(undefined, {
-      onSuccess: (latest) => {
-        const { rows, note } = recheck(picked ?? [], latest);
-        const title = promoteLabel(rows.length, names.to);
-        const message = `Promoted from ${from}`;
-        if (rows.length > 0) openReview({ edits: promotionEdits(to, rows), title, lead: `From ${from}. ${note}`.trim(), message, onDone });
-        else toast(note === '' ? { title: 'These keys no longer differ' } : { title: 'Nothing was promoted', detail: note });
-      },
-      onError: (error) => toast({ variant: 'bad', title: 'The latest values could not be compared', detail: error.message }),
-    });
-  };
-  return { promote, isPending };
-}
-
 interface KeyDetailsProps {
   readonly sides: Sides;
   readonly row: ComparedRow | undefined;
@@ -199,40 +171,22 @@ function KeyDetails({ sides, row, onPromote, onClose }: KeyDetailsProps): ReactE
   );
 }
 
-function DivergedNote({
-  sides: { from, to },
-  rows,
-}: {
-  readonly sides: Sides;
-  readonly rows: readonly ComparedRow[];
-}): ReactElement | null {
-  const count = rows.filter((row) => skipReason(row) === 'diverged').length;
-  return count === 0 ? null : (
-    <p className="border-b px-4 py-1.5 text-xs text-ink-soft">
-      {`Select all skips ${pluralize(count, 'key', 'keys')} that ${to} has set or deleted: history does not show that ${from} did so first.`}
-    </p>
+function SkippedNote({ rows }: { readonly rows: readonly ComparedRow[] }): ReactElement | null {
+  const skipped = useMemo(() => skippedKeys(rows), [rows]);
+  const lists = skipped.map(({ label, keys }) => `${label} (${joinTruncated(keys, SKIPPED_NAMED_MAX)})`);
+  return lists.length === 0 ? null : (
+    <p className="shrink-0 border-b px-4 py-1.5 text-xs wrap-anywhere text-ink-soft">{`Select all leaves out ${lists.join(', ')}.`}</p>
   );
 }
 
-function Summary({ rows, chosen }: { readonly rows: readonly ComparedRow[]; readonly chosen: ReadonlySet<string> | null }): ReactElement {
-  const skippedSecrets = rows.filter((row) => isDifference(row) && row.secret && chosen?.has(row.key) === false).length;
-  const inherited = rows.filter((row) => skipReason(row) === 'inherited' && !row.secret && chosen?.has(row.key) === false).length;
+function Summary({ rows, isRestore }: { readonly rows: readonly ComparedRow[]; readonly isRestore: boolean }): ReactElement {
   const { own } = countStates(rows);
   return (
     <output className="tnum text-xs text-ink-faint">
       {differencesText(rows)}
-      {chosen === null ? ' in own values' : null}
+      {isRestore ? ' in own values' : null}
       {own === 0 ? null : ` · ${formatNumber(own)} environment-specific`}
       {` · ${pluralize(rows.length, 'key', 'keys')}`}
-      {inherited === 0 ? null : (
-        <span title="Select all skips values that either side inherits.">{` · ${formatNumber(inherited)} inherited, not selected`}</span>
-      )}
-      {skippedSecrets === 0 ? null : (
-        <span
-          className="font-medium text-warn"
-          title="Select all skips secrets. Select each one that you want to promote."
-        >{` · ${pluralize(skippedSecrets, 'secret', 'secrets')} not selected`}</span>
-      )}
     </output>
   );
 }

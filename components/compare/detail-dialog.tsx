@@ -10,9 +10,9 @@ import { paths } from '../shell/paths.ts';
 import { Ago } from '../ui/time.tsx';
 import { Button, buttonStyle } from '../ui/button.tsx';
 import { Link } from '../ui/link.tsx';
-import { type ComparedRow, skipReason } from '../../lib/changes/promotion.ts';
+import type { ComparedRow } from '../../lib/changes/promotion.ts';
 import { TYPE_LABELS } from '../entries/labels.ts';
-import { type Sides, renamedHint } from './sides.ts';
+import { MARKED_OWN, type Sides, renamedHint } from './sides.ts';
 import { StateTag } from './state-tag.tsx';
 import { RestrictedTag } from '../restricted/restricted-tag.tsx';
 import { InfoDialog } from '../ui/info-dialog.tsx';
@@ -45,7 +45,7 @@ export function DetailDialog({ sides, row, renderMissing, onPromote, onClose }: 
   return (
     <InfoDialog size="wide" title={key} description={<StateTag row={row} sides={sides} />} actions={action} onClose={onClose}>
       {row.renamed === null ? null : <p className="text-sm text-ink-soft">{renamedHint(row.renamed)}</p>}
-      <DivergedLine sides={sides} row={row} />
+      {row.isMarkedOwn && !row.own ? <p className="text-sm text-ink-soft">{MARKED_OWN}</p> : null}
       {left !== null && right !== null && left.type !== right.type ? (
         <p className="text-sm">
           Type: {TYPE_LABELS[right.type]} → {TYPE_LABELS[left.type]}
@@ -76,12 +76,6 @@ export function DetailDialog({ sides, row, renderMissing, onPromote, onClose }: 
       </div>
     </InfoDialog>
   );
-}
-
-function DivergedLine({ sides: { from, to }, row }: Pick<DetailDialogProps, 'sides' | 'row'>): ReactElement | null {
-  if (skipReason(row) !== 'diverged') return null;
-  const what = row.right === null ? 'deleted this key' : `had the value of ${to}`;
-  return <p className="text-sm text-warn">{`History does not show that ${from} ${what} first.`}</p>;
 }
 
 function Side({

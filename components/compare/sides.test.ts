@@ -6,9 +6,8 @@ const row = (change: Partial<ComparedRow>): ComparedRow => ({ key: 'pool', state
 
 test.each([
   [{ secret: true }, 'secret'],
-  [{ state: 'unknown' }, 'secret'],
-  [{ own: true }, 'environment-specific'],
-  [{ diverged: true }, 'changed in the target'],
+  [{ state: 'unknown', left: { restricted: true } as ComparedRow['left'] }, 'secret'],
+  [{ isMarkedOwn: true }, 'environment-specific'],
   [{ state: 'only-right' }, 'a deletion'],
 ] as const)('a key that has become %o is promoted only if it was shown so', (change, label) => {
   const latest = [row(change)];

@@ -27,8 +27,9 @@ const SKIP_LABELS = {
   own: 'environment-specific',
   inherited: 'inherited',
   secret: 'secret',
-  diverged: 'changed in the target',
 } as const;
+
+export const MARKED_OWN = 'This key is marked as environment-specific.';
 
 /** The two sides of a comparison. Copying selected values makes the second side equal to the first. */
 export interface Sides {

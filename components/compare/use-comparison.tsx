@@ -25,7 +25,6 @@ import { PoliciesNotice } from '../policies/policies-notice.tsx';
 import { latestPolicies } from '../policies/queries.ts';
 
 const NO_ENTRIES: readonly ComparedEntry[] = [];
-const ALL_VERDICTS = { inherited: true, history: true } as const;
 
 export interface ComparisonState {
   /** Rows of the comparison; null until both sides are loaded. */
@@ -97,7 +96,7 @@ function useVerdicts(
   const queryKey = keys.verdicts(from, to, askedAt);
   const query = useQuery<Verdicts | null>({
     queryKey,
-    queryFn: async ({ signal }) => readVerdicts(api.client, [from, to], compared ?? [], { ...api.options(), ...ALL_VERDICTS, signal }),
+    queryFn: async ({ signal }) => readVerdicts(api.client, [from, to], compared ?? [], { ...api.options(), inherited: true, signal }),
     meta: UNCHANGING,
     enabled: compared !== null && askedAt === latest,
     gcTime: 0,
@@ -143,7 +142,7 @@ export function useComparison(sides: Sides, at: string | null): ComparisonState 
       const policies = await latestPolicies(api, [from, to]);
       const entries = await Promise.all([left.readLatest(policies), right.readLatest(policies)]);
       const latest = compareEntries(...entries);
-      const found = await readVerdicts(api.client, [from, to], latest, { ...LATEST_LISTED, ...ALL_VERDICTS });
+      const found = await readVerdicts(api.client, [from, to], latest, { ...LATEST_LISTED, inherited: true });
       return rowsOf(withVerdicts(latest, found), (namespace) => policyInForce(namespace, (path) => policies.get(path)));
     },
     notices:

@@ -42,7 +42,7 @@ const HINTS: Partial<Record<FieldName, string>> = {
   unmasked: 'Not treated as secrets, although they look like them. Restricted keys stay restricted.',
   inherits: 'Up to four namespaces, such as shared/prod, separated by commas. Values set here take priority, then later namespaces.',
   sharedWith: 'The namespaces that may inherit from here, such as */prod.',
-  own: 'Their values are meant to differ between environments, so a promotion leaves them out by default.',
+  own: 'Their values are meant to differ between environments, so Select all leaves them out of a promotion.',
   protected: `Deleting the namespace, or more than ${DELETIONS_MAX} keys at once, has to be confirmed with its name. Only the console also asks for fewer keys.`,
   except:
     'Paths without this policy’s approval, rollout plan, restart limit, ban on emergencies, deletion protection, schemas and required keys. Restricted keys stay restricted.',

@@ -23,8 +23,7 @@ test('a promotion shows what differs, skips detected secrets, and can be undone'
   await page.keyboard.press('Escape');
 
   await page.getByRole('checkbox', { name: 'Select all differences shown' }).click();
-  await page.getByRole('checkbox', { name: 'Select gone' }).check();
-  await expect(page.getByRole('main')).toContainText('2 secrets not selected');
+  await expect(page.getByRole('main')).toContainText('Select all leaves out secrets (STRIPE_API_KEY, dsn)');
   await expect(page.getByRole('main')).not.toContainText('hunter2');
   await page.getByRole('button', { name: 'Promote 4 changes to prod' }).click();
   await expect(dialog.getByRole('insertion')).toHaveText(['x', '1␣', 'blue']);

@@ -80,7 +80,7 @@ async function subscribe(): Promise<Subscribers> {
   return { fleet, readAgent, untilAllHave, write };
 }
 
-/** Does the work of a pipeline, of a user who undoes its change, and of an operator, all below `prefix`. */
+/** Does the work of a pipeline, of a user who undoes its change and promotes a key, and of an operator, all below `prefix`. */
 async function expectCliToWork(cli: string, prefix: string): Promise<void> {
   const folder = join(cluster.folder, prefix);
   const [base, prod] = [`${prefix}/base`, `${prefix}/prod`];
@@ -120,6 +120,15 @@ async function expectCliToWork(cli: string, prefix: string): Promise<void> {
   expect((await run(0, 'run', '-n', prod, '--', 'printenv', 'HOST', 'POOL')).out).toBe('db1\n30\n');
   await run(0, 'restore', prod, '--to', good, '--yes');
   expect(await values()).toEqual({ region: 'eu', host: 'db1', pool: '20' });
+
+  // A promotion without keys fails, whichever side is the older one.
+  const staging = `${prefix}/staging`;
+  await run(0, 'set', staging, 'pool=40', 'debug=true');
+  expect((await run(8, 'diff-env', staging, prod, '--exit-code')).out).toContain('debug');
+  for (const options of [[], ['--create']])
+    expect((await run(2, 'promote', staging, prod, '--yes', ...options)).err).toContain('name the keys to promote');
+  await run(0, 'promote', staging, prod, 'pool', '--yes');
+  expect(await values()).toEqual({ region: 'eu', host: 'db1', pool: '40' });
 
   expect((await run(0, 'status')).out).toContain('n3');
   await run(0, 'backup', `${folder}.confman-backup`);

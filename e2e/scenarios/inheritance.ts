@@ -200,7 +200,7 @@ export function inheritanceTests({ title, isInstalled, startStore }: LogKind): v
       expect(JSON.parse((await confman(['export', '-n', CART, '--format', 'json', '--plain'], envOf())).out)).toEqual({ port: '80' });
       await ok('put', 'cart/dev', 'port', '8080');
       await ok('promote', CART, 'cart/dev', 'port', '--yes');
-      expect(await ok('promote', CART, 'cart/dev', '--yes')).toContain('promoted only when named; skipped: v');
+      expect(await ok('promote', CART, 'cart/dev', '--dry-run')).toContain(`+ v (text, ${CART} inherits from shared/prod)`);
       expect((await fetch(`${node().url}/v1/kv/${CART}/v`, { headers: { 'x-consul-token': viewerKey } })).status).toBe(404);
 
       const agentUrl = await startAgent(OWN, 1);

@@ -96,7 +96,7 @@ const CALLERS: Readonly<Record<string, Caller>> = {
     const to = `${scene.namespace}-prod`;
     await scene.fleet.client.config.put(to, 'v', { value: 'good' });
     return async () => {
-      expect(await scene.cli('promote', scene.namespace, to, '--yes')).toMatchObject({
+      expect(await scene.cli('promote', scene.namespace, to, 'v', '--yes')).toMatchObject({
         code: 0,
         out: expect.stringContaining('1 key') as unknown,
       });

@@ -37,7 +37,7 @@ export const SCREENSHOTS: readonly Screenshot[] = [
   {
     name: 'environments-light',
     path: paths.compare(`${SERVICE}/staging`, PROD),
-    loaded: 'not selected',
+    loaded: 'Select all leaves out',
     prepare: async (page) => page.getByRole('checkbox', { name: 'Select all' }).check(),
   },
   { name: 'cluster-dark', path: paths.cluster, loaded: 'Leader and followers' },

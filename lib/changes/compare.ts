@@ -28,8 +28,6 @@ export interface ComparedKey {
   readonly right: ComparedSide | null;
   /** Key with the same value that exists only on the other side. It may be the same entry with another name. */
   readonly renamed: string | null;
-  /** Set if history does not show that the left side had the right side's value, or its deletion, first. See `withVerdicts`. */
-  readonly diverged?: boolean | undefined;
 }
 
 /** Length from which equal values are unlikely to be a coincidence. */

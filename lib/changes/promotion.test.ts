@@ -3,7 +3,7 @@ import { compareEntries } from './compare.ts';
 import { operationOf } from './operation.ts';
 import { storedEntry as entry } from './testing/entries.ts';
 import { defaultPromotion } from '../contract/stages.ts';
-import { countStates, comparedRows, promotionEdits, skipReason } from './promotion.ts';
+import { countStates, comparedRows, isDifference, promotionEdits, skipReason, skippedKeys } from './promotion.ts';
 
 const staging = [entry('api/token', 'a'), entry('db/url', 'staging'), entry('new', 'x'), entry('pool', '40'), entry('same', '1')];
 const production = [
@@ -30,7 +30,7 @@ describe('a promotion', () => {
     ]);
   });
 
-  test('takes no deletions, no secrets and nothing that differs on purpose, unless they are named', () => {
+  test('of all keys leaves out deletions, secrets and what differs on purpose, and lists them', () => {
     expect(Object.fromEntries(rows.map((row) => [row.key, skipReason(row)]))).toEqual({
       'api/token': 'secret',
       'db/url': 'own',
@@ -39,14 +39,21 @@ describe('a promotion', () => {
       pool: null,
       same: 'same',
     });
+    expect(skippedKeys(rows)).toEqual([
+      { label: 'deletions', keys: ['old'] },
+      { label: 'environment-specific keys', keys: ['db/url'] },
+      { label: 'secrets', keys: ['api/token'] },
+    ]);
     expect(countStates(rows)).toEqual({ value: 2, type: 0, 'only-left': 1, 'only-right': 1, own: 1 });
   });
 });
 
-test('an environment-specific key still counts if it is missing or has another type', () => {
+test('an environment-specific key is a difference if it is missing or has another type, but is left out if either side marks it', () => {
   const policy = { own: [{ value: '*/url', from: '' }], secret: [] };
   const compared = compareEntries([entry('a/url', '1'), entry('b/url', '1')], [{ ...entry('b/url', '2'), type: 'number' }]);
-  expect(comparedRows(compared, policy, policy).map(skipReason)).toEqual([null, null]);
+  const none = { own: [], secret: [] };
+  for (const row of [...comparedRows(compared, policy, none), ...comparedRows(compared, none, policy)])
+    expect([isDifference(row), skipReason(row)]).toEqual([true, 'own']);
 });
 
 test('a restricted value that cannot be compared is skipped, even if no known policy restricts it', () => {

@@ -1,6 +1,7 @@
-/** Decides which differences between two namespaces a promotion copies. */
+/** Classifies the differences between two namespaces, and turns those that the user has chosen into edits. */
 import { isOwnKey, type PolicyInForce } from '../contract/policy.ts';
 import { type Secrecy, masksAmong, secrecyOf } from '../contract/secrets.ts';
+import { groupBy } from '../kernel/group-by.ts';
 import type { ComparedKey, ComparedState } from './compare.ts';
 import type { Edit } from './edit.ts';
 
@@ -55,20 +56,44 @@ export function isDifference({ state, own }: ComparedRow): boolean {
   return state !== 'same' && state !== 'unknown' && !own;
 }
 
-export type SkipReason = 'same' | 'deletion' | 'own' | 'inherited' | 'secret' | 'diverged';
+export type SkipReason = 'same' | 'deletion' | 'own' | 'inherited' | 'secret';
 
-/** Returns why a promotion skips a row unless the user selects its key; null if it includes the row. */
+const SKIPPED_LABELS = [
+  ['deletion', 'deletions'],
+  ['own', 'environment-specific keys'],
+  ['inherited', 'inherited values'],
+  ['secret', 'secrets'],
+] as const;
+
+/** Returns why "Select all" and `promote --create` leave a row out; null if they select it. */
 export function skipReason(row: ComparedRow): SkipReason | null {
-  const { state, own, isMarkedOwn, diverged, left, right } = row;
+  const { state, isMarkedOwn, left, right } = row;
   if (state === 'same') return 'same';
-  if (state === 'only-right') return 'deletion';
-  if (own) return 'own';
+  if (state === 'only-right' && right?.origin === undefined) return 'deletion';
+  if (isMarkedOwn) return 'own';
   // The environments have sources of their own, whose values are not meant to be copied or overridden.
   if (left?.origin !== undefined || right?.origin !== undefined) return 'inherited';
-  // A restricted value is a secret even if the policy was read before it said so.
-  if (row.secret || state === 'unknown' || left?.restricted === true || right?.restricted === true) return 'secret';
-  if (diverged !== true) return null;
-  return isMarkedOwn ? 'own' : 'diverged';
+  return row.secret || isRestricted(row) ? 'secret' : null;
+}
+
+/** Lists the differences that `skipReason` leaves out, by their reason in words. */
+export function skippedKeys(rows: readonly ComparedRow[]): readonly { readonly label: string; readonly keys: readonly string[] }[] {
+  const byReason = groupBy(rows, skipReason);
+  return SKIPPED_LABELS.flatMap(([reason, label]) => {
+    const keys = byReason.get(reason)?.map(({ key }) => key);
+    return keys === undefined ? [] : { label, keys };
+  });
+}
+
+/** A restricted value is a secret even if the policy was read before it said so. */
+function isRestricted({ left, right }: ComparedKey): boolean {
+  return left?.restricted === true || right?.restricted === true;
+}
+
+/** How much of a row's values is masked. */
+export function secrecyOfRow(row: ComparedRow): Secrecy {
+  if (isRestricted(row)) return 'whole';
+  return row.byFields ? 'fields' : row.secret ? 'whole' : 'none';
 }
 
 /** Whether an edit of the right side can remove a difference. A key that it only inherits cannot be deleted there. */

@@ -1,4 +1,4 @@
-/** Adds to a comparison what only a node can tell: whether restricted values are equal, and what their history shows. */
+/** Adds to a comparison what only a node can tell: whether restricted values are equal. */
 import type { CoreClient } from '../client/core-client.ts';
 import type { ReadOptions } from '../client/types.ts';
 import type { ComparedCell, ComparedRow } from '../contract/schemas/compare.ts';
@@ -11,8 +11,6 @@ export type Verdicts = ReadonlyMap<string, ComparedRow>;
 
 interface VerdictOptions extends ReadOptions {
   readonly inherited: boolean;
-  /** Whether the keys may be promoted without being named. */
-  readonly history: boolean;
 }
 
 /** Call it after the entries were read, so that it knows them. @returns null if the keys need no verdicts */
@@ -22,10 +20,9 @@ export async function readVerdicts(
   keys: readonly ComparedKey[],
   options: VerdictOptions,
 ): Promise<Verdicts | null> {
-  const history = options.history && keys.some(isReplaced);
-  if (!history && !keys.some(({ state }) => state === 'unknown')) return null;
+  if (!keys.some(({ state }) => state === 'unknown')) return null;
   const verdicts = new Map<string, ComparedRow>();
-  const query = { ...options, history: history || undefined, only: 'differences', limit: PAGE_ROWS } as const;
+  const query = { ...options, only: 'differences', limit: PAGE_ROWS } as const;
   let cursor: string | undefined;
   do {
     const { data } = await namespaces.compare([from, to], { ...query, cursor });
@@ -35,25 +32,19 @@ export async function readVerdicts(
   return verdicts;
 }
 
-/** Whether promoting a key would replace a value, or perhaps a deletion. */
-function isReplaced({ state }: ComparedKey): boolean {
-  return state !== 'same' && state !== 'only-right';
-}
-
 function isAbout(cell: ComparedCell | undefined, side: ComparedSide | null): boolean {
   return (cell?.state === 'present' ? cell : cell?.inherited)?.version === side?.version;
 }
 
-/** A verdict about other versions of an entry shows nothing, and so the key counts as diverged. */
+/** A key stays `unknown` if its verdict is about other versions of the entries. */
 export function withVerdicts(keys: readonly ComparedKey[], verdicts: Verdicts | null): readonly ComparedKey[] {
   if (verdicts === null) return keys;
   return keys.map((compared) => {
-    if (!isReplaced(compared)) return compared;
     const { key, state, left, right } = compared;
+    if (state !== 'unknown') return compared;
     const row = verdicts.get(key);
-    if (row === undefined) return state === 'unknown' ? { ...compared, state: 'same' } : { ...compared, diverged: true };
-    if (!isAbout(row.cells[1], right)) return { ...compared, diverged: true };
-    const isDifferent = state === 'unknown' && row.state === 'different' && isAbout(row.cells[0], left);
-    return { ...compared, state: isDifferent ? 'value' : state, diverged: row.diverged };
+    if (row === undefined) return { ...compared, state: 'same' };
+    const isDifferent = row.state === 'different' && isAbout(row.cells[0], left) && isAbout(row.cells[1], right);
+    return isDifferent ? { ...compared, state: 'value' } : compared;
   });
 }

@@ -87,7 +87,7 @@ describe('other commands on entries', () => {
     );
   });
 
-  test('compares two namespaces, and brings over what is missing or different, but nothing that has to be named', async () => {
+  test('compares two namespaces, and promotes only the named keys', async () => {
     fixture.api.put('staging', 'pool', '40');
     fixture.api.put('staging', 'new', 'x');
     fixture.api.put('staging', 'api-token', 'tok-1');
@@ -96,11 +96,9 @@ describe('other commands on entries', () => {
     fixture.api.put('prod', 'api-token', 'tok-2');
     const { stdout, stderr } = await confman(['diff-env', 'staging', 'prod']);
     expect(stderr).toBe('');
-    expect(stdout).toMatch(/^new +missing in prod +x/m);
-    expect(stdout).toMatch(/^old +only in prod +y/m);
-    expect(stdout).toMatch(/^pool +different +40 +20/m);
+    expect(stdout).toContain('  + new (text): "x"\n  - old (text): "y"\n  ~ pool (text): "20" -> "40"\n');
     expect(stdout).not.toContain('tok-');
-    expect((await confman(['promote', 'staging', 'prod'])).stderr).toContain('promote staging prod new --yes');
+    expect((await confman(['promote', 'staging', 'prod'])).stderr).toContain('promote staging prod KEY... --yes');
     expect((await confman(['promote', 'staging', 'prod', 'pool', 'new', '--yes'])).stdout).toContain('prod: 2 keys promoted from staging');
     expect(fixture.api.entries('prod').map(({ key, value }) => [key, value])).toEqual(
       expect.arrayContaining([

@@ -16,8 +16,21 @@ export async function confirm(run: Run, question: string): Promise<boolean> {
   if (!stdin.isTerminal || !stderr.isTerminal) return false;
   const isClient = !unusedOptions(run.kind).includes('endpoint');
   await stderr.write(`${isClient ? `${question.trimEnd()}\n${await withClient(run, clusterText)}` : question} [y/N] `);
-  const answer = await stdin.readLine();
-  return answer !== null && /^y(?:es)?$/i.test(answer.trim());
+  return (await readAnswer(run)) === true;
+}
+
+/**
+ * Asks on a terminal whether to include one of several items. A call of `confirm` has to follow, because this names no cluster.
+ * @returns null if the input has ended
+ */
+export async function askToInclude(run: Run, question: string): Promise<boolean | null> {
+  await run.io.stderr.write(`${question} [y/N] `);
+  return readAnswer(run);
+}
+
+async function readAnswer({ io }: Run): Promise<boolean | null> {
+  const answer = await io.stdin.readLine();
+  return answer === null ? null : /^y(?:es)?$/i.test(answer.trim());
 }
 
 /**

@@ -67,7 +67,7 @@ export const GUESSES: readonly (readonly [guesses: string, ...alternatives: (str
   ['check -r, check --recursive', 'check NAMESPACE --subtree'],
   ['users add -n, users add --namespace', 'users add USERNAME --role viewer --scope NAMESPACE'],
   ['webhooks put --namespaces', 'webhooks put NAME --scope NAMESPACE'],
-  ['diff-env --bring', 'promote FROM TO'],
+  ['diff-env --bring', 'promote FROM TO KEY...'],
 ];
 
 function isToken(word: string): boolean {

@@ -17,7 +17,7 @@ test('every kind of command that writes succeeds, and one that only reads still 
     [`apply --from env ${file} -n prod --infer-types --yes`, '2 added'],
     ['put staging SIZE 200', 'changed, revision 2'],
     ['put staging SIZE 200 --max-wait 1s', 'unchanged'],
-    ['promote staging prod --yes', 'SIZE'],
+    ['promote staging prod SIZE --yes', 'SIZE'],
     ['edit prod SIZE', 'revision 3'],
     ['policy set prod protected=true', 'prod'],
     ['restore prod SIZE 1 --propose', '#1'],
@@ -29,7 +29,7 @@ test('every kind of command that writes succeeds, and one that only reads still 
   }
   expect(cli.api.entry('prod', 'SIZE')?.value).toBe('50');
 
-  const failing = ['get prod SIZE', 'promote staging prod --yes --on-timeout fail', 'put prod SIZE 1 --node n2'];
+  const failing = ['get prod SIZE', 'promote staging prod SIZE --yes --on-timeout fail', 'put prod SIZE 1 --node n2'];
   const failures = failing.map(async (line) => {
     const { code, stderr } = await cli.confman(`${line} --max-wait 20ms`, { env });
     expect([code, stderr], line).toEqual([5, expect.stringMatching('n2 (has applied|is behind)')]);

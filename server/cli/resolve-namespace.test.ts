@@ -100,12 +100,12 @@ describe('policy set', () => {
 describe('promote to a namespace that does not exist', () => {
   const copies = (): readonly string[] => cli.stored().filter((line) => /^web\/(?:qa|prd) /.test(line));
 
-  test('creates it after one question, and names what it leaves out', async () => {
+  test('creates it with the keys that the user selects', async () => {
     cli.api.put('web/staging', 'password', 'Hunter-2');
-    expect([(await confman('promote web/staging web/qa', { terminal: true, typed: ['n'] })).code, copies()]).toEqual([1, []]);
-    const { code, stderr } = await confman('promote web/staging web/qa', { terminal: true, typed: ['y'] });
+    expect([(await confman('promote web/staging web/qa', { terminal: true, typed: ['y', 'n', 'n'] })).code, copies()]).toEqual([1, []]);
+    const { code, stderr } = await confman('promote web/staging web/qa', { terminal: true, typed: ['y', 'n', 'y'] });
     expect([code, copies()]).toEqual([0, ['web/qa db/pool=web/staging']]);
-    expect(stderr).toMatch(/skipped: password\n[^]*Create the namespace web\/qa[^]*created the namespace web\/qa/);
+    expect(stderr).toMatch(/Promote password\?[^]*Create the namespace web\/qa[^]*created the namespace web\/qa/);
   });
 
   test('warns of a similar name before it asks', async () => {

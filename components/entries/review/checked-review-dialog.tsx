@@ -11,9 +11,10 @@ import type { Proposal } from './proposal.ts';
 import { withRestrictions } from './restrictions.ts';
 import type { SaveChoices } from './submit.ts';
 import { useNewSecrets } from './use-new-secrets.tsx';
+import { useSecretFields } from './use-secret-fields.tsx';
 import { UNCHANGING } from '../../shell/queries/depends-on.ts';
 
-interface CheckedReviewProps extends Omit<ReviewDialogProps, 'onSubmit'>, Pick<Proposal, 'hasVisibility'> {
+interface CheckedReviewProps extends Omit<ReviewDialogProps, 'onSubmit'>, Pick<Proposal, 'hasVisibility' | 'changesSecrets'> {
   readonly onSubmit: (choices: SaveChoices) => void;
 }
 
@@ -70,7 +71,8 @@ export function CheckedReviewDialog(props: CheckedReviewProps): ReactElement {
       };
     });
   }, [edits, resolution.edits, reasons]);
-  const ready = props.ready && isAccepted && (!needsParser || leavesOf !== undefined);
+  const secretFields = useSecretFields(props.edits, props.changesSecrets, props.locked);
+  const ready = props.ready && isAccepted && secretFields.isConfirmed && (!needsParser || leavesOf !== undefined);
   return (
     <ReviewDialog
       {...props}
@@ -82,6 +84,7 @@ export function CheckedReviewDialog(props: CheckedReviewProps): ReactElement {
         <>
           {props.notices}
           {consent}
+          {secretFields.notice}
           {notices}
         </>
       }

@@ -24,6 +24,8 @@ export interface Proposal {
   readonly indivisible?: boolean | undefined;
   /** Whether the visibility of new keys is already decided, so that the review suggests no restriction, and warns only of exempt keys. */
   readonly hasVisibility?: boolean | undefined;
+  /** For a promotion: whether an edit changes the secret fields of a document, which the user has to confirm. */
+  readonly changesSecrets?: ((edit: Edit) => boolean) | undefined;
   /** For a rename, move or copy. The review names the rules that are lost. */
   readonly relocation?: Relocation | undefined;
   /** Namespace that `finish` deletes. */

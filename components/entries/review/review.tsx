@@ -101,6 +101,7 @@ export function Review({ children, split, table, problems, onClose, ...proposal 
       split={split}
       table={table}
       hasVisibility={proposal.hasVisibility}
+      changesSecrets={proposal.changesSecrets}
       deletes={proposal.deletes}
       notices={
         <>

@@ -105,7 +105,7 @@ export function useNewSecrets(edits: readonly Edit[], enabled: boolean, locked: 
   const notices = (
     <>
       <Warning title="Not masked" edits={unmarked(exempt)}>
-        This looks like a secret, but a policy exempts its key. Every reader sees it, and promotions copy it.
+        This looks like a secret, but a policy exempts its key. Every reader sees it, and Select all includes it in a promotion.
       </Warning>
       <Warning title="Not restricted" edits={unmarked(readable)}>
         {`Every reader can show this secret. ${mayRestrict ? 'To prevent that,' : 'Ask an administrator to'} restrict the key first.`}

@@ -159,6 +159,22 @@ test('a missing value is a warning only if it is required or production lacks it
   await find(the('button', 'Missing, required: add pool in dev'));
 });
 
+test('Enter in the cell of a missing key stores an empty value, and Escape stores nothing', async ({ as, api, namespace }) => {
+  await api.fill(`${namespace}/dev`, { prefix: '', suffix: '' });
+  await api.fill(`${namespace}/prod`, { pool: 5 });
+  await as('editor', paths.service(namespace));
+  for (const [key, keystroke] of [
+    ['prefix', '{Enter}'],
+    ['suffix', '{Escape}'],
+  ] as const) {
+    await press(`Missing: add ${key} in prod`);
+    await user.keyboard(keystroke);
+  }
+  await press(/^Review/);
+  await submitDialog();
+  expect(await api.values(`${namespace}/prod`)).toEqual({ pool: '5', prefix: '' });
+});
+
 test('a key is deleted in one environment, and renamed in the others', async ({ as, api, namespace }) => {
   for (const name of ['dev', 'qa', 'prod']) await api.fill(`${namespace}/${name}`, { pool: 5, URL: `db.${name}` });
   await as('admin', paths.service(namespace));

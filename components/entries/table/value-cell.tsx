@@ -255,6 +255,8 @@ function CellInput({ name, onChange, onLeave, ...current }: CellInputProps): Rea
           if (event.nativeEvent.isComposing || (event.key !== 'Enter' && event.key !== 'Escape')) return;
           event.preventDefault();
           if (event.key === 'Escape') onChange(cell, unsaved);
+          // No keystroke has reported the empty value of a missing key.
+          else if (typed === '' && cell.type === 'text' && cell.stored === null && !cell.replaces && !event.repeat) onChange(cell, '');
           if (event.key === 'Escape' || !invalid) onLeave(true);
         }}
         className="field-box relative z-1 -mx-1.5 min-h-7 min-w-0 flex-1 resize-none overflow-hidden px-1.5 py-1 font-mono text-xs -outline-offset-1"

@@ -16,8 +16,6 @@ export interface CompareOptions extends ReadOptions, PageOptions {
   readonly previews?: boolean | undefined;
   /** Whether keys and their states include inherited values. */
   readonly inherited?: boolean | undefined;
-  /** Whether to find the keys that have diverged in the second of two namespaces. */
-  readonly history?: boolean | undefined;
 }
 
 interface ListNamespacesOptions extends ReadOptions, PageOptions {
@@ -53,8 +51,8 @@ export class Namespaces extends Resource {
 
   /** Compares up to six namespaces key by key, and returns one page of rows. */
   async compare(namespaces: readonly string[], options: CompareOptions = {}): Promise<Answer<Comparison>> {
-    const { only, search, offset, previews, inherited, history, limit, cursor } = options;
-    const fields = new URLSearchParams(query({ only, search, offset, previews, inherited, history, limit, cursor }));
+    const { only, search, offset, previews, inherited, limit, cursor } = options;
+    const fields = new URLSearchParams(query({ only, search, offset, previews, inherited, limit, cursor }));
     for (const namespace of namespaces) fields.append('namespace', namespace);
     return this.read(`/api/v1/compare?${fields.toString()}`, { options, expects: 'nextCursor' });
   }

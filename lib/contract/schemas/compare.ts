@@ -30,8 +30,7 @@ export const CompareQuery = PrefixQuery.extend({
   history: z
     .enum(['true', 'false'], { error: 'it must be true or false' })
     .optional()
-    .meta({ description: '`true`: with two namespaces, find the keys that have `diverged` in the second' })
-    .transform((text) => text === 'true'),
+    .meta({ description: '`true` is refused. A later release will leave the parameter out', deprecated: true }),
   previews: z
     .enum(['true', 'false'], { error: 'it must be true or false' })
     .meta({ description: '`true`: include the first 200 characters of each value' })
@@ -87,10 +86,6 @@ export const ComparedRow = z
     own: z
       .boolean()
       .meta({ description: 'The key is environment-specific: different values are not counted, but a missing key or another type is' }),
-    diverged: z.boolean().optional().meta({
-      description:
-        'With `history=true`: history does not show that the first namespace had the different value of the second, or its deletion, before it',
-    }),
     cells: z.array(ComparedCell).meta({ description: 'In the order of `namespaces`' }),
   })
   .meta({ id: 'ComparedRow' });

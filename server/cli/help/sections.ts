@@ -25,7 +25,7 @@ export const DAILY_COMMANDS = [
   ['ls [namespace]', 'list namespaces, or the entries of one'],
   ['history <namespace> [key]', 'list what has changed'],
   ['revert <namespace> [change]', 'undo a change'],
-  ['promote <from> <to> [keys...]', 'copy differences to another namespace'],
+  ['promote <from> <to> [keys...]', 'copy chosen keys to another namespace'],
   ['requests <command>', 'review and publish change requests'],
   ['rollout <command>', 'start, follow or roll back a staged rollout'],
   ['plan <path>', 'show what files would change'],

@@ -45,8 +45,8 @@ const IN_FILE: Readonly<Record<string, Samples>> = {
   'node/absence-reasons.ts': { id: ['n3'] },
   'change-requests/edit.ts': { currentRevision: [1] },
   'change-requests/requests.ts': { command: ['rollout start', 'requests publish'] },
-  'entries/diff-env.ts': { from: [NAMESPACE], to: ['shop/new'] },
-  'entries/diverged.ts': { from: [NAMESPACE], to: ['shop/new'], assignment: ['own=k,db/*', `own=${JSON.stringify(KEYS)}`] },
+  'entries/read-comparison.ts': { from: [NAMESPACE], to: ['shop/new'] },
+  'entries/promote-choice.ts': { from: [NAMESPACE], to: ['shop/new'] },
   'entries/pending.ts': { rollsOut: [() => true, () => false] },
   'entries/run-undo.ts': {
     command: [`revert ${NAMESPACE} ${CHANGE}`, `revert ${NAMESPACE} --request 1`, `restore ${NAMESPACE} --to 1:3`],
@@ -96,6 +96,7 @@ export const PLACEHOLDERS: Readonly<Record<string, string>> = {
   FROM: NAMESPACE,
   TO: 'shop/new',
   KEY: 'k',
+  'KEY...': 'k',
   VALUE: '2',
   'KEY=VALUE': 'k=2',
   'KEY=VALUE...': 'k=2',

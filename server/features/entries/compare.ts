@@ -9,7 +9,6 @@ import { isOwnKey } from '../../../lib/contract/policy.ts';
 import { missingKeys } from '../../../lib/contract/required.ts';
 import type { ComparedCell, ComparedRow, Comparison, CompareQuery } from '../../../lib/contract/schemas/compare.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
-import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
 import type { FingerprintRow, RevisionRow, QueryResult } from '../../state/types.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
@@ -20,7 +19,6 @@ import { keysIn, withMinVersion } from '../../services/lists/read-layer.ts';
 import { readLayers } from '../../services/lists/layers.ts';
 import { readWithLinks } from '../../services/rules/links.ts';
 import { mergeReadFacts } from '../../services/lists/fan-out.ts';
-import { type KeyWrite, hasDiverged, readWrites } from './diverged.ts';
 
 /** Maximum number of entries, and of bytes of values, that one scan returns. */
 const PAGE_ROWS = 5_000;
@@ -29,7 +27,6 @@ const PAGE_BYTES = 32 * 1024 * 1024;
 const ENTRIES_MAX = 100_000;
 /** Shortest value that counts as renamed if another key has it. Shorter values can be equal by chance. */
 const RENAMED_LENGTH_MIN = 16;
-const HISTORIES_AT_ONCE = 8;
 
 type Fingerprint = FingerprintRow & { readonly namespace: string; readonly group: string };
 type InheritedFingerprint = Fingerprint & { readonly secret: boolean | undefined };
@@ -158,16 +155,6 @@ async function deletionsOf(services: Services, side: Side, keys: readonly string
   return new Map(data.map((row) => [row.key, { ...row, group: row.group ?? group }]));
 }
 
-/** Only own entries have a history here, because a link grants none. */
-async function withDivergence(services: Services, sides: readonly Side[], row: ComparedRow): Promise<ComparedRow> {
-  const [source, target] = row.cells;
-  if (row.state === 'same' || source?.state !== 'present' || target?.revision === null) return { ...row, diverged: false };
-  const read = async ({ call, namespace }: Side, at: number): Promise<readonly KeyWrite[]> =>
-    readWrites(services, call, namespace, row.key, row.cells[at]?.revision ?? 0);
-  const [sourceWrites = [], targetWrites = []] = await Promise.all(sides.map(read));
-  return { ...row, diverged: targetWrites.length === 0 || hasDiverged(sourceWrites, targetWrites) };
-}
-
 /** All keys, with the required ones, in the order of their UTF-8 bytes like every list of keys. */
 function allKeys(sides: readonly Side[]): readonly string[] {
   const keys = [...new Set(sides.flatMap(({ entries, inherited, lacks }) => [...entries.keys(), ...inherited.keys(), ...lacks]))];
@@ -191,7 +178,9 @@ export async function compareNamespaces(services: Services, call: Call, input: C
   for (const namespace of namespaces) requireNamespace(call.principal, 'read', namespace);
   const duplicate = namespaces.find((namespace, at) => namespaces.indexOf(namespace) !== at);
   if (duplicate !== undefined) throw new ServiceError('invalid-parameter', `${duplicate} is named twice: choose different namespaces`);
-  if (input.history && namespaces.length !== 2) throw new ServiceError('invalid-parameter', 'history=true needs exactly two namespaces');
+  // The previous release's CLI asks for this in a promotion without keys. Without `diverged` in the response, it would copy every key.
+  if (input.history === 'true')
+    throw new ServiceError('invalid-parameter', 'history no longer decides which keys are promoted: name the keys to promote');
   const sides = await Promise.all(namespaces.map((namespace) => sideOf(services, call, namespace, input)));
   const policies = namespaces.map((namespace) => services.rules.inForce(namespace));
 
@@ -213,11 +202,10 @@ export async function compareNamespaces(services: Services, call: Call, input: C
   const shown = pageRows.slice(0, limit);
   const keys = shown.map(({ key }) => key);
   const deletions = await Promise.all(sides.map((side) => deletionsOf(services, side, keys)));
-  const rows = shown.map((row): ComparedRow => ({
+  const items = shown.map((row): ComparedRow => ({
     ...row,
     cells: sides.map((side, at) => cellOf(side, sides, row.key, deletions[at]?.get(row.key))),
   }));
-  const items = input.history ? await mapConcurrently(rows, HISTORIES_AT_ONCE, async (row) => withDivergence(services, sides, row)) : rows;
   const nextCursor = pageRows.length > limit ? (keys.at(-1) ?? null) : null;
   const linked = namespaces.map((namespace) => [...services.rules.sources(namespace)]);
   const sources = linked.some(({ length }) => length > 0) ? linked : undefined;
@@ -225,6 +213,6 @@ export async function compareNamespaces(services: Services, call: Call, input: C
     keys: compared.filter((key) => !entries.has(key) && !inherited.has(key)).length,
     required: lacks.size,
   }));
-  const data = { namespaces: [...namespaces], sources, items: [...items], counts, lacking, total, nextCursor };
+  const data = { namespaces: [...namespaces], sources, items, counts, lacking, total, nextCursor };
   return { ...mergeReadFacts(newestOfGroups(sides)), data };
 }

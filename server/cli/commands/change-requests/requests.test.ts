@@ -24,7 +24,7 @@ test.each([
   ['rm NS k', []],
   ['rm NS --recursive --yes', []],
   ['restore NS k 1', ['k=new@3']],
-  ['promote NS-dev NS --yes', ['k=new@3']],
+  ['promote NS-dev NS k --yes', ['k=new@3']],
   ['import - --from env -n NS --yes', ['k=new@3']],
   ['apply - --from env -n NS --yes', ['k=new@3']],
 ])('"%s" under review takes --propose and --emergency', async (line, after) => {

@@ -149,11 +149,6 @@ async function undone(): Promise<Publishing> {
 const PIPELINES: Readonly<Record<string, (p: Publishing, a: string) => Promise<string>>> = {
   apply: async (p, a) => p.apply({ [p.name]: `a: "${a}"\nb: new` }),
   import: async (p, a) => p.apply({ [p.name]: `a: "${a}"\nb: new` }).replace('apply', 'import'),
-  promote: async (p, a) => {
-    const { name } = await p.sibling({});
-    await p.ok(`set ${name} a=${a} b=new`);
-    return `promote ${name} NS --yes`;
-  },
 };
 
 describe.each(Object.entries(PIPELINES))('%s', (name, lineOf) => {
@@ -167,6 +162,21 @@ describe.each(Object.entries(PIPELINES))('%s', (name, lineOf) => {
     await p.ok(line + how);
     expect([await p.r.ns.entries(), await stopsOf(p.r.ns)]).toEqual([['a=0@3', 'b=new@1'], []]);
   });
+});
+
+test('a promotion without keys changes no stopped key, and ends a stop only after it has written', async () => {
+  const p = await undone();
+  const { name } = await p.sibling({});
+  const promote = async (options: string, ...typed: string[]): Promise<number> =>
+    (await p.run(`promote ${name} NS${options}`, { terminal: true, typed })).code;
+  await p.ok(`set ${name} a=other b=new`);
+  expect(await promote('', 'y', 'y', 'y')).toBe(7);
+  await p.ok(`set ${name} a=0`);
+  const codes = [await promote(' --dry-run'), await promote(' --yes'), await promote('', 'n'), await promote('', 'y', 'n')];
+  expect([...codes, await promote(' --propose', 'y', 'y')]).toEqual([0, 2, 0, 1, 0]);
+  expect([await p.r.ns.entries(), await stopsOf(p.r.ns)]).toEqual([['a=0@3'], ['a undone bob']]);
+  expect(await promote('', 'y', 'y')).toBe(0);
+  expect([await p.r.ns.entries(), await stopsOf(p.r.ns)]).toEqual([['a=0@3', 'b=new@1'], []]);
 });
 
 test('commands that name a stopped key pass, and end no stop', async () => {

@@ -229,11 +229,15 @@ export const environmentCommands: readonly Declaration[] = [
   {
     usage: 'promote <from> <to> [keys...]',
     description:
-      'copy differences to another namespace atomically; deletions, secrets, inherited and environment-specific keys, and values that the target had first, only if they are named',
+      'copy the named keys to another namespace atomically; without keys, a terminal asks about each difference, and a script exits with 2',
     section: 'Environments and policies',
     kind: 'update',
     options: [
-      ['--create', 'create the target if it does not exist; without this, only a question on a terminal does'],
+      ['--create', 'create the target if it does not exist; without keys, fill a target that has no entries and no sources'],
+      repeatedOption(
+        '--with-secrets <key>',
+        'confirm that the secret fields of this named document change too; may be given several times',
+      ),
       ...allowOptions,
       dryRunOption,
       confirmOption,
@@ -241,11 +245,14 @@ export const environmentCommands: readonly Declaration[] = [
       yesOption,
       ...proposeOptions,
     ],
+    details:
+      'Without keys, --dry-run only shows the differences, and --create leaves out secrets, inherited values and environment-specific keys.',
     examples: [
       'promote shop/staging shop/prod db/pool --yes',
+      'promote shop/staging shop/prod database --with-secrets database --yes',
       'promote shop/staging shop/prod --dry-run',
       'promote shop/staging shop/qa --create --yes',
     ],
-    load: async () => (await import('./diff-env.ts')).promote,
+    load: async () => (await import('./promote.ts')).promote,
   },
 ];

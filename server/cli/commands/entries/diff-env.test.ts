@@ -1,25 +1,28 @@
-import { expect, onTestFinished, test } from 'vitest';
-import { createClient } from '../../../../lib/client/create-client.ts';
-import { startTestApis } from '../../../features/testing/test-api.ts';
-import { TestWorkspace } from '../../testing/test-io.ts';
+import { expect, test } from 'vitest';
+import { CliFixture } from '../../testing/cli-fixture.ts';
 
-test('masks and skips detected secrets, and promotes a missing environment-specific key', async () => {
-  const [apis, workspace] = [startTestApis({ nodes: ['n1'] }), new TestWorkspace()];
-  onTestFinished(async () => {
-    workspace.remove();
-    await apis.close();
-  });
-  const endpoints = await apis.listen();
-  const client = createClient({ endpoints, key: apis.adminKey });
-  const values = { 'db/password': 'hunter2', dsn: 'postgres://app:hunter2@db', 'queue/url': 'amqp://queue' };
-  for (const [key, value] of Object.entries(values)) await client.config.put('shop/staging', key, { value });
-  await client.namespaces.put('shop/prod');
-  await client.policies.put('shop', { secret: ['stripe/id'], own: ['*/url'] });
-  const env = { CONFMAN_ENDPOINT: endpoints.join(','), CONFMAN_KEY: apis.adminKey };
-  const { stdout } = await workspace.run(['diff-env', 'shop/staging', 'shop/prod'], { env });
-  expect(stdout).toMatch(/^queue\/url +missing in/m);
-  expect(stdout).not.toContain('hunter2');
-  const { stderr } = await workspace.run(['promote', 'shop/staging', 'shop/prod', '--yes'], { env });
-  expect(stderr).toContain('skipped: db/password, dsn');
-  expect(await client.config.list('shop/prod').all()).toMatchObject([{ key: 'queue/url' }]);
+const cli = new CliFixture();
+
+test('masks detected secrets, and reports an environment-specific key as drift only if it is missing', async () => {
+  await cli.confman('set s/dev db/password=hunter2 dsn=postgres://app:hunter2@db db/url=dev queue/url=amqp://queue same=1');
+  await cli.confman('set s/prod db/url=prod same=1');
+  await cli.confman('policy set s own=*/url');
+  expect((await cli.confman('diff-env s/dev s/prod --all')).stdout.split('\n')).toEqual([
+    'To match s/dev, s/prod would change:',
+    '  + db/password (text): ********',
+    '  ~ db/url (text, environment-specific): "prod" -> "dev"',
+    '  + dsn (text): ********',
+    '  + queue/url (text, environment-specific): "amqp://queue"',
+    '  = same (text): "1"',
+    '',
+  ]);
+  expect((await cli.confman('diff-env s/dev s/prod db/url --exit-code')).code).toBe(0);
+  const { code, stdout } = await cli.confman('diff-env s/dev s/prod db/url queue/url --exit-code -o json');
+  expect([code, JSON.parse(stdout)]).toMatchObject([
+    8,
+    [
+      { key: 'db/url', state: 'value', own: true, renamed: null, from: { type: 'text', revision: 1 }, to: { type: 'text' } },
+      { key: 'queue/url', state: 'only-left', own: false, to: null },
+    ],
+  ]);
 });

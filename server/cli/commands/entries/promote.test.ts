@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { beforeEach, describe, expect, test } from 'vitest';
 import { CliFixture } from '../../testing/cli-fixture.ts';
 
 const cli = new CliFixture();
@@ -42,92 +42,152 @@ test.each(['shop', '/'])('the policy of %s can be changed by field, replaced and
   expect(await policies()).toEqual(expected);
 });
 
-test('promote previews its changes, and names the secrets that it leaves out', async () => {
-  cli.api.put('dev', 'pool', 'prod');
-  for (const key of ['pool', 'password']) for (const namespace of ['prod', 'dev']) cli.api.put(namespace, key, namespace);
-  expect((await confman('diff-env dev prod --exit-code')).code).toBe(8);
-  const preview = await confman('promote dev prod --dry-run');
-  expect(preview.stdout).toMatch(/^pool +different +dev +prod/m);
-  expect(preview.stderr).toContain('skipped: password');
-  expect(cli.api.entry('prod', 'pool')?.value).toBe('prod');
-  await confman('promote dev prod --yes');
-  expect(stored().slice(2)).toEqual(['prod password=prod', 'prod pool=dev']);
-  expect((await confman('diff-env dev prod pool --exit-code')).code).toBe(0);
-});
-
-/** Production is a copy of staging with its own host, and without `DEBUG`. Then staging changes `POOL`. */
-async function diverged(): Promise<void> {
-  const lines = [
-    'set s/dev HOST=dev-db POOL=5 DEBUG=on',
-    'promote s/dev s/prod --create --yes',
-    'put s/prod HOST prod-db',
-    'rm s/prod DEBUG',
-  ];
-  for (const line of [...lines, 'put s/dev POOL 20']) expect(await confman(line), line).toMatchObject({ code: 0 });
+async function prepare(...lines: readonly string[]): Promise<void> {
+  for (const line of lines) expect(await confman(line), line).toMatchObject({ code: 0 });
 }
 
-const production = (): string =>
+const valuesIn = (namespace: string): string =>
   cli.api
-    .entries('s/prod')
+    .entries(namespace)
     .map(({ key, value }) => `${key}=${value}`)
     .join(' ');
 
-test.each(['--yes', '--dry-run', '--yes --propose', '-m Release'])(
-  'promote %s replaces nothing that the target has set',
-  async (options) => {
-    await diverged();
-    const { code, stderr } = await confman(`promote s/dev s/prod ${options}`);
-    expect([code, production()]).toEqual([4, 'HOST=prod-db POOL=5']);
-    expect(stderr).toMatch(
-      /DEBUG +missing in s\/prod +on\s+HOST +different +dev-db +prod-db\nit would also change:[^]*POOL +different +20 +5/,
+describe('without keys', () => {
+  const BEFORE = 'OLD=1 POOL=5 WALLET=false';
+  const DIFFERENCES = [
+    'To match s/dev, s/prod would change:',
+    '  + FAKE (text, environment-specific): "true"',
+    '  - OLD (text): "1"',
+    '  ~ POOL (text): "5" -> "20"',
+    '  ~ WALLET (text): "false" -> "true"',
+    '',
+  ].join('\n');
+  const differ = async (): Promise<void> =>
+    prepare(`set s/prod ${BEFORE}`, 'set s/dev FAKE=true POOL=20 WALLET=true', 'policy set s own=FAKE');
+
+  test.each([
+    ['--yes', false],
+    ['--yes', true],
+    ['--yes --propose', false],
+    ['--yes --create', false],
+    ['-m Release', false],
+  ])('%s (terminal: %s) prints the differences and the form of the command', async (options, terminal) => {
+    await differ();
+    const { code, stderr } = await confman(`promote s/dev s/prod ${options}`, { terminal });
+    expect([code, valuesIn('s/prod')]).toEqual([2, BEFORE]);
+    expect(stderr).toContain(DIFFERENCES);
+    expect(stderr).toMatch(/promote s\/dev s\/prod KEY\.\.\. .*--yes\n$/);
+  });
+
+  test('a script also fails while nothing differs', async () => {
+    await prepare('set a k=1', 'set b k=1');
+    expect(await confman('promote a b --yes')).toMatchObject({ code: 2, stderr: expect.stringContaining('a and b are the same') });
+  });
+
+  test('a dry run shows what diff-env shows', async () => {
+    await differ();
+    expect(await confman('promote s/dev s/prod --dry-run')).toMatchObject({ code: 0, stdout: DIFFERENCES });
+    expect(await confman('diff-env s/dev s/prod --exit-code')).toMatchObject({ code: 8, stdout: DIFFERENCES });
+    expect(valuesIn('s/prod')).toBe(BEFORE);
+  });
+
+  test.each([
+    [['', '', 'y', 'n', 'y'], 0, 'OLD=1 POOL=20 WALLET=false'],
+    [['y', 'y', 'n', 'n', 'y'], 0, 'FAKE=true POOL=5 WALLET=false'],
+    [['n', 'n', 'n', 'n'], 0, BEFORE],
+    [['y', 'y', 'y', 'y', 'n'], 1, BEFORE],
+    [['y'], 1, BEFORE],
+  ])('a terminal asks about each difference: %j', async (typed, expectedCode, expected) => {
+    await differ();
+    const { code, stderr } = await confman('promote s/dev s/prod', { terminal: true, typed });
+    expect([code, valuesIn('s/prod')]).toEqual([expectedCode, expected]);
+    expect(stderr).toMatch(/"true"\nPromote FAKE\? [^]*"1"\nDelete OLD in s\/prod\?/);
+  });
+
+  test('--create fills an empty target, and lists what it leaves out', async () => {
+    await prepare(
+      'set s/base REGION=eu',
+      'set s/dev POOL=20 HOST=dev PASSWORD=hunter2',
+      'policy set s own=HOST',
+      'policy set s/base sharedWith=s --yes',
+      'policy set s/dev inherits=s/base',
     );
-  },
-);
-
-test.each([
-  ['promote the rest', [], 'HOST=prod-db POOL=20'],
-  ['as an administrator', ['promote s/dev s/prod --yes'], 'HOST=prod-db POOL=20'],
-  ['to replace them', [], 'DEBUG=on HOST=dev-db POOL=20'],
-])('the refusal has the whole command for "%s"', async (words, then, expected) => {
-  await diverged();
-  await confman('policy set s/prod own=region');
-  const { stderr } = await confman("promote s/dev s/prod --yes -m 'A release'");
-  const command = new RegExp(`${words}: \\S+ (.*)`).exec(stderr)?.[1] ?? '';
-  expect(command).toMatch(/--message 'A release'|own=region,/);
-  for (const line of [command, ...then]) expect(await confman(line), line).toMatchObject({ code: 0 });
-  expect(production()).toBe(expected);
+    const { code, stderr } = await confman('promote s/dev s/qa --create --yes');
+    expect([code, valuesIn('s/qa')]).toEqual([0, 'POOL=20']);
+    expect(stderr).toMatch(/environment-specific .*: HOST\n.*inherited .*: REGION\n.*secrets .*: PASSWORD\n/);
+    await prepare(
+      'rm s/qa POOL',
+      'promote s/dev s/qa --create --yes',
+      'rm s/qa POOL',
+      'rm s/base REGION',
+      'policy set s/qa inherits=s/base',
+    );
+    expect([(await confman('promote s/dev s/qa --create --yes')).code, valuesIn('s/qa')]).toEqual([2, '']);
+  });
 });
 
-test.each([
-  ['n', 'HOST=prod-db POOL=20'],
-  ['y', 'DEBUG=on HOST=dev-db POOL=20'],
-])('a terminal asks about what the target has set: %s', async (answer, expected) => {
-  await diverged();
-  const { code, stderr } = await confman('promote s/dev s/prod', { terminal: true, typed: [answer, 'y'] });
-  expect([code, stderr, production()]).toEqual([0, expect.stringMatching(/dev-db +prod-db\nReplace them\?/), expected]);
+test('a named key is promoted, whoever wrote it first and whatever it looks like', async () => {
+  await prepare('set prod POOL=5 PASSWORD=a URL=redis://u:one@a', 'set dev POOL=5 PASSWORD=b URL=redis://u:two@b', 'set dev POOL=20');
+  const unconfirmed = await confman('promote dev prod POOL');
+  expect([unconfirmed.code, unconfirmed.stderr]).toEqual([1, expect.stringMatching(/"5" -> "20"\n.*promote dev prod POOL --yes\n/)]);
+  await prepare('promote dev prod POOL PASSWORD URL --yes');
+  expect(valuesIn('prod')).toBe(valuesIn('dev'));
 });
 
-test('a promotion without --yes shows what it would change, and how', async () => {
-  for (const namespace of ['dev', 'prod']) cli.api.put(namespace, 'pool', '5');
-  cli.api.put('dev', 'pool', '20');
-  expect((await confman('promote dev prod')).stderr).toMatch(/pool +different +20 +5\nto promote that: \S+ promote dev prod --yes\n/);
-});
+describe('a document with secret fields', () => {
+  const documentOf = (max: number, password: string): string => `name: shop\npassword: ${password}\npool:\n  max: ${max}\n`;
+  const [PROD, DEV] = [documentOf(5, 'hunter-prod'), documentOf(20, 'hunter-dev')];
+  const current = (): unknown => cli.api.entry('s/prod', 'db')?.value;
 
-test('a value that is published after the source has moved on still counts as promoted, also after an undo', async () => {
-  const lines = [
-    'put dev pool 5',
-    'promote dev prod --create --yes',
-    'put dev pool 10',
-    'promote dev prod --yes --propose',
-    'put dev pool 20',
-    'requests publish prod 1',
-    'promote dev prod --yes',
-    'restore prod pool 2',
-    'rollout lift prod pool',
-    'promote dev prod --yes',
-  ];
-  for (const line of lines) expect(await confman(line), line).toMatchObject({ code: 0 });
-  expect(cli.api.entry('prod', 'pool')).toMatchObject({ value: '20', revision: 5 });
+  beforeEach(() => {
+    cli.api.put('s/prod', 'db', PROD, 'yaml');
+    cli.api.put('s/dev', 'db', DEV, 'yaml');
+  });
+
+  test.each(
+    ['diff-env', 'promote --dry-run', 'promote --yes'].flatMap((command) => [`${command} s/dev s/prod`, `${command} s/dev s/prod db`]),
+  )('%s shows its changed lines, and changes nothing', async (line) => {
+    const { stdout, stderr } = await confman(line);
+    expect(stdout + stderr).toMatch(/\| \+password: \*+ \(changed\)\n[^]*\| - {2}max: 5\n {4}\| \+ {2}max: 20\n/);
+    expect([stdout + stderr, current()]).toEqual([expect.not.stringContaining('hunter'), PROD]);
+  });
+
+  test.each(['secret=other', 'secret=db', 'restricted=db'])('needs --with-secrets in a script, with the policy %s', async (policy) => {
+    await prepare(`policy set s ${policy}`);
+    for (const rest of ['s/prod db --yes', 's/prod db --yes --propose', 's/prod db --yes --rollout', 's/new db --yes --create']) {
+      const { code, stderr } = await confman(`promote s/dev ${rest}`);
+      expect([code, stderr], rest).toEqual([1, expect.stringContaining('--with-secrets KEY')]);
+      expect(stderr).not.toContain('hunter');
+    }
+    expect(await confman('promote s/dev s/prod db --dry-run')).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining('--with-secrets'),
+    });
+    expect(current()).toBe(PROD);
+    await prepare('promote s/dev s/prod db --with-secrets db --yes', 'promote s/dev s/prod db --with-secrets db --yes');
+    expect(current()).toBe(DEV);
+  });
+
+  test('needs nothing more while those fields are equal', async () => {
+    cli.api.put('s/dev', 'db', documentOf(20, 'hunter-prod'), 'yaml');
+    await prepare('promote s/dev s/prod db --yes');
+    expect(current()).toBe(documentOf(20, 'hunter-prod'));
+  });
+
+  test('--with-secrets selects no key', async () => {
+    expect([(await confman('promote s/dev s/prod --with-secrets db --yes')).code, current()]).toEqual([2, PROD]);
+  });
+
+  test.each([
+    ['', ['y', 'n'], PROD],
+    ['', ['y', 'y', 'y'], DEV],
+    ['db', ['n', 'y'], PROD],
+    ['db', ['y', 'y'], DEV],
+    ['db --yes', ['y', 'y'], PROD],
+  ])('has a question of its own on a terminal: "%s" %j', async (rest, typed, expected) => {
+    const { stderr } = await confman(`promote s/dev s/prod ${rest}`, { terminal: true, typed });
+    expect([stderr, current()]).toEqual([expect.stringContaining('the secret fields'), expected]);
+  });
 });
 
 test('the number of requests does not grow with the keys', async () => {
@@ -135,7 +195,7 @@ test('the number of requests does not grow with the keys', async () => {
     const set = (value: string): string => Array.from({ length: count }, (_, at) => `k${at}=${value}`).join(' ');
     for (const line of [`set a${count} ${set('1')}`, `set b${count} ${set('1')}`, `set a${count} ${set('2')}`]) await confman(line);
     cli.api.server.requests.length = 0;
-    expect(await confman(`promote a${count} b${count} --yes`)).toMatchObject({ code: 0 });
+    expect(await confman(`promote a${count} b${count} ${set('').replaceAll('=', '')} --yes`)).toMatchObject({ code: 0 });
     return cli.api.server.requests.length;
   };
   expect(await requestsFor(200)).toBe(await requestsFor(2));
@@ -145,9 +205,9 @@ test('diff-env compares restricted values for a caller who may reveal them, and 
   await confman('policy set s restricted=pin,same');
   for (const namespace of ['s/dev', 's/prod']) await confman(`set ${namespace} pin=of-${namespace} same=equal`);
   const { code, stdout } = await confman('diff-env s/dev s/prod --exit-code');
-  expect([code, stdout]).toEqual([8, expect.stringMatching(/^KEY.*\npin +different .*\n$/)]);
+  expect([code, stdout]).toEqual([8, expect.stringMatching(/^To match.*\n {2}~ pin \(text, restricted\): \*+\n$/)]);
   expect(stdout).not.toContain('of-');
   const key = /confman_[\w-]{20,}/.exec((await confman('keys create viewer --role viewer')).stdout)?.[0] ?? '';
   const viewer = await confman('diff-env s/dev s/prod', { env: { CONFMAN_KEY: key } });
-  expect(viewer.stdout).toMatch(/pin +not compared .*\nsame +not compared/);
+  expect(viewer.stdout).toMatch(/\? pin .*not compared.*\n.*\? same .*not compared/);
 });

@@ -30,8 +30,10 @@ beforeEach(async () => {
 test('diff-env compares resolved values, with their origin', async () => {
   await ok('put app/staging QUEUE mine');
   await ok('put app/staging RETRIES 3');
-  expect(await ok('diff-env app/staging app/prod')).toMatch(/\nQUEUE +different +mine +live \(from shared\/prod\)\n$/);
-  expect(await ok('diff-env app/staging app/prod --own')).toMatch(/RETRIES +missing in app\/prod/);
+  expect(await ok('diff-env app/staging app/prod')).toMatch(
+    /:\n {2}~ QUEUE \(text, app\/prod inherits from shared\/prod\): "live" -> "mine"\n$/,
+  );
+  expect(await ok('diff-env app/staging app/prod --own')).toMatch(/\+ RETRIES /);
 });
 
 test('promote never deletes a key that the first namespace inherits', async () => {
@@ -40,10 +42,10 @@ test('promote never deletes a key that the first namespace inherits', async () =
   expect(own('app/prod')).toEqual(['PORT=80 text', 'RETRIES=3 number']);
 });
 
-test('promote overrides an inherited value only if its key is named, and shows what that replaces', async () => {
+test('promote overrides an inherited value only if its key is chosen, and shows what that replaces', async () => {
   await ok('put app/staging QUEUE mine');
   await ok('put app/staging PORT 81');
-  expect(await ok('promote app/staging app/prod --yes')).toContain('skipped: QUEUE');
+  expect(await ok('promote app/staging app/prod', { terminal: true, typed: ['y', 'n', 'y'] })).toContain('Promote QUEUE?');
   expect(own('app/prod')).toEqual(['PORT=81 text']);
   for (const how of ['--dry-run', '--yes'])
     expect(await ok(`promote app/staging app/prod QUEUE ${how}`)).toContain('~ QUEUE (text, shared/prod -> own): "live" -> "mine"');

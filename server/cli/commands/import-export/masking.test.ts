@@ -48,7 +48,7 @@ test('plan masks only the secret fields of a document, unless a policy covers it
   }
 });
 
-test('promote leaves detected secrets alone, lists its keys, and copies a description where the target has none', async () => {
+test('promote --create leaves detected secrets alone, and a promotion copies a description where the target has none', async () => {
   await confman('put staging APP_KEY base64:c3RhZ2luZyBoYXMgaXRzIG93biBrZXkgaW4gdGVzdHM=');
   await confman('put staging DB_PASSWORD staging-only');
   await confman('put staging DB_LOGIN shop/staging-only');
@@ -57,9 +57,9 @@ test('promote leaves detected secrets alone, lists its keys, and copies a descri
   await confman('put prod APP_KEY own');
   await confman('put prod pool 10 --description Own');
   await confman('put staging pool 20 --description Theirs');
-  const { stdout, stderr } = await confman('promote staging prod --yes');
-  expect(stderr).toContain('skipped: APP_KEY, DB_LOGIN, DB_PASSWORD');
-  expect(stdout).toMatch(/^prod: 2 keys promoted from staging, version \S+\n {2}\+ new\n {2}~ pool\n$/);
+  expect((await confman('promote staging qa --create --yes')).stderr).toContain('skipped: APP_KEY, DB_LOGIN, DB_PASSWORD');
+  const { stdout } = await confman('promote staging prod new pool --yes');
+  expect(stdout).toMatch(/^prod: 2 keys promoted from staging, version \S+\n {2}\+ new .*\n {2}~ pool .*\n$/);
   expect(stored().filter((line) => line.startsWith('prod'))).toEqual(['prod APP_KEY=own', 'prod new=1', 'prod pool=20']);
   expect(JSON.parse((await confman('get prod new -o json')).stdout)).toMatchObject({ description: 'Copied' });
   expect(JSON.parse((await confman('get prod pool -o json')).stdout)).toMatchObject({ description: 'Own' });

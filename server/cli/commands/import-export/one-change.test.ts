@@ -14,13 +14,14 @@ const typeOf = (namespace: string, key: string): unknown => cli.api.entries(name
 test('import and promote are atomic up to the limit, and a larger import says first that it is not', async () => {
   cli.write({ 'a.env': keys(BATCH_OPERATIONS_MAX, 'a'), 'b.env': keys(BATCH_OPERATIONS_MAX + 1, 'b') });
   expect(await cli.confman('import a.env -n dev')).toMatchObject({ code: 0, stderr: 'confman: created the namespace dev\n' });
-  await p.ok('root', 'put prod other old');
-  await p.ok('root', 'promote dev prod --yes');
+  await p.ok('root', 'promote dev prod --create --yes');
   expect(writes()).toHaveLength(2);
   const unconfirmed = await cli.confman('import b.env -n dev');
   expect([unconfirmed.stderr, writes().length]).toEqual([expect.stringContaining('this is not atomic'), 2]);
   await p.ok('root', 'import b.env -n dev --yes');
-  expect((await cli.confman('promote dev prod --yes')).stderr).toContain('1001 changes do not fit in one atomic batch (1000 changes');
+  expect((await cli.confman('promote dev qa --create --yes')).stderr).toContain(
+    '1001 changes do not fit in one atomic batch (1000 changes',
+  );
   expect(writes()).toHaveLength(4);
 });
 

@@ -149,7 +149,7 @@ const apply: Operation = (world) => {
 const promote: Operation = ({ random, cli, model, check }) => {
   const key = random.pick([null, ...KEYS.filter((one) => one !== SECRET)]);
   const before = model.copy();
-  model.promote(key);
+  if (key !== null) model.promote(key);
   const run = async (): Promise<void> => {
     const words = ['promote', STAGING, PROD, ...(key === null ? [] : [key])];
     const { stdout } = await cli(...words, '--dry-run', '-o', 'json');
@@ -157,10 +157,7 @@ const promote: Operation = ({ random, cli, model, check }) => {
       const sides = [STAGING, PROD].map((namespace) => before.resolved(namespace)[row.key] !== undefined);
       check(`rule 2: the sides of ${row.key} in promote`, [row.from !== null, row.to !== null], sides);
     }
-    const { code, stderr } = await cli(...words, '--yes');
-    // The model has no history, so it replaces the values that have diverged.
-    const keys = /to replace them: \S+ promote \S+ \S+ (.*) --yes/.exec(stderr)?.[1];
-    if (code === 4 && keys !== undefined) await cli(...words, ...keys.split(' '), '--yes');
+    await cli(...words, '--yes');
   };
   return [`promote ${key}`, run];
 };

@@ -60,13 +60,9 @@ export class Reference {
     }).length;
   }
 
-  /** Promotes from `STAGING` to `PROD`. @param named null for the keys that need not be named */
-  promote(named: string | null): void {
-    const [from, to] = [this.resolved(STAGING), this.resolved()];
-    const isPlain = (key: string): boolean =>
-      this.originOf(STAGING, key) === STAGING &&
-      (this.originOf(PROD, key) ?? PROD) === PROD &&
-      !(key === SECRET && this.restrictedIn === PROD);
-    for (const key of named === null ? KEYS.filter(isPlain) : [named]) if (from[key] !== to[key]) this.set(PROD, key, from[key]);
+  /** Promotes a key from `STAGING` to `PROD`. */
+  promote(key: string): void {
+    const value = this.resolved(STAGING)[key];
+    if (value !== this.resolved()[key]) this.set(PROD, key, value);
   }
 }
