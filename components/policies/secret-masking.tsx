@@ -8,7 +8,7 @@ import type { Answer } from '../../lib/client/types.ts';
 import { isNamespace } from '../../lib/contract/names.ts';
 import { policyInForce } from '../../lib/contract/policy.ts';
 import type { FingerprintList } from '../../lib/contract/schemas/entries.ts';
-import { isSecretKey, type Masks, masksAmong, masksOf, secretsOf } from '../../lib/contract/secrets.ts';
+import { isPairMember, isSecretKey, type Masks, masksAmong, masksOf, secretsOf } from '../../lib/contract/secrets.ts';
 import { groupBy } from '../../lib/kernel/group-by.ts';
 import { incrementalFilter } from '../../lib/kernel/incremental-filter.ts';
 import { buttonStyle } from '../ui/button.tsx';
@@ -86,7 +86,10 @@ export function SecretsAmong({
 }): ReactElement {
   const namespaces = useMemo(() => [...new Set(entries.map(({ namespace }) => namespace))], [entries]);
   const [policyOf, stored] = [usePolicyOf(namespaces), useStoredMasks(namespaces)];
-  const scan = useMemo(() => incrementalFilter((one: ListedValue) => secretsOf(policyOf(one.namespace), one).length > 0), [policyOf]);
+  const scan = useMemo(
+    () => incrementalFilter((one: ListedValue) => isPairMember(one.key) || secretsOf(policyOf(one.namespace), one).length > 0),
+    [policyOf],
+  );
   const secrets = useMemo(() => scan(entries), [scan, entries]);
   const masks = useMemo(() => {
     const listed = groupBy(secrets, ({ namespace }) => namespace);

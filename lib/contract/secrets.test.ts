@@ -35,7 +35,15 @@ test.each([
   ['USE_SALT', 'true', 'none'],
   ['table', 'partition_key: id', 'none'],
   ['MAX_TOKENS', '4096', 'none'],
-  ['MAX_TOKENS', '12345678', 'whole'],
+  ['MAX_TOKENS', '12345678', 'none'],
+  ['llm/maxOutputTokens', 'auto', 'none'],
+  ['ADMIN_TOKENS', 'one,two', 'whole'],
+  ['MINIO_TOKENS', 'one,two', 'whole'],
+  ['TOKENIZER', 'bpe', 'none'],
+  ['TOKENIZER_API_KEY', 'abc', 'whole'],
+  ['DB_PASSWORD_OLD', '12345678', 'whole'],
+  ['smtpPass', 'abc', 'whole'],
+  ['env/0/valueFrom/secretKeyRef/name', 'db', 'none'],
   ['PASSWORD_LOGIN', 'off', 'none'],
   ['REQUIRE_PASSWORD', 'true', 'none'],
   ['DB_PASSWORD', '1234', 'whole'],
@@ -46,10 +54,41 @@ test.each([
 });
 
 test('a setting is masked beside a secret of its key, while it is unknown, and by every pattern', () => {
-  expect(secrecyOf(NONE, 'MAX_TOKENS', null, '4096')).toBe('none');
-  for (const values of [['4096', 'abc'], ['4096', ''], [undefined], []]) expect(secrecyOf(NONE, 'MAX_TOKENS', ...values)).toBe('whole');
+  expect(secrecyOf(NONE, 'TOKEN_SIZE', null, '4096')).toBe('none');
+  for (const values of [['4096', 'abc'], ['4096', ''], [undefined], []]) expect(secrecyOf(NONE, 'TOKEN_SIZE', ...values)).toBe('whole');
   for (const list of ['secret', 'restricted'])
     expect(secrecyOf({ [list]: [{ value: 'MAX_*', from: '' }] }, 'MAX_TOKENS', '4096')).toBe('whole');
+});
+
+test.each(['15m', '5 minutes', '1h30m', 'PT15M', '500ms', '7d', '00:15:00', '482913', '-1', '0.5'])(
+  '%s is a secret only under a name that ends in the word, as a key and as a field',
+  (value) => {
+    const forms = (name: string): readonly boolean[] => [
+      isSecretKey(NONE, name, value),
+      ...[`${name}: ${value}`, `{"${name}": "${value}"}`, `<${name}>${value}</${name}>`, `- name: ${name}\n  value: ${value}`].map((text) =>
+        isSecretKey(NONE, 'app', text),
+      ),
+    ];
+    expect(forms('TOKEN_TTL')).not.toContain(true);
+    expect(forms('token-window')).not.toContain(true);
+    expect(forms('ADMIN_TOKEN')).not.toContain(false);
+    expect(isSecretKey(masksAmong(NONE, [{ key: 'confirm_token', value }]), 'login/window', value)).toBe(false);
+  },
+);
+
+test.each([
+  ['env/0/name', 'env/0/value'],
+  ['env[0].name', 'env[0].value'],
+  ['Env__0__Key', 'Env__0__Value'],
+  ['0/ParameterKey', '0/ParameterValue'],
+])('%s names the secret in %s', (label, key) => {
+  const entries = [
+    { key, value: 'hunter2' },
+    { key: label, value: 'DB_PASSWORD' },
+  ];
+  const masks = masksAmong(NONE, entries);
+  expect([secrecyOf(masks, key, 'pw'), secrecyOf(masks, 'dsn', 'app/hunter2')]).toEqual(['whole', 'whole']);
+  expect([secrecyOf(masks, label, 'DB_PASSWORD'), secrecyOf(masks, key.replace('0', '1'), 'pw')]).toEqual(['none', 'none']);
 });
 
 test('masking and the suggestion agree on every boolean and short number', () => {

@@ -1,18 +1,22 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
-import { maskFields } from './mask-fields.ts';
+import { hasCredential } from '../contract/secrets.ts';
+import { changesSecretField, maskFields } from './mask-fields.ts';
 
 const yaml = (value: string) => ({ type: 'yaml', value }) as const;
 
 test.each([
   ['pool: 5\npassword: |\n  one\n  two\nhost: db\n', 'pool: 5\npassword: ********\nhost: db\n'],
-  ['secret: {user: app, pin: [1, 2]}\npool: 5', 'secret: {user: ********, pin: [********, ********]}\npool: 5'],
+  ['secret: {user: app, pin: [a, b], ttl: 5m}\npool: 5', 'secret: {user: ********, pin: [********, ********], ttl: 5m}\npool: 5'],
   ['url: postgres://app:pw@db # primary\npass: x', 'url: ******** # primary\npass: ********'],
   ['password: hunter2\ndsn: app/hunter2', 'password: ********\ndsn: ********'],
   ['token: a\nenv:\n- {name: DB_PASSWORD, value: b}', 'token: ********\nenv:\n- {name: DB_PASSWORD, value: ********}'],
   ['app_key: 0f1e2d3c4b5a69788796a5b4\nsort_key: id', 'app_key: ********\nsort_key: id'],
-  ['pem:\n- "-----BEGIN PRIVATE KEY-----"\n- body\npool: 5', 'pem:\n- ********\n- ********\npool: 5'],
+  [
+    'pem:\n- "-----BEGIN PRIVATE KEY-----"\n- body\n- "-----END PRIVATE KEY-----"\npool: 5',
+    'pem:\n- ********\n- ********\n- ********\npool: 5',
+  ],
   ['token: a\nargs: [--db-password, b, --pool, 5]', 'token: ********\nargs: [--db-password, ********, --pool, 5]'],
   ['mountToken: true\nenabled: true\npassword: x', 'mountToken: true\nenabled: true\npassword: ********'],
   ['shared: &pw hunter2\npassword: *pw', null],
@@ -36,21 +40,128 @@ test('says what kind of change a masked field gets', () => {
   );
 });
 
-test('leaves text to be masked as a whole', () => {
-  expect(maskFields({ type: 'text', value: 'password: a' }, yaml('password: b'))).toBeNull();
+test.each([
+  ['port 6379\nrequirepass a-b\n', 'port 6379\nrequirepass ********\n'],
+  ['<a>\n<add key="SmtpPassword" value="a b"/><pool>5</pool></a>', '<a>\n<add key="SmtpPassword" value=********/><pool>5</pool></a>'],
+  ['<db>\n  <password>\n    a\n  </password>\n</db>', '<db>\n  <password>********</password>\n</db>'],
+  ['POOL=5\nPASSWORD=a b;c #d\nHOST=db', 'POOL=5\nPASSWORD=********\nHOST=db'],
+  ["POOL=5\nPASSWORD='a'\\''b\nc'", null],
+  ['POOL=5\nPASSWORD="a\nb"\nHOST=db', 'POOL=5\nPASSWORD=********\nHOST=db'],
+  ['password: a', null],
+  ['postgres://app:pw@db', null],
+  ['pool=5\npassword=a\\\nb', null],
+  ['pool = 5\npassword = a\n  b', null],
+  ['pool: 5\npassword: |\n  a', null],
+  ['pool=5\npassword="a\nb', null],
+  ['pool = 5\npassword = <<EOT\na\nEOT', null],
+  ['a: &pw b\npassword: *pw', null],
+  ['password=hunter2\nlogin=app/hunter2', null],
+])('masks the text %j as %j', (value, masked) => {
+  expect(maskFields(null, { type: 'text', value })?.after ?? null).toBe(masked);
 });
 
-test('no part of a secret field remains in any document', () => {
-  const secret = fc
-    .array(fc.constantFrom('§', '\n', ' ', '"', "'", '#', ': ', '\\', ','), { maxLength: 40 })
-    .map((parts) => `§${parts.join('')}§`);
-  fc.assert(
-    fc.property(secret, fc.jsonValue({ maxDepth: 2 }), fc.boolean(), (password, other, isJson) => {
-      const data = { other, db: [{ password, pool: 5000 }] };
-      const masked = maskFields(null, isJson ? { type: 'json', value: JSON.stringify(data) } : yaml(stringify(data)))?.after;
-      expect(masked).toContain('5000');
-      expect(masked).not.toContain('§');
+const ENV = ['- name: DB_PASSWORD\n  value: a\n', '- name: POOL\n  value: 5\n'];
+
+test('follows a pair that moves in its list', () => {
+  expect(maskFields(yaml(ENV.join('')), yaml(ENV.toReversed().join('').replace('value: a', 'value: b')))?.after).toBe(
+    '- name: POOL\n  value: 5\n- name: DB_PASSWORD\n  value: ******** (changed)\n',
+  );
+});
+
+test.each([
+  ['yaml', 'pool: 5', 'pool: 6', false],
+  ['yaml', 'no', '0644', false],
+  ['yaml', 'password: a\npool: 5', '# tuned\n{pool: 6, password: "a"}', false],
+  ['yaml', ENV.join(''), ENV.toReversed().join(''), false],
+  ['yaml', '# password: b\npassword: a\npool: 5', '# password: b\npassword: a\npool: 6', false],
+  ['yaml', 'a: &pw b\npassword: *pw\npool: 5', 'a: &pw b\npassword: *pw\npool: 6', false],
+  ['text', 'requirepass a\nport 1', 'requirepass a\nport 2', false],
+  ['yaml', 'password: a', 'password: b', true],
+  ['yaml', 'pool: 5', 'pool: 5\npassword: a', true],
+  ['yaml', 'token: b\npassword: a', 'password: a', true],
+  ['yaml', '[{user: a, password: x}, {user: b, password: y}]', '[{user: a, password: y}, {user: b, password: x}]', true],
+  ['yaml', '# password: b\npassword: a', '# password: c\npassword: a', true],
+  ['yaml', 'a: &pw b\npassword: *pw', 'a: &pw c\npassword: *pw', true],
+  ['yaml', 'a: &x b\nc: &y d\npassword: *x\ntoken: *y', 'a: &x b\nc: &y d\npassword: *y\ntoken: *x', true],
+  ['text', 'requirepass a\nport 1', 'requirepass b\nport 1', true],
+  ['text', 'password = a\n  b', 'password = a\n  c', true],
+  ['text', 'postgres://app:a@db', 'postgres://app:b@db', true],
+] as const)('in %s, %j and %j differ in a secret field: %s', (type, a, b, expected) => {
+  const [before, after] = [a, b].map((value) => ({ type, value }));
+  expect([changesSecretField(before, after), changesSecretField(after, before)]).toEqual([expected, expected]);
+});
+
+const shapes = [
+  (name, value) => ({ [name]: value }),
+  (name, value) => ({ [name]: [value, value] }),
+  (name, value) => ({ [name]: { prod: { eu: value } } }),
+  (name, value) => ({
+    env: [
+      { name: 'A', value: 'shown' },
+      { name, value },
+      { value: 'shown', name: 'B' },
+    ],
+  }),
+  (name, value) => ({
+    env: [
+      { value: 'shown', name: 'A' },
+      { value, type: 'plain', name },
+      { name: 'B', value: 'shown' },
+    ],
+  }),
+  (name, value) => [{ ParameterKey: name, ParameterValue: value }],
+  (name, value) => ({ args: ['serve', `--${name}`, value] }),
+  (name, value) => ({ embedded: JSON.stringify({ [name]: value }) }),
+];
+const writers = [
+  (data) => ({ type: 'json', value: JSON.stringify(data) }),
+  (data) => ({ type: 'json', value: JSON.stringify(data, null, 2) }),
+  (data) => yaml(stringify(data)),
+  (data) => yaml(stringify(data, { indentSeq: false, lineWidth: 30 })),
+  (data) => yaml(stringify(data, { collectionStyle: 'flow' })),
+];
+const xml = (value) => value.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;').replaceAll('"', '&quot;');
+const lines = [
+  (name, value) => `<${name}>${xml(value)}</${name}>`,
+  (name, value) => `<${name}><![CDATA[${value.replaceAll(']', '')}]]></${name}>`,
+  (name, value) => `<add key="${name}" value="${xml(value)}"/>`,
+  (name, value) => `<add value="${xml(value)}"\n     key="${name}"/>`,
+  (name, value) => `<property><name>${name}</name><value>${xml(value)}</value></property>`,
+  (name, value) => `<db user="app" ${name}="${xml(value)}"/>`,
+  (name, value) => `${name}=${value.replaceAll('\n', '')}`,
+  (name, value) => `${name} = ${JSON.stringify(value)}`,
+  (name, value) => `export ${name}='${value.replaceAll("'", String.raw`'\''`)}'`,
+  (name, value) => `serve --${name} ${JSON.stringify(value)}`,
+];
+const document = fc.oneof(
+  fc
+    .tuple(fc.constantFrom(...shapes), fc.constantFrom(...writers), fc.constantFrom('json', 'yaml', 'text'))
+    .map(([shape, write, type]) => (name, value, pool) => {
+      const written = write({ db: shape(name, value), pool });
+      return type === 'text' ? { ...written, type } : written;
     }),
-    { seed: 1, numRuns: 200 },
+  fc.constantFrom(...lines).map((line) => (name, value, pool) => ({ type: 'text', value: `${line(name, value)}\npool=${pool}\n` })),
+);
+const secret = fc
+  .array(fc.constantFrom('§', '\n', ' ', '"', "'", '#', ': ', '\\', ',', ';', '&', '{', '}', ']', '<', '>', '=', '- '), { maxLength: 20 })
+  .map((parts) => `§${parts.join('')}§`);
+
+test('the decision, the masking and the comparison agree, and no part of a secret is shown', () => {
+  fc.assert(
+    fc.property(document, fc.constantFrom('password', 'DB_PASSWORD', 'apiToken', 'client-secret'), secret, (write, name, value) => {
+      const [before, tuned, rotated] = [write(name, value, 5000), write(name, value, 6000), write(name, `${value}§`, 5000)];
+      expect(hasCredential(before.value), before.value).toBe(true);
+      expect(changesSecretField(before, rotated), before.value).toBe(true);
+      const masked = maskFields(before, tuned);
+      expect(JSON.stringify(masked), before.value).not.toContain('§');
+      if (before.type !== 'text') {
+        expect(masked?.after, before.value).toContain('6000');
+        expect(masked?.after?.split('shown').length, before.value).toBe(before.value.split('shown').length);
+        expect(changesSecretField(before, tuned), before.value).toBe(false);
+      }
+      const harmless = write('title', value, 5000);
+      expect([hasCredential(harmless.value), maskFields(null, harmless)], harmless.value).toEqual([false, null]);
+    }),
+    { seed: 1, numRuns: 300 },
   );
 });

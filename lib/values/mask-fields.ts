@@ -1,14 +1,10 @@
-/** Masks the secret fields of two versions of a document, so that their diff shows everything else. */
-import { isAlias, isMap, isNode, isScalar, isSeq } from 'yaml';
+/** Masks and compares the secret fields of two versions of a document, so that their diff shows everything else. */
 import type { EntryType } from '../contract/model.ts';
-import { hasCredential, hasSecretName, secretFinder } from '../contract/secrets.ts';
+import { hasCredential, secretFinder } from '../contract/secrets.ts';
+import { type Part, type Parts, documentParts, textParts } from './hidden-parts.ts';
 import { maskedHints } from './masked-hints.ts';
-import { isViolation } from './violation.ts';
-import { composeYaml } from './yaml.ts';
 
 const MASK = '********';
-/** Larger documents are masked as a whole, because parsing them would stall a page. */
-const CHARS_MAX = 256 * 1024;
 
 /** A version of an entry. Without a value, the entry does not exist. */
 export type EntryVersion = { readonly type: EntryType; readonly value?: string | null | undefined } | null;
@@ -18,101 +14,59 @@ export interface MaskedPair {
   readonly after: string | null;
 }
 
-/** A scalar or an alias of a document. */
-interface Field {
-  readonly path: string;
-  readonly start: number;
-  readonly end: number;
-  readonly text: string;
-  /** `alias`, or the type of a scalar. */
-  readonly kind: string;
-  readonly isSecret: boolean;
+const valueOf = (version: EntryVersion): string => version?.value ?? '';
+
+/** Null unless each version is JSON or YAML, or has no value. */
+function parsedParts(before: EntryVersion, after: EntryVersion): readonly [Parts, Parts] | null {
+  if (![before, after].every((version) => valueOf(version) === '' || version?.type === 'json' || version?.type === 'yaml')) return null;
+  const [oldParts, newParts] = [documentParts(valueOf(before)), documentParts(valueOf(after))];
+  return oldParts && newParts && [oldParts, newParts];
 }
 
-const textOf = (node: unknown): string => (isScalar(node) ? (typeof node.value === 'string' ? node.value : (node.source ?? '')) : '');
-
-/** Returns null for anything but JSON and YAML. Both are read as YAML, which keeps the position of every field. */
-function fieldsOf(type: EntryType, value: string): readonly Field[] | null {
-  const documents = (type === 'json' || type === 'yaml') && value.length <= CHARS_MAX ? composeYaml(value) : null;
-  if (documents === null || isViolation(documents)) return null;
-  const fields: Field[] = [];
-  const walk = (node: unknown, path: string, name: string, isInSecret: boolean): void => {
-    const text = textOf(node);
-    const isSecret = isInSecret || hasSecretName(name, text) || /^(?:pass|pwd|auth|authorization)$/i.test(name);
-    if (isSeq(node)) {
-      // A list may hold the lines of a key, or the words of a command: `[--password, …]`.
-      const words = node.items.map(textOf);
-      const holdsKey = words.some((word) => word.startsWith('-----BEGIN') && hasCredential(word));
-      for (const [at, item] of node.items.entries()) {
-        const option = /^--?([\w.-]+)$/.exec(words[at - 1] ?? '')?.[1] ?? '';
-        walk(item, `${path}/${at}`, name, isSecret || holdsKey || hasSecretName(option, words[at]));
-      }
-    } else if (isMap(node)) {
-      // Lists of variables have the form `{ name: DB_PASSWORD, value: … }`.
-      const label = textOf(node.get('name', true) ?? node.get('key', true));
-      for (const item of node.items) {
-        const key = textOf(item.key);
-        walk(item.value, `${path}/${key}`, key === 'value' ? label : key, isSecret);
-      }
-    } else if (isNode(node) && (text !== '' || isAlias(node))) {
-      const [start = 0, last = 0] = node.range ?? [];
-      const end = start + value.slice(start, last).trimEnd().length;
-      const kind = isScalar(node) ? (node.value === null ? 'null' : typeof node.value) : 'alias';
-      fields.push({ path, start, end, text, kind, isSecret: kind !== 'boolean' && (isSecret || hasCredential(text)) });
-    }
-  };
-  for (const [at, { contents }] of documents.entries()) walk(contents, String(at), '', false);
-  return fields;
-}
-
-function replaceFields(value: string, fields: readonly Field[], maskOf: (field: Field) => string): string {
+function replaceParts(value: string, parts: readonly Part[], maskOf: (part: Part) => string): string {
   return (
-    fields.map((field, at) => value.slice(fields[at - 1]?.end ?? 0, field.start) + maskOf(field)).join('') +
-    value.slice(fields.at(-1)?.end ?? 0)
+    parts.map((part, at) => value.slice(parts[at - 1]?.end ?? 0, part.start) + maskOf(part)).join('') + value.slice(parts.at(-1)?.end ?? 0)
   );
 }
 
 /**
- * Returns both versions with their secret fields masked, and a mark on each one that has changed. Returns null if a secret might remain,
- * as in a comment or behind an alias: the caller then masks everything.
+ * Returns both versions with their secret fields masked, and a mark on each one that has changed. Returns null for a text of one line, and
+ * if a secret might remain, as in a comment or behind an alias: the caller then masks everything.
  */
 export function maskFields(before: EntryVersion, after: EntryVersion): MaskedPair | null {
-  const [oldFields, newFields] = [before, after].map((version) =>
-    typeof version?.value === 'string' ? fieldsOf(version.type, version.value) : [],
-  );
-  if (!oldFields || !newFields) return null;
-  const secrets = [...oldFields, ...newFields].filter(({ isSecret }) => isSecret);
-  if (secrets.length === 0 || secrets.some((field) => field.kind === 'alias')) return null;
-  const [paths, texts] = [new Set(secrets.map(({ path }) => path)), new Set(secrets.map(({ text }) => text))];
-  const containsSecret = secretFinder([...texts]);
-  const isHidden = ({ path, text }: Field): boolean => paths.has(path) || texts.has(text) || containsSecret(text);
-  const previous = new Map(oldFields.map((field) => [field.path, field]));
-  const maskOf = ({ path, text, kind }: Field): string => {
-    const old = previous.get(path) ?? { text, kind };
-    const marks = old.text === text ? [] : ['changed', ...maskedHints({ type: 'text', value: text })];
-    if (old.kind !== kind) marks.push(`${old.kind} -> ${kind}`);
+  const parsed = parsedParts(before, after);
+  if (parsed === null && [before, after].some((version) => valueOf(version) !== '' && !valueOf(version).trim().includes('\n'))) return null;
+  const [old, next] = parsed ?? [textParts(valueOf(before)), textParts(valueOf(after))];
+  const secrets = [...old.parts, ...next.parts].filter(({ isSecret }) => isSecret);
+  if (secrets.length === 0 || old.remains.length + next.remains.length > 0) return null;
+  const [ids, texts] = [new Set(secrets.map(({ id }) => id)), new Set(secrets.map(({ text }) => text))];
+  const containsSecret = secretFinder([...texts, ...old.secrets, ...next.secrets]);
+  const isHidden = ({ id, text, kind }: Part): boolean => kind !== 'alias' && (ids.has(id) || texts.has(text) || containsSecret(text));
+  const previous = new Map(old.parts.map((part) => [part.id, part]));
+  const maskOf = ({ id, text, kind }: Part): string => {
+    const earlier = previous.get(id) ?? { text, kind };
+    const marks = earlier.text === text ? [] : ['changed', ...maskedHints({ type: 'text', value: text })];
+    if (earlier.kind !== kind) marks.push(`${earlier.kind} -> ${kind}`);
     return marks.length === 0 ? MASK : `${MASK} (${marks.join(', ')})`;
   };
-  const mask = (version: EntryVersion, fields: readonly Field[]): string | null | undefined => {
+  const mask = (version: EntryVersion, { parts }: Parts): string | null | undefined => {
     if (typeof version?.value !== 'string') return null;
-    const hidden = fields.filter(isHidden);
-    const rest = replaceFields(version.value, hidden, () => '""');
-    // The name of a group of fields, such as `"secret": {`, is no credential.
-    return hasCredential(rest.replaceAll(/[{[]/g, ',')) || containsSecret(rest) ? undefined : replaceFields(version.value, hidden, maskOf);
+    const hidden = parts.filter(isHidden);
+    return containsSecret(replaceParts(version.value, hidden, () => '""')) ? undefined : replaceParts(version.value, hidden, maskOf);
   };
-  const pair = [mask(before, oldFields), mask(after, newFields)] as const;
+  const pair = [mask(before, old), mask(after, next)] as const;
   return pair[0] === undefined || pair[1] === undefined ? null : { before: pair[0], after: pair[1] };
 }
 
 /** Whether a secret field is added, removed or changed. If that is unknown, any change of a value that contains a secret counts. */
 export function changesSecretField(before: EntryVersion, after: EntryVersion): boolean {
-  if (before?.value === after?.value) return false;
-  const [oldSecrets, newSecrets] = [before, after].map((version) => {
-    if (typeof version?.value !== 'string') return '[]';
-    const secrets = fieldsOf(version.type, version.value)?.filter(({ isSecret }) => isSecret) ?? [];
-    if (secrets.length === 0 && !hasCredential(version.value)) return '[]';
-    if (maskFields(null, version) === null) return null;
-    return JSON.stringify(secrets.map(({ path, text }) => `${path.replaceAll(/\/\d+(?=\/|$)/g, '')}=${text}`).toSorted());
+  const [oldValue, newValue] = [valueOf(before), valueOf(after)];
+  if (oldValue === newValue) return false;
+  const [hadSecret, hasSecret] = [hasCredential(oldValue), hasCredential(newValue)];
+  if (!hadSecret || !hasSecret) return hadSecret !== hasSecret;
+  const [oldSecrets, newSecrets] = (parsedParts(before, after) ?? [textParts(oldValue), textParts(newValue)]).map(({ parts, remains }) => {
+    const fields = parts.filter(({ isSecret }) => isSecret);
+    return JSON.stringify([fields.map(({ id, kind, text }) => JSON.stringify([id, kind, text])).toSorted(), remains]);
   });
-  return oldSecrets === null || oldSecrets !== newSecrets;
+  return oldSecrets !== newSecrets;
 }

@@ -4,7 +4,16 @@ import { isNotFound } from '../../lib/client/errors.ts';
 import type { SecretFingerprint } from '../../lib/contract/fingerprints.ts';
 import { type PolicyOf, policyInForce } from '../../lib/contract/policy.ts';
 import type { WatchChange } from '../../lib/contract/schemas/audit.ts';
-import { fingerprintsOf, isSecretKey, type Masks, masksAmong, masksOf, mayBeSecret, secretsOf } from '../../lib/contract/secrets.ts';
+import {
+  fingerprintsOf,
+  isPairMember,
+  isSecretKey,
+  type Masks,
+  masksAmong,
+  masksOf,
+  mayBeSecret,
+  secretsOf,
+} from '../../lib/contract/secrets.ts';
 import { append } from '../../lib/kernel/append.ts';
 import { mapConcurrently } from '../../lib/kernel/concurrently.ts';
 import { groupBy } from '../../lib/kernel/group-by.ts';
@@ -68,8 +77,8 @@ async function listedFingerprints<T extends ValueItem>(
   const found = new Map<string, SecretFingerprint[]>();
   for await (const { items } of pages?.() ?? []) {
     for (const [namespace, some] of groupBy(items, (item) => consumer ?? item.namespace)) {
-      const policy = policyInForce(namespace, policyOf);
-      const fingerprints = fingerprintsOf(some.flatMap((item) => secretsOf(policy, item)));
+      const masks = masksAmong(policyInForce(namespace, policyOf), some);
+      const fingerprints = fingerprintsOf(some.flatMap((item) => secretsOf(masks, item)));
       if (fingerprints.length > 0) found.set(namespace, append(found.get(namespace) ?? [], fingerprints));
     }
   }
@@ -129,6 +138,8 @@ export function listMasker(run: Run, connection: Connection): Masker {
 export function changeMasker(connection: Connection): (changes: readonly WatchChange[]) => Promise<readonly WatchChange[]> {
   const cache = new LRUCache<string, Masks>({ max: 1000, ttl: MASKS_TTL_MS });
   const masksFor = async (namespace: string, entries: readonly ValueItem[]): Promise<Masks> => {
+    // Only the node knows the name of a pair whose value alone has changed.
+    if (entries.some(({ key }) => isPairMember(key))) cache.delete(namespace);
     const stored = cache.get(namespace) ?? (await readMasksOrUnknown(connection, namespace));
     const hasSecret = entries.some(({ key }) => mayBeSecret(stored, key));
     if (hasSecret) cache.delete(namespace);

@@ -1,6 +1,6 @@
 /** The fingerprints of the current secrets of a namespace and of its sources. With them, every display masks the same values. */
 import type { FingerprintList } from '../../../lib/contract/schemas/entries.ts';
-import { fingerprintsOf, secretsOf } from '../../../lib/contract/secrets.ts';
+import { fingerprintsOf, masksAmong, secretsOf } from '../../../lib/contract/secrets.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { requireNamespace } from '../../services/guards.ts';
@@ -21,7 +21,7 @@ export async function listFingerprints(services: Services, caller: Call, consume
     const marks = namespaces.flatMap((one) => secretMarks(rules, one).map((mark) => ({ ...mark, namespace: one })));
     const layerCall = namespace === consumer ? call : throughLink(services, call, consumer, namespace);
     const read = await reads.scan(namespace, { type: 'secretCandidates', namespace, marks }, layerCall);
-    const policies = namespaces.map((one) => rules.inForce(one));
+    const policies = namespaces.map((one) => masksAmong(rules.inForce(one), read.data));
     return { ...read, data: read.data.flatMap((entry) => policies.flatMap((policy) => secretsOf(policy, entry))) };
   };
   return readWithLinks(services, call, consumer, async (sources) => {

@@ -1,7 +1,7 @@
 /** The secrets that only history knows of: replaced and deleted ones, and the values of keys that are no longer restricted. */
 import type { Revision } from '../../../lib/contract/model.ts';
 import { policyPaths } from '../../../lib/contract/policy.ts';
-import { type Masks, masksAmong, mayContainSecret, secrecyOf } from '../../../lib/contract/secrets.ts';
+import { isPairMember, type Masks, masksAmong, mayContainSecret, secrecyOf } from '../../../lib/contract/secrets.ts';
 import { parseToken } from '../../../lib/contract/token.ts';
 import { hasRightIn } from '../../auth/principal.ts';
 import type { Query, QueryResult } from '../../state/types.ts';
@@ -78,7 +78,7 @@ export async function markSecrets(services: Services, call: Call, revisions: rea
     const { namespace, key, value } = revision;
     if (value === null || secrecyOf(services.rules.inForce(namespace), key, value) === 'whole') return false;
     if (await past.wasRestricted(namespace, key, momentOf(revision), 'since')) return true;
-    if (!mayContainSecret(value)) return false;
+    if (!mayContainSecret(value) && !isPairMember(key)) return false;
     const found = await (search ??= readPastSecrets(services, call, past, namespace, []));
     return secrecyOf(found.isPartial ? { ...found.masks, containsSecret: () => true } : found.masks, key, value) === 'whole';
   };
