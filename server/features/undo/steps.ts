@@ -1,11 +1,12 @@
 /** Decides for each entry, regardless of links, whether it is undone already, can be undone, or stays. */
 import { liftedReason } from '../../../lib/contract/restricted.ts';
 import type { KeptEntry } from '../../../lib/contract/schemas/undo.ts';
-import { isSecretKey, masksAmong, type Secrecy, secrecyOf } from '../../../lib/contract/secrets.ts';
+import { isMarked, labelKeysOf, type Masks, masksAmong, secrecyOf } from '../../../lib/contract/secrets.ts';
 import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
+import { changesSecretField } from '../../../lib/values/mask-fields.ts';
 import { ServiceError } from '../../services/errors.ts';
-import { NOW, type Past, type Value, isAfter, justBefore, revisionAt } from './past.ts';
+import { NOW, type Past, type Point, type Value, isAfter, justBefore, revisionAt } from './past.ts';
 import { CONCURRENT_READS, type Goal, type Planner, type Step, entryId, isKeepRequested, may } from './planner.ts';
 
 type Reason = Pick<KeptEntry, 'reason' | 'detail' | 'revision'>;
@@ -46,8 +47,24 @@ function keepResolvedAtOf({ services }: Planner, { namespace, points }: Goal): s
   return `${new Date(points[0].timeMs).toISOString()}${points.length > 1 ? '/..' : ''}`;
 }
 
-function isSecret({ services }: Planner, { namespace, key }: Goal, row: Value | null): boolean {
-  return row !== null && (row.restricted === true || isSecretKey(services.rules.inForce(namespace), key, row.value));
+/** Null if the key had no value at that point, or the value is gone. */
+async function valueAt(past: Past, namespace: string, key: string, point: Point): Promise<Value | null> {
+  const row = await past.value(namespace, key, revisionAt(await past.history(namespace, key, point), point));
+  return typeof row === 'string' ? null : row;
+}
+
+/** The masks of a key at a point, with the name that it had if it is the value of a flattened pair. */
+async function masksAt({ services, past }: Planner, { namespace, key }: Goal, point: Point): Promise<Masks> {
+  const labels = await Promise.all(labelKeysOf(key).map(async (label) => (await valueAt(past, namespace, label, point)) ?? []));
+  return masksAmong(services.rules.inForce(namespace), labels.flat());
+}
+
+/** Whether the earlier value is a secret, or differs from the current one in a secret field. */
+async function changesSecret(planner: Planner, goal: Goal, before: Value | null, after: Value | null): Promise<boolean> {
+  if (after === null) return false;
+  const masks = await masksAt(planner, goal, goal.points[0]);
+  if (after.restricted === true || secrecyOf(masks, goal.key, after.value) === 'whole') return true;
+  return isMarked(masks, goal.key) === null && changesSecretField(before, after);
 }
 
 /** Whether an earlier value was restricted until it was replaced or deleted, but its key no longer is. */
@@ -73,7 +90,7 @@ async function readOutcome(planner: Planner, goal: Goal): Promise<Outcome> {
   const isValueDone = goal.revision === undefined || isSame(before, after);
   const keepResolvedAt = after === null ? keepResolvedAtOf(planner, goal) : undefined;
   const wasRestricted = !isValueDone && (await hasLostRestriction(planner, goal, after)) ? true : undefined;
-  const returnsSecret = !isValueDone && isSecret(planner, goal, after) ? true : wasRestricted;
+  const returnsSecret = !isValueDone && (await changesSecret(planner, goal, before, after)) ? true : wasRestricted;
   const revertsTo = after?.revision ?? 0;
   const step = { ...goal, before, after, description, keepResolvedAt, revertsTo, returnsSecret, wasRestricted };
   const conflict = await conflictOf(past, step, isValueDone);
@@ -96,12 +113,7 @@ function reasonToKeep(planner: Planner, { goal, step, obstacle }: Outcome): Reas
   return { reason: 'restricted', detail: `the earlier value of ${name} is restricted: restoring it needs the reveal permission` };
 }
 
-/** A document with a secret field is no secret. */
-function isSecretValue(secrecy: Secrecy, value: Value | null): boolean {
-  return secrecy === 'whole' || (secrecy === 'fields' && value?.type !== 'json' && value?.type !== 'yaml');
-}
-
-/** The steps that would bring back a secret, or a text that contains one. */
+/** The steps that would bring back a secret or a text that contains one, or would change a secret field. */
 function secretSteps({ services }: Planner, steps: readonly Step[]): ReadonlySet<Step> {
   const returning = steps.filter(({ revision, before, after }) => revision !== undefined && !isSame(before, after));
   const found = new Set<Step>();
@@ -110,35 +122,41 @@ function secretSteps({ services }: Planner, steps: readonly Step[]): ReadonlySet
       services.rules.inForce(namespace),
       some.flatMap(({ after }) => after ?? []),
     );
-    for (const step of some) {
-      const { key, after, wasRestricted } = step;
-      if (after === null) continue;
-      const secrecy = wasRestricted === true || after.restricted === true ? 'whole' : secrecyOf(masks, key, after.value);
-      if (isSecretValue(secrecy, after)) found.add(step);
-    }
+    for (const step of some)
+      if (step.returnsSecret === true || (step.after !== null && secrecyOf(masks, step.key, step.after.value) === 'whole')) found.add(step);
   }
   return found;
 }
 
 /** The steps that would delete a secret, so that the one of a source applies in its place. */
-async function uncoveringSteps({ services: { rules }, past }: Planner, steps: readonly Step[]): Promise<readonly Step[]> {
+async function uncoveringSteps(planner: Planner, steps: readonly Step[]): Promise<readonly Step[]> {
+  const { services, past } = planner;
+  const { rules } = services;
   const deletions = steps.filter(({ before, after }) => before !== null && after === null);
   const deleted = new Set(deletions.map(entryId));
   const found = await mapConcurrently(deletions, CONCURRENT_READS, async (step) => {
     const { namespace, key, before } = step;
     const sources = rules.sources(namespace).filter((source) => !deleted.has(entryId({ namespace: source, key })));
-    const isSecretIn = (layer: string): boolean => isSecretValue(secrecyOf(rules.inForce(layer), key, before?.value), before);
-    return [namespace, ...sources].some(isSecretIn) && (await past.holders(sources, key, NOW)).length > 0 ? [step] : [];
+    if (sources.length === 0) return [];
+    const layers = [await masksAt(planner, step, NOW), ...sources.map((source) => rules.inForce(source))];
+    const secrecies = new Set(layers.map((masks) => secrecyOf(masks, key, before?.value)));
+    if (secrecies.has('whole')) return (await past.holders(sources, key, NOW)).length > 0 ? [step] : [];
+    const inherited = secrecies.has('fields') ? await Promise.all(sources.map(async (source) => valueAt(past, source, key, NOW))) : [];
+    return inherited.some((value) => value !== null && changesSecretField(before, value)) ? [step] : [];
   });
   return found.flat();
 }
 
-function secretReason({ namespace, key, after, revertsTo, wasRestricted }: Step): Reason {
-  if (after === null)
-    return { reason: 'secret', detail: `${key} in ${namespace} is a secret: the inherited one comes back only if you delete it by name` };
+function secretReason({ services }: Planner, { namespace, key, before, after, revertsTo, wasRestricted }: Step): Reason {
   if (wasRestricted === true) return { reason: 'secret', detail: liftedReason({ namespace, key }) };
-  const detail = `${key} in ${namespace} is a secret: its revision ${revertsTo} comes back only if you restore it by name`;
-  return { reason: 'secret', detail, revision: revertsTo };
+  const hasFields = secrecyOf(services.rules.inForce(namespace), key, before?.value, after?.value) === 'fields';
+  const problem = `${key} in ${namespace} ${hasFields ? 'has a secret that would change' : 'is a secret'}`;
+  if (after === null) return { reason: 'secret', detail: `${problem}: the inherited one comes back only if you delete it by name` };
+  return {
+    reason: 'secret',
+    detail: `${problem}: its revision ${revertsTo} comes back only if you restore it by name`,
+    revision: revertsTo,
+  };
 }
 
 /** Returns the steps in the order of their goals, and adds the entries that stay to `planner.kept`. */
@@ -149,7 +167,7 @@ export async function planSteps(planner: Planner, goals: readonly Goal[]): Promi
   const secrets = new Set([...secretSteps(planner, unnamed), ...(await uncoveringSteps(planner, unnamed))]);
   for (const outcome of outcomes) {
     const { goal, step } = outcome;
-    const found = reasonToKeep(planner, outcome) ?? (step !== null && secrets.has(step) ? secretReason(step) : null);
+    const found = reasonToKeep(planner, outcome) ?? (step !== null && secrets.has(step) ? secretReason(planner, step) : null);
     if (found !== null) planner.kept.set(entryId(goal), { namespace: goal.namespace, key: goal.key, ...found });
   }
   return steps;

@@ -111,7 +111,7 @@ test('restore --to returns no secret, and prints the commands that keep and retu
   expect(await n.entries()).toEqual([
     'DB_PASSWORD=rotated-Pw1@2',
     'LOGIN=app/rotated-Pw1@2',
-    'doc={"password":"a"}@3',
+    'doc={"password":"b"}@2',
     'pin=leaked@3',
     'pool=1@3',
   ]);
@@ -129,4 +129,69 @@ test('restore --to uncovers no inherited secret that an own one has replaced', a
   const rest = /to undo the rest: \S+ (.*)/.exec(stderr)?.[1] ?? '';
   expect(await cli(n, rest)).toMatchObject({ code: 0 });
   expect(await n.entries()).toEqual(['DB_PASSWORD=rotated-Pw1@1', 'pin=rotated@1', 'pool=1@3']);
+});
+
+test.for([{}, { review: { approvals: 1 } }])(
+  'restore --to keeps a document only if a secret field would change, under %j',
+  async (policy) => {
+    const n = await make({});
+    const db = (password: string, pool: number): string => JSON.stringify({ password, pool });
+    for (const key of ['db', 'cache']) await cli(n, `put NS ${key} ${db('leaked-Pw1', 5)} --type json`);
+    const version = /\d+:\d+/.exec((await cli(n, 'set NS JWT_TOKEN_TTL=15m TOKENIZER=bpe')).stdout)?.[0];
+    await cli(n, `set NS JWT_TOKEN_TTL=1s TOKENIZER=none db=${db('rotated-Pw1', 0)} cache=${db('leaked-Pw1', 0)}`);
+    await n.setPolicy(policy);
+    const line = `restore NS --to ${version} --yes${'review' in policy ? ' --propose' : ''}`;
+    const refused = await cli(n, line);
+    expect([refused.code, refused.stderr]).toEqual([4, expect.stringContaining(`db in ${n.name} has a secret that would change`)]);
+    const { code, stdout, stderr } = await cli(n, `${line} --keep db`);
+    expect(code, stderr).toBe(0);
+    expect(refused.stdout + refused.stderr + stdout + stderr).not.toMatch(/leaked|rotated|the secret cache/);
+    expect(stdout).toContain('"1s" -> "15m"');
+    await n.setPolicy({});
+    if ('review' in policy) expect(await n.act('root', '1/publish')).toBe('published');
+    expect(await n.entries()).toEqual([
+      'JWT_TOKEN_TTL=15m@3',
+      'TOKENIZER=bpe@3',
+      `cache=${db('leaked-Pw1', 5)}@3`,
+      `db=${db('rotated-Pw1', 0)}@2`,
+    ]);
+  },
+);
+
+test('revert returns the secret field of the change that it names, and says so', async () => {
+  const n = await make({});
+  await cli(n, 'put NS db {"password":"a"} --type json');
+  const version = /\d+:\d+/.exec((await cli(n, 'set NS db={"password":"b"}')).stdout)?.[0];
+  const { stdout, stderr } = await cli(n, `revert NS ${version} --yes`);
+  expect(stdout + stderr).toContain(`the secret db in ${n.name} gets an earlier value back`);
+  expect(await n.entries()).toEqual(['db={"password":"a"}@3']);
+});
+
+test('restore --to uncovers an inherited document only if its secret fields are the same', async () => {
+  const [source, n] = [await make({}), await make({})];
+  for (const key of ['db', 'cache']) await cli(source, `put NS ${key} {"password":"a","pool":1} --type json`);
+  await source.setPolicy({ sharedWith: [n.name] });
+  const version = /\d+:\d+/.exec((await cli(n, 'put NS pool 1')).stdout)?.[0];
+  await n.setPolicy({ inherits: [source.name] });
+  await cli(n, 'put NS db {"password":"b","pool":1} --type json');
+  await cli(n, 'put NS cache {"password":"a","pool":0} --type json');
+  expect(await cli(n, `restore NS --to ${version} --yes`)).toMatchObject({ code: 4 });
+  expect(await cli(n, `restore NS --to ${version} --yes --keep db`)).toMatchObject({ code: 0 });
+  expect(await n.entries()).toEqual(['db={"password":"b","pool":1}@1', 'pool=1@1']);
+});
+
+test('the value of a flattened pair is a secret by the name beside it', async () => {
+  const n = await make({});
+  const env = { CONFMAN_ENDPOINT: n.fixture.urls[0] ?? '', CONFMAN_KEY: n.as('root').key };
+  const first = await cli(n, 'set NS env/0/name=DB_PASSWORD env/0/value=leak env/1/name=REGION env/1/value=eu-west');
+  await cli(n, 'set NS env/0/value=rotated-Pw1 env/1/value=us-east');
+  const restore = `restore NS --to ${/\d+:\d+/.exec(first.stdout)?.[0]} --yes`;
+  expect(await cli(n, restore)).toMatchObject({ code: 4 });
+  const lines = ['ls NS --values', 'history NS env/0/value', 'diff NS env/0/value', 'search Pw1', restore];
+  for (const line of lines) {
+    const { stdout, stderr } = await workspace.run(line.replaceAll('NS', n.name).split(' '), { env, terminal: true });
+    expect(stdout + stderr, line).toMatch(/\*{8}|masked/);
+    expect(stdout + stderr, line).not.toMatch(/leak|rotated/);
+  }
+  expect((await cli(n, 'ls NS --values')).stdout).toContain('us-east');
 });
