@@ -47,7 +47,7 @@ describe('on a terminal', () => {
     ['get shop/prod A', /^old/],
     ['ls shop', /shop\/prod.*\nshop\/staging/],
     ['ls shop/', /shop\/prod.*\nshop\/staging/],
-    ['diff shop/staging shop/prod', /A +different +new +old/],
+    ['diff shop/staging shop/prod', /~ A \(text\): "old" -> "new"/],
     ['set shop/prod A=1 B=2', /A: changed.*\n.*B: created/, ['shop/prod A=1', 'shop/prod B=2', 'shop/staging A=new']],
     ['set shop/prod A 1', /A: changed/, ['shop/prod A=1', 'shop/staging A=new']],
     ['undo shop/prod', /1 deleted/, ['shop/staging A=new']],

@@ -26,7 +26,7 @@ test('commands that list mark a restricted value, and those that need it fail', 
     'diff-env shop/dev shop/prod',
     'requests show shop/prod 1',
   ])
-    expect((await confman(line, plain)).stdout, line).toContain('(restricted');
+    expect((await confman(line, plain)).stdout, line).toMatch(/\((?:text, )?restricted/);
   for (const line of ['get shop/prod pin', 'export -n shop/prod --format env', 'export all --force', 'promote shop/prod shop/dev pin -y']) {
     expect((await confman(line, plain)).stderr, line).toContain('reveal permission');
     expect((await confman(line, permitted)).code, line).toBe(0);
