@@ -19,7 +19,7 @@ test('imports one profile of Spring, and the extensions of PHP', async ({ as, ap
 
   await fill(DOCUMENT, '[PHP]\nextension=curl\nextension=gd\n');
   await user.selectOptions(the('combobox', /^Format/)(), 'ini');
-  await expectText(preview, /Line 2: .* keeps all values/);
+  await expectText(the('dialog'), /line 3 repeats the name of line 2.*dialect/);
   await user.selectOptions(the('combobox', /^Dialect/)(), 'php');
   await expectText(preview, 'Invalid 0');
   await press(/^Import 1 key/);

@@ -160,7 +160,7 @@ test('an import saves an exposed or encrypted value only with consent', async ({
   await choose('More actions', /^Import/);
   for (const [text, reason] of [
     ['db:\n  code: abc\n', 'db/code is restricted as a key'],
-    ['SEALED={cipher}682bc583\nTOKEN=${TOKEN:-x}\n', 'SEALED is still encrypted'],
+    ['SEALED={cipher}682bc583\nTOKEN=\nTOKEN=${TOKEN:-x}\n', 'SEALED is still encrypted'],
   ] as const) {
     await fill(the('textbox', /^Document/), text);
     await expectText(dialog, reason);

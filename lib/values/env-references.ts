@@ -13,6 +13,8 @@ export interface Expansion {
   /** Whether the text still contains a reference, a special parameter or a command substitution. */
   readonly unresolved: boolean;
   readonly usesDefault?: boolean | undefined;
+  /** Whether a default or an alternative was decided by a variable that is not known, and that a machine may set. */
+  readonly needsEnvironment?: boolean | undefined;
 }
 
 /** An open brace, with the expanded text that has followed it so far. */
@@ -23,6 +25,7 @@ interface Frame {
   text: string;
   unresolved: boolean;
   usesDefault?: boolean | undefined;
+  needsEnvironment?: boolean | undefined;
   /** The quote that is open in its word, if any. */
   quote?: string | undefined;
 }
@@ -58,8 +61,10 @@ export function expandReferences(source: string, variables: Map<string, string>,
     else if (HAS_WORD.test(frame.operator) && match.index < (lastQuotes.get(token) ?? 0)) frame.quote = token;
     else if (token === '}' && frame !== root) {
       openFrames.pop();
-      const { text, unresolved, usesDefault } = resolve(frame, variables);
-      (openFrames.at(-1) ?? root).usesDefault ||= usesDefault;
+      const { text, unresolved, usesDefault, needsEnvironment } = resolve(frame, variables);
+      const outer = openFrames.at(-1) ?? root;
+      outer.usesDefault ||= usesDefault;
+      outer.needsEnvironment ||= needsEnvironment;
       add(text, unresolved);
     } else if (letter !== undefined) add(unescaped(letter, hasEscapes));
     else if (plain !== undefined || operator === '}') add(variables.get(name) ?? token, !variables.has(name));
@@ -81,8 +86,9 @@ function resolve(word: Frame, variables: Map<string, string>): Expansion {
   if (name === '') return { ...word, text: literal };
   const value = variables.get(name);
   const isSet = value !== undefined && (value !== '' || !operator.startsWith(':'));
-  if (operator.endsWith('+')) return isSet ? word : { text: '', unresolved: false };
+  if (operator.endsWith('+')) return isSet ? word : { text: '', unresolved: false, needsEnvironment: value === undefined };
   if (isSet) return { text: value, unresolved: false };
   if (operator.endsWith('=')) variables.set(name, word.text);
-  return operator.endsWith('?') ? { text: literal, unresolved: true } : { ...word, usesDefault: true };
+  if (operator.endsWith('?')) return { text: literal, unresolved: true };
+  return { ...word, usesDefault: true, needsEnvironment: value === undefined || word.needsEnvironment };
 }

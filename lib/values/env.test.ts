@@ -69,6 +69,7 @@ describe('reading .env', () => {
     const text = [
       'APP=shop',
       'NONE=',
+      'PORT=',
       'NAME="${APP}" # said',
       'URL=http://$APP:${PORT:-80}/${APP}',
       'EITHER="${NONE:-a}${NONE-b}"',
@@ -81,6 +82,7 @@ describe('reading .env', () => {
     expect(values(text)).toEqual({
       APP: 'shop',
       NONE: '',
+      PORT: '',
       NAME: 'shop',
       URL: 'http://shop:80/shop',
       EITHER: 'a',
@@ -90,6 +92,18 @@ describe('reading .env', () => {
       LATER: '1',
       MIXED: 'shop$APP',
     });
+  });
+
+  test.each(['${B:-x}', '${C-x}', '"a${C:=x}"', '${C:+x}', '${C:-}', '${NONE:-${C:-x}}', '${A:+${C:-x}}'])(
+    'refuses %s, whose value depends on the machine',
+    (value) => {
+      expect(() => readEnv(`A=1\nNONE=\nB=${value}\nC=1\n`)).toThrow(/^line 3 has .* no line above sets.*single quotes/);
+    },
+  );
+
+  test('names every line that depends on the machine, and accepts defaults that do not', () => {
+    expect(() => readEnv('A=${A:-1}\nB=${B:-1}\nC=${C:-1}\n')).toThrow('(also in line 2, 3)');
+    expect(values("A=1\nB=${A:-${C:-x}}\nD='${C:-x}'\nE=\\${C:-x}\n")).toEqual({ A: '1', B: '1', D: '${C:-x}', E: '${C:-x}' });
   });
 
   test('skips syntax that only shells need', () => {
@@ -130,6 +144,16 @@ describe('writing .env', () => {
   test('gives every key a variable of its own', () => {
     const text = writeEnv(['db/url', 'db.url', 'DB_URL_2', '1st', 'ok', 'ü', '~'].map((key) => ({ key, type: 'text', value: 'x' })));
     expect(text.match(/^\w+(?==)/gm)).toEqual(['DB_URL', 'DB_URL_3', 'DB_URL_2', '_1ST', 'ok', '__2', '__3']);
+  });
+
+  test.each([
+    ['json', 'null'],
+    ['yaml', '~'],
+    ['yaml', '# none\nNull\n'],
+  ] as const)('writes the %s %j as an empty variable, and reads it back', (type, value) => {
+    const text = writeEnv([{ key: 'A', type, value }]);
+    expect(parseDotenv(text)).toEqual({ A: '' });
+    expect(readEnv(text)).toMatchObject([{ key: 'A', type, value }]);
   });
 
   /** Values that programs often execute, cut off or change. */

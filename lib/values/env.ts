@@ -1,4 +1,5 @@
 /** Reads and writes `.env` files as shells, Node.js, dotenv and Compose do. Where these disagree, a value is never cut or executed. */
+import { joinTruncated } from '../kernel/truncate.ts';
 import type { OnNote, ParsedEntry } from './entry.ts';
 import { type Expansion, expandReferences } from './env-references.ts';
 import { type Annotation, WARNING_PREFIX, annotatedEntry, readComments, statedType, writeComments } from './annotations.ts';
@@ -12,6 +13,9 @@ const QUOTES: readonly string[] = ['"', "'", '`'];
 const LINE_END = /[^\S\n]*;?[^\S\n]*(?:\n|$)|[^\S\n]+#/y;
 /** Matches a line that has no value, and passes on what other lines have set. */
 const EXPORT = /^\s*export(?:[^\S\n]+[A-Za-z_]\w*)+[^\S\n]*;?[^\S\n]*(?:#.*)?$/;
+/** Matches a null of YAML or JSON, without comments. */
+const NULL = /^(?:---(?:\s+|$))?(?:!!null(?:\s+|$))?(?:(?:~|null|Null|NULL)(?:\s+|$))?(?:\.\.\.)?$/;
+const LINES_SHOWN_MAX = 20;
 const UNRESOLVED = 'it refers to a variable that no line above sets, or to a shell feature: the reference is stored as written';
 const SHELL_DIFFERS =
   'a shell reads this value differently: put it in single quotes if it is meant as written, or in double quotes to expand references';
@@ -28,6 +32,7 @@ export function readEnv(source: string, onNote?: OnNote): readonly ParsedEntry[]
   const variables = new Map<string, string>();
   /** Key of the entry that each variable has become. */
   const keys = new Map<string, string>();
+  const linesNeedingEnvironment: number[] = [];
   let comments: string[] = [];
   let line = 1;
   for (let at = 0; at < text.length;) {
@@ -54,10 +59,13 @@ export function readEnv(source: string, onNote?: OnNote): readonly ParsedEntry[]
         sets: (annotatedKey, each) => exportsAs(annotatedKey, each, key, variables),
       });
       variables.set(key, value);
-      const entry = annotatedEntry({ key, value, source: text.slice(at + nameLength, scanned.end) }, annotation, quoteValue);
+      const entry = annotatedEntry({ key, value, source: text.slice(at + nameLength, scanned.end) }, annotation, (stored) =>
+        quoteValue(variableValue({ type: annotation.type ?? 'text', value: stored })),
+      );
       const expands = scanned.pieces.flatMap(referencesIn).flatMap((used) => keys.get(used) ?? []);
       keys.set(key, entry.key);
       const usesDefault = pieces.some((piece) => piece.usesDefault === true) || undefined;
+      if (pieces.some((piece) => piece.needsEnvironment === true)) linesNeedingEnvironment.push(line);
       const enclosedNames = Array.from(text.slice(at, scanned.end).matchAll(LATER_NAME), ([, name = '']) => name);
       entries.push({
         ...entry,
@@ -73,7 +81,17 @@ export function readEnv(source: string, onNote?: OnNote): readonly ParsedEntry[]
     for (let each = text.indexOf('\n', at); each !== -1 && each <= end; each = text.indexOf('\n', each + 1)) line += 1;
     at = end + 1;
   }
+  if (linesNeedingEnvironment.length > 0) throw environmentError(linesNeedingEnvironment);
   return entries;
+}
+
+/** It does not name the variable, which may be a part of a password. */
+function environmentError([first, ...others]: readonly number[]): Error {
+  const more = others.length === 0 ? '' : ` (also in line ${joinTruncated(others.map(String), LINES_SHOWN_MAX)})`;
+  return new Error(
+    `line ${first} has a form such as \${NAME:-default} for a variable that no line above sets, so its value depends on the machine${more}: ` +
+      "write the value itself, set the variable in a line above, or use single quotes to keep the text. With run --keep-env, a machine's own variables win",
+  );
 }
 
 function referencesIn({ quote, text }: Piece): readonly string[] {
@@ -238,14 +256,21 @@ export function withVariablePrecedence<E extends { readonly namespace: string; r
   });
 }
 
-/** Returns the variable name that `run` gives a key: `DB_POOL` for `db/pool`. */
+/** Returns the value that a program gets in a variable. A null is empty, however JSON or YAML writes it. */
+export function variableValue({ type, value }: Pick<ParsedEntry, 'type' | 'value'>): string {
+  if (type !== 'json' && type !== 'yaml') return value;
+  const content = value.replaceAll(/(?<!\S)#.*/g, '').trim();
+  return NULL.test(content) ? '' : value;
+}
+
+/** Converts a key to the name of a variable: `DB_POOL` for `db/pool`. */
 export function variableOf(key: string, prefix: string, keepCase = false): string {
   const word = key.replaceAll(/[^A-Za-z0-9_]/gu, '_');
   const name = `${prefix}${keepCase ? word : word.toUpperCase()}`;
   return /^\d/.test(name) ? `_${name}` : name;
 }
 
-function isVariable(key: string): boolean {
+export function isVariable(key: string): boolean {
   return /^[A-Za-z_]\w*$/.test(key);
 }
 
@@ -267,7 +292,7 @@ function freeName(key: string, usedNames: Set<string>): string {
 
 function formatVariable(entry: ParsedEntry, name: string): string {
   const { key, value } = entry;
-  const line = `${name}=${quoteValue(value)}\n`;
+  const line = `${name}=${quoteValue(variableValue(entry))}\n`;
   const roundTrips = readEnv(line)[0]?.value === value;
   const annotation = {
     ...(name === key ? {} : { key }),
@@ -275,7 +300,7 @@ function formatVariable(entry: ParsedEntry, name: string): string {
     ...statedType(entry),
     ...(roundTrips ? {} : { value }),
   };
-  const programs = misreaders(value);
+  const programs = misreaders(variableValue(entry));
   const note = programs.length === 0 ? '' : `${WARNING_PREFIX}${programs.join(', ')}.\n`;
   return `${note}${writeComments(entry, annotation)}${line}`;
 }

@@ -2,7 +2,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { parse as parseYaml } from 'yaml';
 import { type ImportFormat, parseDocument, writeDocument } from './documents.ts';
 import { writeStructured } from './structured/structured.ts';
 import { type Parser, bash, configparser, gitConfig, javaProperties, mysqlOptions, phpIni, pyYaml, tomllib } from './testing/parsers.ts';
@@ -36,12 +35,12 @@ const INI_OF_PHP = INI.filter(
 
 const envWord = oneOf(...'a b é $A ${A} $B \\$ \\\\ \\n \\" \\\' " \' # = ~ : ; & ` { } $ $$ $1'.split(' '), ' ', ' #', '\\\n');
 const envDefault = joined(
-  oneOf('${X:-', '${A:+', '${A:-', '${X-'),
+  oneOf('${C:-', '${A:+', '${A:-', '${C-', '${X:-'),
   maybeQuoted(some(oneOf('q', ' ', '$A', '}', "'", '\\"'), 2)),
   oneOf('}'),
 );
 const envValue = maybeQuoted(some(fc.oneof({ weight: 4, arbitrary: envWord }, envDefault), 3));
-const ENV = joined(oneOf('A=x\n'), some(joined(oneOf('B=', 'C=', 'export B='), envValue, oneOf('\n')), 2));
+const ENV = joined(oneOf('A=x\nC=\n'), some(joined(oneOf('B=', 'C=', 'export B='), envValue, oneOf('\n')), 2));
 
 const PROPERTIES = some(
   oneOf(...'a b é = : # ! \\ \\\\ \\n \\t \\u00e9 \\u1 \\x " [a]'.split(' '), ' ', '\t', '\f', '\n', '\n', '\r\n', '\r', '\\\n'),
@@ -86,7 +85,7 @@ const TOML = some(
 );
 
 function dataOf({ type, value }: ParsedEntry): unknown {
-  return type === 'text' ? value : type === 'yaml' ? parseYaml(value, { merge: true }) : jsonData(value);
+  return type === 'text' ? value : jsonData(value);
 }
 
 /** Flattens data as an import does, and drops the sign of zero. */
@@ -120,7 +119,7 @@ describe('a text is read as its own parser reads it, or gets a note or an error 
       const texts = sample(arbitrary, count);
       const readings = parser.read(texts);
       const misread: unknown[] = [];
-      let agreed = 0;
+      const accepted: { readonly text: string; readonly theirs: object; readonly entries: readonly ParsedEntry[] }[] = [];
       for (const [at, text] of texts.entries()) {
         const theirs = readings[at] ?? null;
         if (theirs === null) continue;
@@ -129,14 +128,25 @@ describe('a text is read as its own parser reads it, or gets a note or an error 
           if (!/\bline \d/.test(parsed.message)) misread.push({ text, error: parsed.message });
           continue;
         }
-        if (parsed.notes !== undefined || parsed.entries.some(({ note, line }) => note !== undefined && line !== undefined)) continue;
-        const ours = Object.fromEntries(parsed.entries.map((entry) => [entry.key, dataOf(entry)]));
-        if (isDeepStrictEqual(compared(format, ours), compared(format, theirs))) agreed += 1;
-        else misread.push({ text, ours, theirs });
+        if (
+          parsed.notes !== undefined ||
+          parsed.entries.some(({ note, fault, line }) => (note ?? fault) !== undefined && line !== undefined)
+        )
+          continue;
+        accepted.push({ text, theirs, entries: parsed.entries });
+      }
+      // A scalar such as `no` or a date is stored as it is written, so only the parser can tell what our output means.
+      const results =
+        format === 'yaml' || format === 'toml'
+          ? parser.read(accepted.map(({ entries }) => writeStructured(format, entries, shape)))
+          : accepted.map(({ entries }) => Object.fromEntries(entries.map((entry) => [entry.key, dataOf(entry)])));
+      for (const [at, { text, theirs }] of accepted.entries()) {
+        const ours = results[at] ?? {};
+        if (!isDeepStrictEqual(compared(format, ours), compared(format, theirs))) misread.push({ text, ours, theirs });
       }
       expect(misread).toEqual([]);
       // Notes and errors on everything would pass the comparison too.
-      expect(agreed).toBeGreaterThan(count / 30);
+      expect(accepted.length).toBeGreaterThan(count / 30);
     });
   });
 });

@@ -4,7 +4,6 @@ import { multilineAssignment, statementsOf } from './python.ts';
 
 const SECTION = /^\[([^\]]+)\]\s*(?:[#;].*)?$/;
 const QUOTED = /^(?:"((?:[^"\\]|\\.)*)"|'([^']*)')\s*(?:[#;].*)?$/;
-const COMMENT_NOTE = 'the end of its line is read as a comment: quote the value, or use --dialect python, to keep it';
 
 function read(text: string): readonly Setting[] {
   let section: readonly string[] = [];
@@ -27,13 +26,12 @@ function read(text: string): readonly Setting[] {
       .join('\n')
       .replace(/^\n+/, '');
     const notes = new Set(['the indented lines below it are part of its value', ...parts.flatMap(({ note }) => note ?? [])]);
-    return [{ path, line, value, note: [...notes].join('; ') }];
+    return [{ path, line, value, note: [...notes].join('; '), isCut: parts.some(({ isCut }) => isCut === true) }];
   });
 }
 
-interface LineValue {
+interface LineValue extends Pick<Setting, 'note' | 'isCut'> {
   readonly value: string;
-  readonly note?: string | undefined;
 }
 
 /** Reads a line that continues a value, after any empty lines. It keeps its quotes, which may be those of an item in a list. */
@@ -42,9 +40,8 @@ function continuationOf(text: string): LineValue {
   const [, double, single] = QUOTED.exec(content) ?? [];
   const quoted = double ?? single;
   const kept = quoted === undefined ? '' : content.slice(0, quoted.length + 2);
-  const { value, note } =
-    quoted === undefined ? unquotedValueOf(content) : { value: kept, note: kept === content ? undefined : COMMENT_NOTE };
-  return { value: text.slice(0, text.length - content.length) + value, note };
+  const part = quoted === undefined ? unquotedValueOf(content) : { value: kept, isCut: kept !== content };
+  return { ...part, value: text.slice(0, text.length - content.length) + part.value };
 }
 
 function valueOf(rest: string): LineValue {
@@ -56,13 +53,9 @@ function valueOf(rest: string): LineValue {
 function unquotedValueOf(rest: string): LineValue {
   // `colour = #fff` has no comment.
   const comment = rest.search(/\s(?:;|#(?:\s|$))/);
-  if (comment >= 0) return { value: rest.slice(0, comment).trim(), note: COMMENT_NOTE };
+  if (comment >= 0) return { value: rest.slice(0, comment).trim(), isCut: true };
   const value = rest.trim();
-  if (/\s#/.test(value)) return { value, note: 'the # in it is part of the value: a comment needs a space after the #' };
-  return {
-    value,
-    note: value.endsWith('\\') ? 'the backslash at its end is part of the value, where git would join the next line' : undefined,
-  };
+  return { value, note: /\s#/.test(value) ? 'the # in it is part of the value: a comment needs a space after the #' : undefined };
 }
 
 export const COMMON: Dialect = {

@@ -8,6 +8,8 @@ export interface Setting {
   readonly value: string | boolean;
   readonly line: number;
   readonly note?: string | undefined;
+  /** Without a dialect: whether the end of a line was left out as a comment. */
+  readonly isCut?: boolean | undefined;
 }
 
 /** What the order of settings means to a program that takes the last value of an option. */

@@ -1,4 +1,3 @@
-import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { readIni, writeIni } from './ini.ts';
 import type { IniDialect } from '../shape.ts';
@@ -12,9 +11,11 @@ test.each<[string, readonly string[]]>([
   ['[b]\nhosts =\n  ["a", "b"]\nport = 1\n', ['b/hosts=["a", "b"]!', 'b/port=1!']],
   ['[b]\ntext = one\n\n  two\n\nport = 1\n', ['b/text=one\n\ntwo!', 'b/port=1']],
   ['[b]\ndir = "C:\\\\dir"\n', ['b/dir=C:\\dir!']],
-  ['[b]\na_b = one \\\ntwo\n', ['b/a_b=one \\!', 'b/two=!']],
-  ['hosts = h1 ; first\n  h2 ; second\n\n  h3 # third\n', ['hosts=h1\nh2\n\nh3!']],
-  ['list = [\n  "a ; b" ; why\n  #fff\n  ]\n', ['list=[\n"a ; b"\n]!']],
+  ['[b]\nport = 1\nport = 1\n', ['b/port=1!', 'b/port=1!']],
+  ['; why\n[b]\n# how\nport = 1\n', ['b/port=1']],
+  ['port = 1 ; every program that accepts this file sees a comment\n', ['port=1']],
+  ['[b]\ndsn = "a ;b" ; why\n', ['b/dsn=a ;b!']],
+  ["[b]\na = it's\nb = it's\n", ["b/a=it's!", "b/b=it's!"]],
   ['port = 3306 #default\n', ['port=3306 #default!']],
   ['  [a]\n  x = 1\n  [b]\n  y = /var/lib\n', ['a/x=1', 'b/y=/var/lib']],
 ])('without a dialect, %j is read with notes where programs differ', (text, expected) => {
@@ -49,11 +50,29 @@ test.each<[string, IniDialect | undefined, string]>([
   expect(noteWith('__')).not.toContain('another --separator');
 });
 
-test('a comment on any line of a value is left out, with a note', () => {
-  const line = fc.tuple(fc.constantFrom('h1', 'a b', 'a;b', 'x#y'), fc.constantFrom('', ' ; c', '\t;c', ' # c'));
-  for (const lines of fc.sample(fc.array(line, { minLength: 1, maxLength: 4 }), { seed: 7, numRuns: 100 })) {
-    const [entry] = readIni(`[s]\nk = ${lines.map((parts) => parts.join('')).join('\n  ')}\n`, {});
-    expect(entry?.value).toBe(lines.map(([value]) => value).join('\n'));
-    expect((entry?.note ?? '').includes('read as a comment')).toBe(lines.some(([, comment]) => comment !== ''));
-  }
+test.each<[string, RegExp, IniDialect, string]>([
+  [
+    '[PHP]\nextension=a\nextension=b\n',
+    /^line 3 repeats the name of line 2.*; git or mysql or php keeps all values/,
+    'php',
+    'PHP/extension=["a","b"]',
+  ],
+  ['a = 1\na = 2\n', /^line 2 repeats .*--dialect php\)/, 'php', 'a=2'],
+  ['[db]\ndsn = Driver=x ;Server=db\n', /^line 2 has a ; or #.*--dialect python/, 'python', 'db/dsn=Driver=x;Server=db'],
+  ['[db]\nhosts = a\n  b # c\n', /^line 2 has a ; or #/, 'python', 'db/hosts=ab#c'],
+  ['[db]\nflag\nport = 1 ; c\n', /^line 3 has a ; or #.*--dialect git or mysql\)/, 'git', 'db/port=1'],
+  ['[alias]\nl = log \\\nall\n', /^line 2 has a value that may continue/, 'git', 'alias/l=logall'],
+  ['[s]\na = "x\nb = y"\n', /^line 2 has a value that may continue/, 'php', 's/a=xb=y'],
+])('%j needs a dialect', (text, message, dialect, last) => {
+  expect(() => read(text)).toThrow(message);
+  expect(read(text, dialect).at(-1)?.replaceAll(/\s/g, '')).toBe(last);
+});
+
+test('a file that no dialect accepts is refused with another way out', () => {
+  expect(() => read('hosts: a ; b\n')).toThrow(/^line 1 .*store the whole file as one entry, or quote the value/);
+  expect(read('hosts: "a ; b"\n')).toEqual(['hosts=a ; b']);
+});
+
+test('a null is written as the empty value', () => {
+  expect(writeIni([{ key: 'a/b', type: 'json', value: 'null' }], {})).toBe('[a]\nb =\n');
 });

@@ -1,10 +1,12 @@
 /** Reads and writes the entries of INI files, in one dialect or in the syntax that all of them share. */
 import { groupBy } from '../../kernel/group-by.ts';
+import { variableValue } from '../env.ts';
 import { jsonChildren } from '../format-json.ts';
 import { jsonValue } from '../json-entries.ts';
 import { COMMON } from './common.ts';
 import { type Dialect, type Setting, inQuotes } from './dialect.ts';
 import { GIT } from './git.ts';
+import { refuseLosses } from './losses.ts';
 import { INCLUDE, MYSQL } from './mysql.ts';
 import { groupBySection, noteReordering } from './order.ts';
 import { PHP } from './php.ts';
@@ -23,7 +25,7 @@ function dialectOf({ dialect }: Shape, names: string): Dialect {
 export function readIni(text: string, shape: Shape, onNote?: OnNote): readonly ParsedEntry[] {
   const dialect = dialectOf(shape, text);
   const separator = shape.separator ?? '/';
-  const read = dialect === COMMON ? withDialectNotes(COMMON.read(text), text, onNote) : dialect.read(text);
+  const read = dialect === COMMON ? readWithoutDialect(text) : dialect.read(text);
   const settings = read.map((setting) => withAmbiguityNote(setting, dialect, separator));
   const keyOf = ({ path }: Setting): string => path.join(separator);
   const groups = groupBy(settings, keyOf);
@@ -63,22 +65,20 @@ function tryRead(dialect: Dialect, text: string): readonly Setting[] | null {
   }
 }
 
-/** Adds a note to each setting that is read differently by a program that accepts the file. */
-function withDialectNotes(settings: readonly Setting[], text: string, onNote?: OnNote): readonly Setting[] {
+/** Adds a note to each setting that is read differently by a program that accepts the file. @throws Error if something would be lost */
+function readWithoutDialect(text: string): readonly Setting[] {
+  const settings = COMMON.read(text);
   const readings = Object.entries(DIALECTS).flatMap(([name, dialect]) => {
     const read = tryRead(dialect, text);
     return read === null ? [] : [{ name, dialect, byLine: new Map(read.map((setting) => [setting.line, setting])) }];
   });
   const dialectFlagOf = (some: typeof readings): string => `--dialect ${some.map(({ name }) => name).join(' or ')}`;
-  for (const group of groupBy(settings, ({ path }) => JSON.stringify(path)).values()) {
-    const { path = [], line } = group[0] ?? {};
-    const isRepeated = group.length > 1 || path.at(-1)?.endsWith('[]') === true;
-    const listReadings = readings.filter(({ dialect }) => isRepeated && isList(dialect, path, group.length));
-    if (listReadings.length > 0) onNote?.({ line, text: `${dialectFlagOf(listReadings)} keeps all values of this name, as a list` });
-  }
+  refuseLosses(settings, readings);
+  const groups = groupBy(settings, ({ path }) => JSON.stringify(path));
   return settings.map((setting) => {
     const { path, value, line, note } = setting;
-    const others = readings.filter(({ byLine }) => {
+    const others = readings.filter(({ dialect, byLine }) => {
+      if (isList(dialect, path, groups.get(JSON.stringify(path))?.length ?? 1)) return true;
       const other = byLine.get(line);
       return other?.value !== value || other.note !== undefined || other.path.join('\n') !== path.join('\n');
     });
@@ -112,7 +112,7 @@ export function writeIni(entries: readonly ParsedEntry[], shape: Shape): string 
 function valuesOf({ type, value }: ParsedEntry, dialect: Dialect, path: readonly string[]): readonly (string | boolean)[] {
   if (type === 'boolean') return [value === 'true'];
   const items = type === 'json' && /^\s*\[/.test(value) ? (jsonChildren(value) ?? []).map((item) => jsonValue(item.value)) : [];
-  if (!isList(dialect, path, items.length) || items.some((item) => item.type === 'json')) return [value];
+  if (!isList(dialect, path, items.length) || items.some((item) => item.type === 'json')) return [variableValue({ type, value })];
   return items.map((item) => (item.type === 'boolean' ? item.value === 'true' : item.value));
 }
 

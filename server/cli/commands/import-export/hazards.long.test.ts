@@ -192,11 +192,11 @@ test("an import of Spring's files stops at an encrypted property", async () => {
 
 test.for([
   ['', 'becomes empty'],
-  ['${PASSWORD:-hidden}', "uses a variable's default"],
+  ['${NONE:-hidden}', "uses a variable's default"],
   ['"hidden "', 'ends in white space'],
 ] as const)('a masked change to %j says that it %s', async ([value, hint]) => {
   cli.api.put('shop', 'PASSWORD', 'hidden-live');
-  write({ 'a.env': `PASSWORD=${value}\nA=hidden\nTOKEN=\${A:-x}` });
+  write({ 'a.env': `NONE=\nPASSWORD=${value}\nA=hidden\nTOKEN=\${A:-x}` });
   expect(await ok('plan a.env -n shop')).toContain(`~ PASSWORD (text, ${hint}): ********\n`);
   expect(await ok('plan a.env -n shop')).toContain('+ TOKEN (text): ********\n');
   for (const line of ['plan a.env -o json', 'import a.env --from env --dry-run']) expect(await ok(`${line} -n shop`)).toContain(hint);
