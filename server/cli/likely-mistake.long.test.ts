@@ -37,10 +37,8 @@ const MISTAKES = [
   ['set shop/prod B @a.env', 'put shop/prod B --file a.env'],
   ['set shop/prod A=1 B=@a.env', 'put shop/prod B --file a.env'],
   ['export .env', 'every namespace'],
-  ['export shop/prod.env', 'every namespace'],
   ['export out', 'every namespace'],
-  ['export ./shop/prod/', 'export FOLDER --namespace shop/prod'],
-  ['export shop --documents', 'export FOLDER --prefix shop'],
+  ['export ./shop/prod/', 'every namespace'],
 ];
 
 test.each(MISTAKES)('%s asks on a terminal before it writes', async (line, hint) => {
@@ -56,13 +54,23 @@ test.each([...MISTAKES, ['apply a.env -n shop/prd --yes', 'Did you mean shop/pro
   expect(stderr).not.toMatch(/y\/N|hunter2/);
 });
 
-test.each(['put shop/prd A 1 --yes', 'put shop/prd A -', 'put shop/prd A 1 --dry-run', 'export shop --yes'])(
-  '%s warns without a question',
-  async (line) => {
-    const { code, stderr } = await confman(line, { terminal: true, stdin: '1' });
-    expect([code, stderr.includes('warning'), stderr.includes('y/N')]).toEqual([0, true, false]);
-  },
-);
+test.each(['put shop/prd A 1 --yes', 'put shop/prd A -', 'put shop/prd A 1 --dry-run'])('%s warns without a question', async (line) => {
+  const { code, stderr } = await confman(line, { terminal: true, stdin: '1' });
+  expect([code, stderr.includes('warning'), stderr.includes('y/N')]).toEqual([0, true, false]);
+});
+
+test.each([
+  ['export shop/prod', 'export FOLDER --namespace shop/prod'],
+  ['export shop/prod/ --yes --force', 'export FOLDER --namespace shop/prod'],
+  ['export shop --documents', 'export FOLDER --prefix shop'],
+  ['export shop/prd', 'write ./shop/prd'],
+  ['export shop/prod.env', 'export FILE --namespace NAMESPACE'],
+])('%s is refused, on a terminal and in a script', async (line, hint) => {
+  for (const terminal of [true, false]) {
+    const { code, stderr } = await confman(line, { terminal });
+    expect([code, stderr, hasWritten()]).toEqual([2, expect.stringContaining(hint), false]);
+  }
+});
 
 test('what exists or is named explicitly gets no warning, and costs no list', async () => {
   cli.api.put('shop/prd', 'cn=a', '1');
@@ -72,6 +80,7 @@ test('what exists or is named explicitly gets no warning, and costs no list', as
   for (const line of [
     'export shop --prefix shop',
     'export out --yes',
+    'export ./shop/all --yes',
     'put shop/prod B @absent',
     'put shop/prod B @.',
     'put shop/prod B --file at',

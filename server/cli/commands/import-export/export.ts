@@ -8,7 +8,7 @@ import { askOrWarn } from '../../likely-mistake.ts';
 import { Progress } from '../../progress.ts';
 import { noteInherited } from './left-out.ts';
 import { type MarkedEntry, readOwnEntries } from './marked-entries.ts';
-import { readSecretTest, warnOfSecretFiles } from './secret-files.ts';
+import { readExportSecrecy, warnOfSecretFiles } from './secret-files.ts';
 import { TreeWriter } from './write-tree.ts';
 import type { Namespace } from '../../../../lib/contract/model.ts';
 import type { Entry } from '../../../../lib/contract/schemas/entries.ts';
@@ -47,7 +47,7 @@ export async function exportTree(run: Run, [directory]: readonly string[]): Prom
       await run.io.stderr.write(`confman: left out ${prefix} itself, which has no file below its prefix; export it with --namespace\n`);
     return (await import('./export-document.ts')).writeDocuments(run, connection, format ?? 'yaml', { root, paths });
   }
-  const isSecret = await readSecretTest(connection);
+  const { isSecret, withMask } = await readExportSecrecy(connection);
   const progress = new Progress(
     run.io,
     'exporting',
@@ -64,7 +64,7 @@ export async function exportTree(run: Run, [directory]: readonly string[]): Prom
       writer.skipped.push({ namespace: entry.namespace, key: entry.key, folder });
     else if (folder !== null) {
       const fullEntry = entry.restricted === true ? await reveal(connection, entry) : entry;
-      if (fullEntry !== null) writer.write(fullEntry, folder, isSecret(fullEntry));
+      if (fullEntry !== null) writer.write(withMask(fullEntry), folder, isSecret(fullEntry));
     }
     progress.advance(1);
   }
@@ -77,25 +77,32 @@ export async function exportTree(run: Run, [directory]: readonly string[]): Prom
 }
 
 /**
- * Questions an export without a selection, because other commands take a namespace or a file where `export` takes a folder.
+ * Questions an export without a selection, because other commands take a namespace or a file where `export` takes a folder. It refuses a
+ * path that begins as a namespace does, even with a typo further on.
  *
  * @param names the namespaces that are about to be exported
  */
 async function checkEverything(run: Run, directory: string, names: readonly string[]): Promise<void> {
-  if (run.explicit('namespace') || run.explicit('prefix')) return;
+  if (run.explicit('namespace') || run.explicit('prefix') || names.length === 0) return;
   const path = posix.normalize(directory).replace(/\/$/, '');
-  const isNamespacePath = names.some((name) => isWithin(name, path));
-  if (names.length === 0 || (flagOption(run, 'yes') && !isNamespacePath)) return;
-  const isAlone = names.includes(path);
-  // One namespace is one document, which --documents refuses.
-  const options = givenOptions('export', ...(isAlone ? ['documents'] : []));
-  const advice = isNamespacePath
-    ? `For ${path} alone: ${hint(isAlone && run.explicit('format') ? 'export FILE' : 'export FOLDER', isAlone ? '--namespace' : '--prefix', path, ...options)}`
-    : `If you mean that, add --yes. For one namespace in one file: ${hint('export FILE --namespace NAMESPACE --format env')}`;
-  await askOrWarn(run, {
-    warning: `${path} is taken as a folder, and gets every namespace that you can read, with its secrets. ${advice}`,
-    question: 'Export everything?',
-  });
+  const oneFile = `For one namespace in one file: ${hint('export FILE --namespace NAMESPACE --format env')}`;
+  const [top = ''] = directory.split('/');
+  if (names.some((name) => name.split('/')[0] === top)) {
+    const isAlone = names.includes(path);
+    // One namespace is one document, which --documents refuses.
+    const options = givenOptions('export', ...(isAlone ? ['documents'] : []));
+    const advice = names.some((name) => isWithin(name, path))
+      ? `For ${path} alone: ${hint(isAlone && run.explicit('format') ? 'export FILE' : 'export FOLDER', isAlone ? '--namespace' : '--prefix', path, ...options)}`
+      : oneFile;
+    throw new UsageError(
+      `${path} looks like a namespace, but export takes a folder. To export every namespace into that folder, write ./${path}. ${advice}`,
+    );
+  }
+  if (!flagOption(run, 'yes'))
+    await askOrWarn(run, {
+      warning: `${path} is taken as a folder, and gets every namespace that you can read, with its secrets. If you mean that, add --yes. ${oneFile}`,
+      question: 'Export everything?',
+    });
 }
 
 function scopeOf(namespace: string | undefined, prefix: string | undefined): string {
