@@ -115,6 +115,24 @@ test('--signal spares workers, and readers confirm only what they use', async ()
   expect(read('hit')).toBeNull();
 });
 
+test('a document is reloaded, counts every key as used, and survives a bad value and an outage', async () => {
+  const words = 'run -n a --name web --min-uptime 0s --only v --document a.toml --unflatten --signal HUP -- sh -c';
+  const script = `trap 'cat a.toml > out' HUP; touch ready; ${idle}`;
+  const { log, ended } = start(words, script);
+  await vi.waitFor(async () => expect([read('ready'), await readers('v')]).toEqual(['', { web: 1 }]), POLL);
+  await put('db/host', 'h');
+  const good = 'v = "1"\n\n[db]\nhost = "h"\n';
+  await vi.waitFor(async () => expect([read('out'), await readers('db/host')]).toEqual([good, { web: 1 }]), POLL);
+  await client.config.put('a', 'none', { value: 'null', type: 'json' });
+  await vi.waitFor(() => expect(log()).toMatch(/keeps its current values: .*none: TOML cannot hold null/), POLL);
+  expect(read('a.toml')).toBe(good);
+  write('stop', '');
+  await ended;
+  write('a.toml', '');
+  line.open = false;
+  expect([(await cli(words.replace('run', 'run --wait 50ms'), script)).code, read('a.toml')]).toEqual([0, good]);
+});
+
 test('clients shows which values an instance has rejected and why, until it takes others', async () => {
   await client.config.put('b', 'x', { value: '1' });
   const statusIn = async (words: string): Promise<unknown> => /^web +(.*?) {2}/m.exec((await cli(`clients ${words}`)).stdout)?.[1];

@@ -1,5 +1,7 @@
+import { Option } from 'commander';
 import { COMMAND } from '../../../libraries/config/command-name.ts';
 import { allowStaleOption, optionSet, repeatedOption } from '../../shared-options.ts';
+import { DOCUMENT_FORMATS, shapeOptions } from '../import-export/commands.ts';
 import type { Declaration } from '../../declaration.ts';
 
 const sharedOptions = optionSet('Application options', [
@@ -31,6 +33,12 @@ const sharedOptions = optionSet('Application options', [
   ['--hand-on-key', 'pass CONFMAN_KEY on to programs and commands'],
 ]);
 
+const documentOptions = optionSet('Document options', [
+  new Option('--format <format>', "with --document: the format, if the file's name does not tell it").choices(DOCUMENT_FORMATS),
+  ['--unflatten', 'with --document: nest the keys, the inverse of import --flatten'],
+  ...shapeOptions,
+]);
+
 /** The options of `run` and `render`. */
 const commonOptions = [
   repeatedOption('-n, --namespace <namespace>', 'read this namespace; of several, the last one wins'),
@@ -39,6 +47,7 @@ const commonOptions = [
   ['--settle <duration>', 'act when nothing has changed for this long (250ms)'],
   ['--reload-url <url>', 'POST to this when files have changed'],
   ...sharedOptions,
+  ...documentOptions,
 ] as const;
 
 export const applicationCommands: readonly Declaration[] = [
@@ -52,12 +61,16 @@ export const applicationCommands: readonly Declaration[] = [
       ['--env-prefix <text>', 'put this in front of the name of every variable'],
       repeatedOption('--only <pattern>', 'only keys like this, such as "db/*"'),
       repeatedOption('--map <name=key>', 'give the variable NAME the value of KEY'),
-      ['--keep-case', 'do not convert names to upper case'],
+      ['--keep-case', 'never convert a name to upper case: db/pool becomes db_pool'],
       repeatedOption('--allow <pattern>', 'set such variables although they change how programs are loaded: "PYTHON*"'),
       ['--keep-env', 'variables that the environment already has win'],
       repeatedOption(
         '--template <template:file>',
         "render a Liquid template too, before each start; it reads entries as {{ config['db/host'] }}",
+      ),
+      repeatedOption(
+        '--document <file>',
+        'write all entries into this file too, before each start, as export --resolved --structured does',
       ),
       ['--signal <name>', 'when files change, send this to the program instead of restarting it'],
       ['--stop-signal <name>', "stop the program with this, and take it as a shutdown: an image's STOPSIGNAL (TERM)"],
@@ -66,22 +79,28 @@ export const applicationCommands: readonly Declaration[] = [
       ['--liveness <host:port>', 'serve a liveness endpoint that follows the health check, and passes during restarts'],
       ['--drain <duration>', 'serve /ready there too, and let it fail for this long before a restart'],
     ],
-    examples: ['run -n shop/prod -- node server.js'],
+    examples: ['run -n shop/prod -- node server.js', 'run -n shop/prod --document config/local.yaml --unflatten -- node server.js'],
     load: async () => (await import('./run/run.ts')).runProgram,
   },
   {
-    usage: 'render <template:file[:command]...>',
-    description: 'write files from Liquid templates, and run a command when one has changed; the file "-" is standard output',
+    usage: 'render [template:file[:command]...]',
+    description:
+      'write files from Liquid templates or as documents, and run a command when one has changed; the file "-" is standard output',
     section: 'Applications',
     kind: 'text',
     options: [
       ...commonOptions,
+      repeatedOption('--document <file[:command]>', 'write all entries into this file, as export --resolved --structured does'),
       ['--min-uptime <duration>', 'values count as working this long after the reload (2s with a health check, else 0)'],
       ['--check', 'print what would change, write nothing, and exit with 1 if anything would'],
       ['--reveal', 'with --check: show the lines that have secrets'],
       ['--exit-code', 'with --check: exit with 8 instead, which tells a difference from a failure'],
     ],
-    examples: ['render -n shop/prod --once app.liquid:app.conf', "render -n shop/prod 'nginx.liquid:nginx.conf:nginx -s reload'"],
+    examples: [
+      'render -n shop/prod --once app.liquid:app.conf',
+      "render -n shop/prod 'nginx.liquid:nginx.conf:nginx -s reload'",
+      'render -n shop/prod --once --document app.yaml --unflatten',
+    ],
     load: async () => (await import('./render/render.ts')).render,
   },
   {

@@ -20,6 +20,16 @@ function repeatable(flags: string, description: string): Option {
 
 const dialectOption = new Option('--dialect <program>', 'follow the INI rules of this program').choices(INI_DIALECTS);
 
+/** The formats that `export`, `run` and `render` write. */
+export const DOCUMENT_FORMATS = ['env', 'json', 'yaml', 'properties', 'toml', 'ini'] as const;
+
+/** What `export`, `run` and `render` take beside `--unflatten`. */
+export const shapeOptions = [
+  ['--separator <text>', 'with --unflatten: what joins the keys (/)'],
+  new Option('--lists <style>', 'with --unflatten: make lists of keys such as hosts/0 or hosts[0]').choices(LIST_STYLES),
+  dialectOption,
+] as const;
+
 const sourceOptions = optionSet('Source options', [
   ['-n, --namespace <namespace>', 'namespace of a document, or of the files at the top of a folder; subfolders go below it'],
   ['--prefix <namespace>', 'put the namespaces below this one'],
@@ -81,23 +91,17 @@ export const importExportCommands: readonly Declaration[] = [
     options: [
       ['-n, --namespace <namespace>', 'only this namespace, its entries at the top'],
       ['--prefix <namespace>', 'only namespaces below this one, without it in their names'],
-      new Option('--format <format>', 'write one document, to the path or to standard output').choices([
-        'env',
-        'json',
-        'yaml',
-        'properties',
-        'toml',
-        'ini',
-      ]),
+      new Option('--format <format>', 'write one document, to the path or to standard output').choices(DOCUMENT_FORMATS),
       ['--documents', 'write a folder with a document per namespace, as YAML or in --format'],
-      ['--resolved', 'with --format: include inherited values. Unlike run, env keeps the case of log_level, and adds _2 to a taken name'],
+      [
+        '--resolved',
+        'with --format: include inherited values. Unlike run, env adds no LOG_LEVEL to log_level, and adds _2 to a taken name',
+      ],
       ['--skip-restricted', 'leave out entries with restricted values, which need the reveal permission'],
       ['--plain', 'with --format json or yaml: a map of keys to values, without types'],
       ['--structured', 'like --plain, but JSON and YAML values stay maps and lists'],
       ['--unflatten', 'like --structured, and nest the keys: the inverse of import --flatten'],
-      ['--separator <text>', 'with --unflatten: what joins the keys (/)'],
-      new Option('--lists <style>', 'with --unflatten: make lists of keys such as hosts/0 or hosts[0]').choices(LIST_STYLES),
-      dialectOption,
+      ...shapeOptions,
       ['--force', 'also into a folder that is not empty, or over an existing file'],
       allowStaleOption,
       yesOption,

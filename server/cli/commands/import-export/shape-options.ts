@@ -1,5 +1,5 @@
 /** Reads the options that relate the structure of a document to keys. */
-import { INI_DIALECTS, LIST_STYLES, type Shape } from '../../../../lib/values/shape.ts';
+import { INI_DIALECTS, LIST_STYLES, type Shape, dialectOfName } from '../../../../lib/values/shape.ts';
 import { SPRING_SHAPE } from '../../../../lib/values/spring.ts';
 import { flagOption, listOption, refuseOptions, textOption } from '../../arguments.ts';
 import { UsageError } from '../../exit.ts';
@@ -23,6 +23,14 @@ export function shapeOption(run: Run, flag: 'flatten' | 'unflatten', format: Imp
     lists: LIST_STYLES.find((style) => style === textOption(run, 'lists')),
     dialect: INI_DIALECTS.find((dialect) => dialect === textOption(run, 'dialect')),
   };
+}
+
+/** Returns the shape in which `export`, `run` and `render` write a file. @throws UsageError */
+export function exportShape(run: Run, format: ImportFormat, file: string): Shape {
+  const shape = shapeOption(run, 'unflatten', format);
+  if (format === 'env' || format === 'properties')
+    refuseOptions(run, ['structured', 'unflatten'], `does not work with ${format}, which has no nested values`);
+  return { ...shape, dialect: shape.dialect ?? dialectOfName(file) };
 }
 
 /** Returns the shape for `import`, `plan` and `apply`. @throws UsageError */

@@ -37,3 +37,19 @@ test('a shutdown after a published rollout does not write values that wait for a
   stopping.abort('SIGTERM');
   expect([await rendering, read('out')]).toEqual([0, '1']);
 });
+
+test('a document takes part in a rollout', async ({ onTestFinished }) => {
+  const r = await prepared({});
+  const stopping = new AbortController();
+  onTestFinished(() => stopping.abort('SIGTERM'));
+  const env = { CONFMAN_ENDPOINT: r.ns.fixture.urls[1]!, CONFMAN_KEY: r.ns.as('vic').key };
+  const { io } = captureIo(workspace.cwd, { env, interrupted: stopping.signal });
+  const rendering = runBuiltCli(['render', '-n', r.ns.name, '--service', 'web', '--no-state', '--document', 'out.json'], io);
+  await vi.waitFor(() => expect(read('out.json')).not.toBe(''), POLL);
+  const published = read('out.json');
+  await vi.waitFor(async () => expect(await r.start()).toBe('open'), POLL);
+  await r.until({ counts: { accepted: 1 } });
+  expect(read('out.json')).not.toBe(published);
+  stopping.abort('SIGTERM');
+  expect([await rendering, read('out.json')]).toEqual([0, published]);
+});

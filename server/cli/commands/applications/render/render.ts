@@ -23,16 +23,17 @@ export interface Consumer extends Pick<OpenOptions, 'consumer' | 'service' | 'on
   readonly reloadsItself?: boolean;
 }
 
-/** Writes files from templates, now and whenever their entries change. */
+/** Writes files from templates or as documents, now and whenever their entries change. */
 export async function render(run: Run, texts: readonly string[]): Promise<number> {
   const { io } = run;
   const targets = await parseTargets(run, texts);
+  if (targets.length === 0) throw new UsageError('name a template as TEMPLATE:FILE, or a file with --document');
   const usesStdout = targets.some(({ file }) => file === STDOUT);
   const isCheck = flagOption(run, 'check');
   if (isCheck && flagOption(run, 'once')) throw new UsageError('--check reads once by itself, and writes nothing');
   if (!isCheck && flagOption(run, 'exitCode')) throw new UsageError('--exit-code works only with --check');
   if (!isCheck && flagOption(run, 'reveal')) throw new UsageError('--reveal works only with --check');
-  if (isCheck && usesStdout) throw new UsageError('--check compares files, so it cannot be used with TEMPLATE:-');
+  if (isCheck && usesStdout) throw new UsageError('--check compares files, so it cannot be used with the file "-"');
   const once = isCheck || usesStdout || flagOption(run, 'once');
   const supervision = supervisionOf(run, false);
   const { reloadUrl, checked } = supervision;

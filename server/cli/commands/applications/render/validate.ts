@@ -17,7 +17,7 @@ export type Validate = (files: readonly RenderedFile[]) => Promise<void>;
 /** Parses the options, each `[FILE:]COMMAND`. */
 export function validatorOf(run: Run, targets: readonly Target[], runCommand: RunCommand): Validate {
   const checks = listOption(run, 'validate').map((text) => {
-    if (targets.length === 0) throw new UsageError('--validate works only with --template');
+    if (targets.length === 0) throw new UsageError('--validate works only with a template or --document');
     if (!text.includes('{}')) throw new UsageError(`--validate needs {} in place of the new file, such as 'nginx -t -c {}'`);
     const [name = '', ...rest] = text.split(':');
     const only = targets.find(({ file }) => file === resolve(run.io.cwd, name))?.file;

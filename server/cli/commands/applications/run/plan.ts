@@ -33,14 +33,11 @@ export function planOf(run: Run, { command, targets, reloads, ended, onNotice }:
   let lastWarnings: readonly string[] = [];
   return {
     prepare: async (settings, shouldValidate = true) => {
-      const { variables, sources, leftOut, unmatched, errors } = variablesOf(settings, options, base);
+      const { variables, sources, warnings, errors } = variablesOf(settings, options, base);
       withFailureSource('variables', () => {
         if (errors.length > 0) throw new Error(errors.join('\n'));
         checkSize({ command, env: { ...base, ...variables } });
       });
-      const warnings = unmatched.map((pattern) => `--only '${pattern}' matches no key; it selects keys such as db/url, not variable names`);
-      if (leftOut.length > 0)
-        warnings.push(`left out, because they change how programs are loaded (override with --allow NAME): ${leftOut.join(', ')}`);
       if (shouldValidate) {
         for (const warning of warnings) if (!lastWarnings.includes(warning)) onNotice(warning);
         lastWarnings = warnings;

@@ -65,7 +65,9 @@ export async function runProgram(baseRun: Run, command: readonly string[]): Prom
 
 function reloadSignal(run: Run, targets: readonly Target[]): NodeJS.Signals {
   if (targets.some(({ file, command }) => command !== null || file === STDOUT))
-    throw new UsageError('--template is given as TEMPLATE:FILE: the program itself is restarted, or notified by --signal');
+    throw new UsageError(
+      '--template is given as TEMPLATE:FILE, and --document as FILE: the program itself is restarted, or notified by --signal',
+    );
   const name = textOption(run, 'signal');
   const hasUrl = textOption(run, 'reloadUrl') !== undefined;
   const signal = signalNamed(name ?? 'HUP');
@@ -73,7 +75,7 @@ function reloadSignal(run: Run, targets: readonly Target[]): NodeJS.Signals {
   if (name !== undefined && hasUrl) throw new UsageError('a program is reloaded either by --signal or by --reload-url');
   if ((name !== undefined || hasUrl) && targets.length === 0)
     throw new UsageError(
-      `${hasUrl ? '--reload-url' : '--signal'} works only with --template: the environment of a running program cannot be changed`,
+      `${hasUrl ? '--reload-url' : '--signal'} works only with --template or --document: the environment of a running program cannot be changed`,
     );
   return signal;
 }

@@ -1,5 +1,6 @@
 /** Entries of several namespaces, in the form in which programs get them. */
 import type { EntryType } from '../../../../../lib/contract/model.ts';
+import { groupBy } from '../../../../../lib/kernel/group-by.ts';
 
 export interface Setting {
   readonly key: string;
@@ -24,4 +25,13 @@ export function mergeSettings(settings: Settings): ReadonlyMap<string, Setting &
   return new Map(
     settings.flatMap(({ namespace, entries }) => [...entries.values()].map((setting) => [setting.key, { ...setting, namespace }] as const)),
   );
+}
+
+/** Divides the settings by their origin, in the order in which they override each other: for each namespace, its sources and then itself. */
+export function layersOf(settings: Settings): readonly (readonly Setting[])[] {
+  // A snapshot has its entries in the order of their layers.
+  return settings.flatMap(({ namespace, entries }) => {
+    const withOrigin = Array.from(entries.values(), (setting) => ({ ...setting, namespace: setting.namespace ?? namespace }));
+    return [...groupBy(withOrigin, (setting) => setting.namespace).values()];
+  });
 }
