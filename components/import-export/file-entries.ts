@@ -32,14 +32,14 @@ export async function fileEntries(files: readonly TextFile[], onNote?: OnNote): 
     }
     const manifestEntry = manifest?.files.get(path);
     if ((manifest !== null && path === MANIFEST_NAME) || (manifestEntry === undefined && path.split('/').some(isIgnoredName))) continue;
-    const { folder, key: name, type: statedType, description, restricted: isSecret } = entryOfPath(path, manifest);
+    const { folder, key: name, type: statedType, description, restricted: isSecret, masked: isMasked } = entryOfPath(path, manifest);
     const key = (folder === '' ? name : `${folder}/${name}`).normalize('NFC');
     if (text === null) {
       entries.push({ key, value: '', type: 'text', fault: fault ?? 'it is not UTF-8 text: save it as UTF-8' });
       continue;
     }
     const type = statedType ?? (await typeOfFile(path, text, checkValue)).type;
-    entries.push({ key, value: valueOfFile(type, text), type, explicitType: statedType !== null, description, isSecret });
+    entries.push({ key, value: valueOfFile(type, text), type, explicitType: statedType !== null, description, isSecret, isMasked });
   }
   return entries;
 }

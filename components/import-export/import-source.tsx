@@ -185,9 +185,11 @@ function DocumentFields({ source, onSource }: Pick<ImportSourceFieldsProps, 'sou
             <Options values={IMPORT_FORMATS} labels={IMPORT_FORMAT_LABELS} />
           </NativeSelect>
         </label>
-        <CheckField checked={source.inferTypes} onChange={(inferTypes) => onSource({ ...source, inferTypes })}>
-          Use suggested types
-        </CheckField>
+        {['json', 'yaml', 'toml'].includes(source.format) ? null : (
+          <CheckField checked={source.inferTypes} onChange={(inferTypes) => onSource({ ...source, inferTypes })}>
+            Use suggested types
+          </CheckField>
+        )}
         <ImportShapeFields source={source} onChange={(change) => onSource({ ...source, ...change })} />
       </div>
     </>

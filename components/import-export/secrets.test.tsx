@@ -45,6 +45,24 @@ test("an administrator's export is restricted again where it is imported", async
   expect((await api.client.config.get(staging, 'license', { restricted: 'omit' })).data.restricted).toBe(true);
 });
 
+test('a value that a policy masks stays masked in the review of its import elsewhere', async ({ as, api, namespace }) => {
+  const [prod, staging] = [`${namespace}/prod`, `${namespace}/staging`];
+  await api.client.policies.put(prod, { secret: ['license'] });
+  await api.fill(prod, { license: SECRET, level: 'verbose' });
+  await api.fill(staging, { other: 1 });
+  const tab = await as('editor', paths.namespace(prod));
+  const download = catchDownload();
+  await choose('More actions', /^Export/);
+  await press('Download');
+  const content = await download();
+
+  await tab.visit(paths.namespace(staging));
+  await choose('More actions', /^Import/);
+  await fill(DOCUMENT, content);
+  await expectText(the('list', `Changes in ${staging}`), 'verbose');
+  expect(the('list', `Changes in ${staging}`)()).not.toHaveTextContent(SECRET);
+});
+
 test("an editor cannot expose an export's secret, and that of another system only with consent", async ({ as, api, namespace }) => {
   await api.fill(namespace, { other: 1 });
   await as('editor', paths.namespace(namespace));

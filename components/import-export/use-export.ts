@@ -1,8 +1,10 @@
 'use client';
 
 import { type UseMutationResult, useMutation } from '@tanstack/react-query';
+import { isMarked } from '../../lib/contract/secrets.ts';
 import { type TransferFormat, writeDocument } from '../../lib/values/documents.ts';
 import { withKeptKeys } from '../../lib/values/kept-keys.ts';
+import { useMasks } from '../policies/secret-masking.tsx';
 import { useConsole } from '../shell/console-provider.tsx';
 
 export interface ExportChoice {
@@ -17,7 +19,7 @@ export interface Exported {
 }
 
 /**
- * Exports entries of a namespace to a file. As with the CLI, the file names its restricted keys, and those that were left out.
+ * Exports entries of a namespace to a file. As with the CLI, the file names its restricted and masked keys, and those that were left out.
  *
  * @param only the keys to export; null for all
  */
@@ -27,6 +29,7 @@ export function useExport(
   onDone: (exported: Exported) => void,
 ): UseMutationResult<Exported, Error, ExportChoice> {
   const { api } = useConsole();
+  const masks = useMasks(namespace);
   return useMutation({
     mutationFn: async ({ format, skipsRestricted }: ExportChoice) => {
       const all = await api.client.config.list(namespace, { ...api.options(), values: true, limit: 1000 }).all();
@@ -40,6 +43,7 @@ export function useExport(
             type,
             description,
             isSecret: restricted,
+            isMasked: restricted !== true && isMarked(masks, key) === true,
             value: (restricted === true ? (await api.client.config.getRevision(namespace, key, revision)).data.value : value) ?? '',
           })),
       );

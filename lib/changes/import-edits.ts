@@ -17,7 +17,7 @@ export function importEdits(
   { overwrite, separator, policies }: ImportEditOptions,
 ): readonly Edit[] {
   const policyOf: PolicyOf = (path) => policies.get(path);
-  const entries = (plan ?? []).map(({ desired }) => desired);
+  const entries = (plan ?? []).map(({ desired }) => ({ ...desired, secret: desired.isMasked }));
   const masks = masksAmong(policyInForce(namespace, policyOf), entries);
   const expandingKeys = keysExpandingSecrets(masks, entries);
   return (plan ?? [])
@@ -29,7 +29,11 @@ export function importEdits(
       after: desired,
       separator,
       description: desired.description,
-      secret: desired.isSecret === true || expandingKeys.has(key) || secrecyOf(masks, key, desired.value) === 'whole',
+      secret:
+        desired.isSecret === true ||
+        desired.isMasked === true ||
+        expandingKeys.has(key) ||
+        secrecyOf(masks, key, desired.value) === 'whole',
       warning: desired.note ?? (typeof separator === 'string' ? flatteningWarning(namespace, policyOf, key, separator) : undefined),
     }));
 }

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { Lexer } from 'yaml';
 import { type ImportFormat, parseDocument } from '../values/documents.ts';
-import { type ImportRow, type PlanOptions, earlierTypeOf, planEntry, planImport } from './plan-import.ts';
+import { type ImportRow, type PlanOptions, planEntry, planImport } from './plan-import.ts';
 import { suggestType } from '../values/suggest-type.ts';
 import type { Entry, EntryType } from '../contract/model.ts';
 
@@ -14,11 +14,20 @@ test.each<[ImportFormat, string, PlanOptions, string]>([
   ['env', 'port=8O', {}, 'refused number'],
   ['properties', 'port=8O', {}, 'refused number'],
   ['ini', 'port=8O', {}, 'refused number'],
-  ['json', '{"port": "8O"}', {}, 'refused number'],
-  ['json', '{"port": null}', {}, 'refused number'],
-  ['yaml', 'port: 8O', {}, 'refused number'],
-  ['yaml', 'port:', {}, 'refused number'],
-  ['toml', 'port = "8O"', {}, 'refused number'],
+  ['json', '{"port": "80"}', {}, 'changed text'],
+  ['json', '{"port": null}', {}, 'changed json'],
+  ['yaml', 'port: 8O', {}, 'changed text'],
+  ['yaml', 'port: "80"', {}, 'changed text'],
+  ['yaml', 'port: 80', {}, 'equal number'],
+  ['yaml', 'port: 0120', {}, 'changed yaml'],
+  ['yaml', 'port: 8e1', {}, 'changed yaml'],
+  ['yaml', 'port:', {}, 'changed yaml'],
+  ['yaml', '# confman: {"type":"text"}\nport: 80', {}, 'changed text'],
+  ['toml', 'port = "80"', {}, 'changed text'],
+  ['toml', 'day = 2026-03-01', {}, 'added yaml'],
+  ['json', '{"id": "0"}', { inferTypes: true }, 'added text'],
+  ['yaml', 'debug: "false"', { inferTypes: true }, 'added text'],
+  ['toml', 'list = "[1]"', { inferTypes: true }, 'added text'],
   ['yaml', 'port: false', {}, 'changed boolean'],
   ['json', '{"port": [80]}', {}, 'changed json'],
   ['json', '{"confman": 1, "entries": [{"key": "port", "type": "text", "value": "80"}]}', {}, 'changed text'],
@@ -43,9 +52,12 @@ test.each<[EntryType, readonly string[]]>([
 });
 
 /** Imports documents one after the other, and returns the last row of their only key. */
-async function importAll(format: ImportFormat, texts: readonly string[], options: PlanOptions = {}): Promise<ImportRow | undefined> {
+async function importAll(
+  documents: readonly (readonly [ImportFormat, string])[],
+  options: PlanOptions = {},
+): Promise<ImportRow | undefined> {
   let row: ImportRow | undefined;
-  for (const text of texts) {
+  for (const [format, text] of documents) {
     const parsed = await parseDocument(format, text);
     if (parsed.kind === 'error') throw new Error(parsed.message);
     const existing = row === undefined ? [] : [{ ...port, key: row.key, type: row.desired.type, value: row.desired.value }];
@@ -55,37 +67,57 @@ async function importAll(format: ImportFormat, texts: readonly string[], options
 }
 
 test.each<[ImportFormat, string, string, string]>([
-  ['yaml', 'a:', 'a: "ab #cd"', 'changed text ab #cd'],
-  ['yaml', 'a: ~', 'a: x', 'changed text x'],
-  ['json', '{"a": null}', '{"a": "hello"}', 'changed text hello'],
-  ['json', '{"a": null}', '{"a": "5"}', 'changed text 5'],
-  ['yaml', 'a: x', 'a: null', 'changed text '],
-  ['yaml', 'a: x', 'a: ~', 'changed text '],
-  ['json', '{"a": "x"}', '{"a": null}', 'changed text '],
-  ['yaml', 'a: ""', 'a: null', 'equal text '],
-  ['yaml', 'a: null', 'a: null', 'equal yaml null'],
-  // The second document is the plain export of the first.
-  ['json', '{"a": null}', '{"a": "null"}', 'equal json null'],
-])('null states no type: in %s, %j and then %j', async (format, first, second, expected) => {
-  const row = await importAll(format, [first, second]);
+  ['yaml', 'a:', 'a="ab #cd"', 'changed text ab #cd'],
+  ['yaml', 'a: ~', 'a=x', 'changed text x'],
+  ['json', '{"a": null}', 'a=hello', 'changed text hello'],
+  ['json', '{"a": null}', 'a=null', 'equal json null'],
+  ['yaml', 'a: no', 'a=yes', 'changed yaml yes'],
+])('an untyped value keeps any type but that of null: in %s %j, and then %j', async (format, first, second, expected) => {
+  const row = await importAll([
+    [format, first],
+    ['env', second],
+  ]);
   expect(`${row?.kind} ${row?.desired.type} ${row?.desired.value}`).toBe(expected);
 });
 
-test('a string that a yaml entry would read as something else gets a note', async () => {
-  expect((await importAll('yaml', ['a: [1]', 'a: "ab #cd"']))?.desired.note).toContain('YAML source');
-  expect((await importAll('yaml', ['a: [1]', 'a: |\n  b: 2\n']))?.desired.note).toBeUndefined();
+test('an untyped value that a yaml entry would read as something else gets a note', async () => {
+  expect(
+    (
+      await importAll([
+        ['yaml', 'a: [1]'],
+        ['env', 'a="ab #cd"'],
+      ])
+    )?.desired.note,
+  ).toContain('YAML source');
+  expect(
+    (
+      await importAll([
+        ['yaml', 'a: [1]'],
+        ['env', 'a="b: 2\n"'],
+      ])
+    )?.desired.note,
+  ).toBeUndefined();
 });
 
-test('a long string over a yaml entry is planned without backtracking', async () => {
-  const value = `"${'a: '.repeat(300_000)}"\n`;
-  expect((await importAll('yaml', ['a: [1]', `a: ${JSON.stringify(value)}`]))?.kind).toBe('changed');
+test('a long untyped value over a yaml entry is planned without backtracking', async () => {
+  expect(
+    (
+      await importAll([
+        ['yaml', 'a: [1]'],
+        ['env', `a='"${'a: '.repeat(300_000)}"\n'`],
+      ])
+    )?.kind,
+  ).toBe('changed');
 });
 
-test('a value of another type is refused with the ways to change this one type', async () => {
-  const texts = ['timeout: 30', 'timeout: 30s'];
-  expect((await importAll('yaml', texts))?.reason).toMatch(/# confman: \{"type":"text"\}.*--retype-key/);
-  expect((await importAll('yaml', texts, { retypeKeys: ['other'] }))?.kind).toBe('refused');
-  expect((await importAll('yaml', texts, { retypeKeys: ['timeout'] }))?.desired.type).toBe('text');
+test('an untyped value of another type is refused with the ways to change this one type', async () => {
+  const documents = [
+    ['yaml', 'timeout: 30'],
+    ['env', 'timeout=30s'],
+  ] as const;
+  expect((await importAll(documents))?.reason).toMatch(/# confman: \{"type":"text"\}.*--retype-key/);
+  expect((await importAll(documents, { retypeKeys: ['other'] }))?.kind).toBe('refused');
+  expect((await importAll(documents, { retypeKeys: ['timeout'] }))?.desired.type).toBe('text');
 });
 
 test.each<[ImportFormat, string, string]>([
@@ -103,12 +135,6 @@ test.each<[ImportFormat, string, string]>([
     expect(row).toMatchObject({ reason: 'it contains the markers of a merge conflict', valueLine: 2 });
 });
 
-test('a reverted annotation does not return when the revision before it expires', async () => {
-  const marked = { ...port, value: '80', author: 'ci', time: '', deleted: false, message: '', typeOrigin: 'file' as const };
-  const history = [{ ...marked, revision: 3, type: 'text' } as const, { ...marked, revision: 2 }];
-  expect(await earlierTypeOf({ value: '80' }, history)).toBeUndefined();
-});
-
 test.each([
   ['a: !Xk29secret', 'refused'],
   ['a: !!Xk29secret', 'refused'],
@@ -116,7 +142,7 @@ test.each([
   ['a: !Ref name', 'added'],
   ['a: !!null', 'added'],
 ])('a tag without a value needs quotes: %s', async (text, kind) => {
-  const row = await importAll('yaml', [text]);
+  const row = await importAll([['yaml', text]]);
   expect([row?.kind, row?.reason?.includes('needs quotes') === true]).toEqual([kind, kind === 'refused']);
 });
 

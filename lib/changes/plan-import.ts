@@ -1,12 +1,12 @@
 /** The import planner of the CLI and the console: decides what an import does to each key of one namespace. */
-import { isTypeFromFile } from '../contract/text-v06.ts';
 import { keyError } from '../contract/names.ts';
 import { checkValue } from '../values/check-value.ts';
 import { valueOfFile } from '../values/file-type.ts';
 import { CONFLICT, conflictLine } from '../values/whole-file.ts';
 import { lastOfEachKey } from '../values/repeated-keys.ts';
 import { suggestType } from '../values/suggest-type.ts';
-import type { Entry, EntryType, Revision } from '../contract/model.ts';
+import { YAML_NULL } from '../values/yaml-scalars.ts';
+import type { Entry, EntryType } from '../contract/model.ts';
 import type { ParsedEntry } from '../values/entry.ts';
 
 export type ImportKind = 'added' | 'changed' | 'equal' | 'refused';
@@ -26,7 +26,7 @@ export interface ImportRow {
 }
 
 export interface PlanOptions {
-  /** Gives new untyped entries the type that `suggestType` returns. */
+  /** Gives new entries the type that `suggestType` returns. Like the other options, it applies only where the source states no type. */
   readonly inferTypes?: boolean | undefined;
   /** Chooses the types of existing entries as if they were new. */
   readonly retype?: boolean | undefined;
@@ -35,13 +35,10 @@ export interface PlanOptions {
 }
 
 export type TypedValue = Pick<Entry, 'type' | 'value'>;
-type FileValue = Partial<ParsedEntry> & Pick<ParsedEntry, 'value'>;
 
-const NULL_PATTERN = /^(?:|~|null|Null|NULL)\n?$/;
 /** Matches what YAML does not read as text in a single line. */
 const YAML_SYNTAX = /^(?:[-?:] |[#'"&*!|>[{])|\s#|: /;
 const YAML_SOURCE_NOTE = 'the entry has the type yaml, so this string is stored as YAML source';
-const NULL_AS_TEXT_NOTE = 'null is stored as an empty value, because the entry is text';
 
 /**
  * Compares imported entries with the existing ones. If a key occurs twice, the last one counts, as in programs that read such files.
@@ -80,7 +77,7 @@ export async function planEntry(
 ): Promise<ImportRow> {
   const baseEntry = current ?? replaced;
   const type = typeOf(entry, baseEntry, options);
-  const value = valueOf(entry, type);
+  const value = valueOfFile(type, entry.value);
   const description = entry.description === (current?.description ?? '') ? undefined : entry.description;
   const desired = { ...entry, type, value, description, note: noteOf(entry, type) ?? entry.note };
   const row = { key: entry.key, reason: entry.fault ?? keyError(entry.key), desired, current };
@@ -98,92 +95,25 @@ export async function planEntry(
 }
 
 function typeOf(entry: ParsedEntry, current: TypedValue | null, options: PlanOptions): EntryType {
-  const { key, type, explicitType, earlierType, value } = entry;
-  if (statesType(entry)) return type;
-  if (!isRetyped(key, options)) {
-    if (earlierType !== undefined) return explicitType === true && earlierType !== 'text' ? type : earlierType;
-    if (current !== null && (explicitType === true ? current.type === 'text' : !replacesNull(entry, current))) return current.type;
-  }
+  const { key, type, explicitType, value } = entry;
+  if (explicitType === true) return type;
+  if (current !== null && !isRetyped(key, options) && !replacesNull(entry, current)) return current.type;
   return options.inferTypes === true && type === 'text' ? suggestType(valueOfFile('number', value)) : type;
-}
-
-/** Whether the source alone decides the type. A bare number does not, because it may be a tag or an id. */
-export function statesType({ explicitType, isLiteral, type }: Partial<ParsedEntry>): boolean {
-  return explicitType === true && !(isLiteral === true && type === 'number');
 }
 
 export function isRetyped(key: string, { retype, retypeKeys }: PlanOptions): boolean {
   return retype === true || retypeKeys?.includes(key) === true;
 }
 
-function holdsValue(stored: Revision | undefined, entry: FileValue): boolean {
-  return typeof stored?.value === 'string' && stored.value === valueOf(entry, stored.type);
-}
-
-async function isRefusedAs(type: EntryType, entry: FileValue): Promise<boolean> {
-  return entry.explicitType !== true && (await checkValue(type, valueOf(entry, type))) !== null;
-}
-
-/** Whether `earlierTypeOf` can find a type for an existing entry. */
-export async function needsHistory(entry: FileValue, current: Entry): Promise<boolean> {
-  return current.revision > 1 && !statesType(entry) && (isTypeFromFile(current) || isRefusedAs(current.type, entry));
-}
-
-/**
- * Returns a type from a key's history: for a deleted key, for a value whose annotation was just removed, or for one that the current type
- * would refuse.
- *
- * @param history newest first
- */
-export async function earlierTypeOf(entry: FileValue, history: readonly Revision[]): Promise<EntryType | undefined> {
-  const [newest, previous] = history;
-  if (newest === undefined) return undefined;
-  if (newest.deleted) return holdsValue(previous, entry) || looksLike(newest.type, entry) ? newest.type : undefined;
-  if (await isRefusedAs(newest.type, entry))
-    return history.find((revision) => holdsValue(revision, entry))?.type ?? typeBeforeUnquoting(entry, newest, previous);
-  return isTypeFromFile(newest) && newest.type !== previous?.type ? typeBeforeAnnotation(entry, history) : undefined;
-}
-
-/** Text that became a boolean by losing its quotes still takes strings. Putting the quotes back leaves no revision that would show it. */
-function typeBeforeUnquoting({ isLiteral, type }: FileValue, newest: Revision, previous: Revision | undefined): EntryType | undefined {
-  const wasUnquoted =
-    newest.type === 'boolean' &&
-    !isTypeFromFile(newest) &&
-    previous?.type === 'text' &&
-    typeof newest.value === 'string' &&
-    previous.value === newest.value;
-  return wasUnquoted && isLiteral === true && type === 'text' ? 'text' : undefined;
-}
-
-function looksLike(type: EntryType, { isLiteral, value }: FileValue): boolean {
-  return isLiteral !== true && type !== 'text' && type === suggestType(valueOfFile('number', value));
-}
-
-function typeBeforeAnnotation(entry: FileValue, history: readonly Revision[]): EntryType | undefined {
-  const unannotated = history.find((revision) => !isTypeFromFile(revision));
-  const type = holdsValue(unannotated, entry) ? unannotated?.type : undefined;
-  // Quotes that replace an annotation still mean text.
-  const isQuoted = entry.isLiteral === true && entry.type === 'text' && (type === 'number' || type === 'boolean');
-  return isQuoted ? undefined : type;
-}
-
-/** Whether a document gives a value to an entry that holds null, whose type only tells the format that it came from. */
-function replacesNull({ line, value, isNull }: ParsedEntry, current: TypedValue): boolean {
+/** Whether a line of a document gives a value to an entry that holds null, whose type only tells the format that it came from. */
+function replacesNull({ line, value }: ParsedEntry, current: TypedValue): boolean {
   const holdsNull =
-    (current.type === 'json' || current.type === 'yaml') && typeof current.value === 'string' && NULL_PATTERN.test(current.value);
-  return holdsNull && line !== undefined && isNull !== true && value !== current.value;
-}
-
-/** Returns the value as an entry of this type stores it. */
-export function valueOf({ value, isNull }: FileValue, type: EntryType): string {
-  if (isNull === true && (type === 'text' || type === 'json')) return type === 'text' ? '' : 'null';
-  return valueOfFile(type, value);
+    (current.type === 'json' || current.type === 'yaml') && current.value !== undefined && YAML_NULL.test(current.value.trimEnd());
+  return holdsNull && line !== undefined && value !== current.value;
 }
 
 function noteOf(entry: ParsedEntry, type: EntryType): string | undefined {
-  if (entry.type === 'number' && type === 'text') return `the entry stays text: quote this number; ${retypeAdvice(entry)}`;
   if (entry.explicitType === true || entry.line === undefined) return undefined;
-  if (entry.isNull === true) return type === 'text' ? NULL_AS_TEXT_NOTE : undefined;
   const isMisread = type === 'yaml' && entry.type === 'text' && !entry.value.includes('\n') && YAML_SYNTAX.test(entry.value);
   return isMisread ? `${YAML_SOURCE_NOTE}; ${retypeAdvice(entry)}` : undefined;
 }

@@ -5,7 +5,6 @@ import { isSecretKey } from '../contract/secrets.ts';
 import type { OnNote, ParsedEntry } from './entry.ts';
 import { valueOfFile } from './file-type.ts';
 import { suggestType } from './suggest-type.ts';
-import { TEXT_NOTE } from './yaml-text.ts';
 
 const ANNOTATION_PREFIX = '# confman: ';
 /** Start of an export's warning about a value. */
@@ -35,8 +34,8 @@ export interface Annotation {
 type Comments = Annotation & Pick<ParsedEntry, 'isCommented'>;
 
 /** Returns the type for the annotation in a format without types, unless every import would choose it anyway. */
-export function statedType({ type, value, explicitType }: ParsedEntry): Annotation {
-  return type === 'text' && explicitType !== true && suggestType(valueOfFile('number', value)) === 'text' ? {} : { type };
+export function statedType({ type, value }: ParsedEntry): Annotation {
+  return type === 'text' && suggestType(valueOfFile('number', value)) === 'text' ? {} : { type };
 }
 
 /**
@@ -103,9 +102,7 @@ export function withAnnotatedTypes(entries: readonly ParsedEntry[], text: string
     const lineAbove = lines[line - 1] ?? '';
     if (!ANY_ANNOTATION.test(lineAbove)) return entry;
     const { type, key = entry.key } = readAnnotation(lineAbove.replace(ANY_ANNOTATION, '')) ?? {};
-    const notes = entry.note?.split('; ').filter((note) => note !== TEXT_NOTE) ?? [];
-    if (type !== undefined && key === entry.key)
-      return { ...entry, type, explicitType: true, isLiteral: false, note: notes.join('; ') || undefined };
+    if (type !== undefined && key === entry.key) return { ...entry, type, explicitType: true };
     onNote({ line, text: type === undefined ? INVALID_NOTE : MISPLACED_NOTE });
     return entry;
   });

@@ -16,6 +16,7 @@ import type { Shape } from './shape.ts';
 import { mergeProfiles, SPRING_SHAPE } from './spring.ts';
 import { unreadableReason } from './unreadable-file.ts';
 import { CONFLICT, conflictLine, isSection } from './whole-file.ts';
+import { isKeptAsWritten, numberAsYaml, scalarAsJson } from './yaml-scalars.ts';
 import { yamlString } from './yaml-text.ts';
 
 export const TRANSFER_FORMATS = ['json', 'yaml', 'env', 'properties'] as const;
@@ -245,14 +246,22 @@ function fromExport(content: unknown): ParseResult | null {
   const entries: ParsedEntry[] = [];
   for (const [at, item] of (content.entries as readonly unknown[]).entries()) {
     if (!isEntry(item)) return { kind: 'error', message: `entry ${at + 1} needs a key, a value and a type, all of them text` };
-    const { key, value, type, description, restricted = false } = item;
-    entries.push({ key, value, type, description, explicitType: true, isSecret: restricted !== false || undefined });
+    const { key, value, type, description, restricted = false, masked } = item;
+    entries.push({
+      key,
+      value,
+      type,
+      description,
+      explicitType: true,
+      isSecret: restricted !== false || undefined,
+      isMasked: masked === true || undefined,
+    });
   }
   const namespace = 'namespace' in content && typeof content.namespace === 'string' ? content.namespace : undefined;
   return { kind: 'entries', entries, ...(namespace === undefined ? {} : { namespace }) };
 }
 
-function isEntry(item: unknown): item is ParsedEntry & { readonly restricted?: unknown } {
+function isEntry(item: unknown): item is ParsedEntry & { readonly restricted?: unknown; readonly masked?: unknown } {
   if (typeof item !== 'object' || item === null) return false;
   const { key, value, type, description = '' } = item as Partial<Record<keyof ParsedEntry, unknown>>;
   return [key, value, description].every((text) => typeof text === 'string') && ENTRY_TYPES.includes(type as EntryType);
@@ -265,10 +274,11 @@ export function writeDocument(format: TransferFormat, namespace: string, entries
       const content = {
         [DOCUMENT_MARK]: FORMAT_VERSION,
         namespace,
-        entries: entries.map(({ key, type, isSecret, description, value }) => ({
+        entries: entries.map(({ key, type, isSecret, isMasked, description, value }) => ({
           key,
           type,
           restricted: isSecret === true || undefined,
+          masked: isMasked === true || undefined,
           description,
           value,
         })),
@@ -276,10 +286,17 @@ export function writeDocument(format: TransferFormat, namespace: string, entries
       return `${JSON.stringify(content, null, 2)}\n`;
     }
     case 'yaml': {
-      const items = entries.map(
-        ({ key, type, isSecret, description, value }) =>
-          `  - key: ${yamlString(key, null)}\n    type: ${type}\n${isSecret === true ? '    restricted: true\n' : ''}${description === undefined ? '' : `    description: ${yamlString(description, null)}\n`}    value: ${yamlString(value, 6)}\n`,
-      );
+      const items = entries.map(({ key, type, isSecret, isMasked, description, value }) => {
+        const fields = [
+          `key: ${yamlString(key, null)}`,
+          `type: ${type}`,
+          isSecret === true ? 'restricted: true' : [],
+          isMasked === true ? 'masked: true' : [],
+          description === undefined ? [] : `description: ${yamlString(description, null)}`,
+          `value: ${yamlString(value, 6)}`,
+        ];
+        return `  - ${fields.flat().join('\n    ')}\n`;
+      });
       const list = items.length === 0 ? ' []\n' : `\n${items.join('')}`;
       return `${DOCUMENT_MARK}: ${FORMAT_VERSION}\nnamespace: ${yamlString(namespace, null)}\nentries:${list}`;
     }
@@ -290,13 +307,25 @@ export function writeDocument(format: TransferFormat, namespace: string, entries
   }
 }
 
-/** Writes entries as a map of keys to values, for other programs. Numbers and booleans are bare; all other values are strings. */
+/** Writes entries as a map of keys to values, for other programs. Scalars keep their types, and JSON and YAML documents become strings. */
 export function writePlainDocument(format: 'json' | 'yaml', entries: readonly ParsedEntry[]): string {
   if (entries.length === 0) return '{}\n';
-  const quote = format === 'json' ? (text: string): string => JSON.stringify(text) : (text: string): string => yamlString(text, 2);
-  const lines = entries.map(({ key, type, value, explicitType }) => {
-    const annotation = format === 'yaml' && explicitType === true ? writeComments({ key }, { type }) : '';
-    return `${annotation}${quote(key)}: ${type === 'number' || type === 'boolean' ? value : quote(value)}`;
-  });
-  return format === 'json' ? `{\n  ${lines.join(',\n  ')}\n}\n` : withRestrictedKeys(format, `${lines.join('\n')}\n`, entries);
+  if (format === 'yaml') return withRestrictedKeys(format, entries.map(plainYamlLines).join(''), entries);
+  const members = entries.map(
+    (entry) =>
+      `${JSON.stringify(entry.key)}: ${!isBare(entry) ? JSON.stringify(entry.value) : entry.type === 'yaml' ? scalarAsJson(entry.value) : entry.value}`,
+  );
+  return `{\n  ${members.join(',\n  ')}\n}\n`;
+}
+
+function isBare({ type, value }: ParsedEntry): boolean {
+  return type === 'yaml' ? isKeptAsWritten(value) : type === 'json' ? value === 'null' : type !== 'text';
+}
+
+/** An annotation states the type wherever an import would read another one from the line. */
+function plainYamlLines(entry: ParsedEntry): string {
+  const { key, type, value } = entry;
+  const annotation = type === 'json' || (type === 'yaml' && !isBare(entry)) ? writeComments({ key }, { type }) : '';
+  const written = !isBare(entry) ? yamlString(value, 2) : type === 'number' ? numberAsYaml(value) : value;
+  return `${annotation}${yamlString(key, 2)}:${written === '' ? '' : ` ${written}`}\n`;
 }

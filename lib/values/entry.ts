@@ -6,18 +6,14 @@ export interface ParsedEntry {
   readonly value: string;
   /** Type for a new entry. An existing entry keeps its own, unless `explicitType` is set. */
   readonly type: EntryType;
-  /** Whether the source states the type, as an export or a JSON number does. */
+  /** Whether the source states the type, as an export, an annotation and every value of JSON, YAML and TOML do. */
   readonly explicitType?: boolean | undefined;
-  /** Whether the type is only that of a literal in JSON, YAML or TOML. Such a number does not retype text. */
-  readonly isLiteral?: boolean | undefined;
-  /** The type from the key's history, where that replaces its current one. */
-  readonly earlierType?: EntryType | undefined;
   /** Whether its value is a secret. Unless it has `secretIn`, the user or an export has declared that, and its key must be restricted. */
   readonly isSecret?: boolean | undefined;
+  /** Whether a policy masks its value where it was exported. Plans and reviews then mask it too. */
+  readonly isMasked?: boolean | undefined;
   /** The other system that keeps it as a secret. The user may consent to an unrestricted key. */
   readonly secretIn?: 'Vault' | 'Kubernetes' | 'Nacos' | undefined;
-  /** Whether the source has null here. Over a text entry, that is the empty text. */
-  readonly isNull?: boolean | undefined;
   /** Without one, an existing entry keeps its description; an empty one removes it. */
   readonly description?: string | undefined;
   /** Whether the description is a plain comment, whose author may not have meant it for every viewer. */

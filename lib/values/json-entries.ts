@@ -14,17 +14,16 @@ export function jsonEntries(text: string, shape: Shape): readonly ParsedEntry[] 
       const isFlattened = /^[{[]/.test(value) && flattens(value.startsWith('{') ? 'map' : 'list', shape) && key.length <= KEY_CHARS_MAX;
       const inner = isFlattened ? (jsonChildren(value) ?? []) : [];
       if (inner.length > 0) return entriesOf(inner, key, base + offset, depth + 1);
-      return [{ key, line: lineAt(base + offset), isLiteral: true, ...separatorNote(key, depth, shape), ...jsonValue(value) }];
+      return [{ key, line: lineAt(base + offset), ...separatorNote(key, depth, shape), ...jsonValue(value) }];
     });
   const members = jsonMembers(text);
   return members === null ? null : entriesOf(members, null, 0);
 }
 
-/** Converts JSON to a value. Strings and null state no type, so that `"eighty"` cannot turn a number into text. */
+/** Converts JSON to a value of the type that it has there. */
 export function jsonValue(source: string): Omit<ParsedEntry, 'key'> {
-  if (source.startsWith('"')) return { value: JSON.parse(source) as string, type: 'text' };
+  if (source.startsWith('"')) return { value: JSON.parse(source) as string, type: 'text', explicitType: true };
   if (source === 'true' || source === 'false') return { value: source, type: 'boolean', explicitType: true };
   if (/^[-\d]/.test(source)) return { value: source, type: 'number', explicitType: true };
-  if (source === 'null') return { value: source, type: 'json', explicitType: false, isNull: true };
   return { value: formatJson(source)?.trimEnd() ?? source, type: 'json', explicitType: true };
 }

@@ -5,6 +5,7 @@ import { escapeNonAscii } from './annotations.ts';
 const COMMENTS = {
   keep: /^\ufeff?[ \t]*(?:[#;!]|\/\/)[ \t]*confman-keep[ \t]*=(.*)$/,
   restricted: /^\ufeff?[ \t]*(?:[#;!]|\/\/)[ \t]*confman-restricted[ \t]*=(.*)$/,
+  masked: /^\ufeff?[ \t]*(?:[#;!]|\/\/)[ \t]*confman-masked[ \t]*=(.*)$/,
 } as const;
 type CommentKind = keyof typeof COMMENTS;
 

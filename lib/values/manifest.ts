@@ -17,6 +17,8 @@ export interface ManifestFile {
   readonly description?: string | undefined;
   /** Whether the key is restricted, so that an import takes its value as a declared secret. */
   readonly restricted?: boolean | undefined;
+  /** Whether a policy masks the value, so that the plan or review of an import masks it too. */
+  readonly masked?: boolean | undefined;
 }
 
 /** An entry that the export has left out. */
@@ -42,7 +44,11 @@ export interface Manifest {
 export function entryOfPath(
   path: string,
   manifest: Manifest | null,
-): Pick<ManifestFile, 'description' | 'restricted'> & { readonly folder: string; readonly key: string; readonly type: EntryType | null } {
+): Pick<ManifestFile, 'description' | 'restricted' | 'masked'> & {
+  readonly folder: string;
+  readonly key: string;
+  readonly type: EntryType | null;
+} {
   const slash = path.lastIndexOf('/');
   const [folder, name] = [path.slice(0, Math.max(0, slash)), path.slice(slash + 1)];
   // Some file systems return names with their accents as separate characters.

@@ -1,4 +1,4 @@
-/** Records in an export which keys are restricted, so that an import takes their values as declared secrets. */
+/** Records in an export which keys are restricted or masked. An import takes the first as declared secrets, and masks the others. */
 import { groupBy } from '../kernel/group-by.ts';
 import type { ParsedEntry } from './entry.ts';
 import { readKeyComments, withKeyComments } from './key-comments.ts';
@@ -7,10 +7,23 @@ import type { Shape } from './shape.ts';
 /** The fields of a JSON or YAML export with a restricted entry. */
 const EXPORT_FIELDS = [/^[ \t]*"?restricted"?: *true\b/m, /^[ \t]*"?confman"?: *\d/m, /^[ \t]*"?entries"?:/m];
 
+const MARKS = [
+  ['restricted', 'isSecret'],
+  ['masked', 'isMasked'],
+] as const;
+
 /** Adds the comments to a document that has no field for this. Plain JSON has no place for them that other programs accept. */
 export function withRestrictedKeys(format: string, text: string, entries: readonly ParsedEntry[]): string {
-  const keys = entries.flatMap(({ key, isSecret }) => (isSecret === true ? key : []));
-  return format === 'json' ? text : withKeyComments('restricted', format, text, keys);
+  if (format === 'json') return text;
+  const comments = MARKS.map(([kind, field]) =>
+    withKeyComments(
+      kind,
+      format,
+      '',
+      entries.flatMap((entry) => (entry[field] === true ? entry.key : [])),
+    ),
+  );
+  return text + comments.join('');
 }
 
 /** Whether a text is an export with restricted values. It need not be valid. */
@@ -30,12 +43,20 @@ function withParents(key: string, separator: string): readonly string[] {
   return steps.map((_, at) => steps.slice(0, at + 1).join(''));
 }
 
-/**
- * Marks the entries that a document's comments name. If it is read in another shape than it was written in, a key is missing, and its value
- * is in a map above it or in the keys below it.
- */
+/** Marks the entries that a document's comments name. */
 export function withRestrictedEntries(entries: readonly ParsedEntry[], text: string, shape: Shape): readonly ParsedEntry[] {
-  const named = new Set(readKeyComments('restricted', text).map(({ key }) => key));
+  const [restricted, masked] = MARKS;
+  return withMark(masked, withMark(restricted, entries, text, shape), text, shape);
+}
+
+/** If a document is read in another shape than it was written in, a key is missing, and its value is in a map above it or in keys below it. */
+function withMark(
+  [kind, field]: (typeof MARKS)[number],
+  entries: readonly ParsedEntry[],
+  text: string,
+  shape: Shape,
+): readonly ParsedEntry[] {
+  const named = new Set(readKeyComments(kind, text).map(({ key }) => key));
   if (named.size === 0) return entries;
   const keys = new Set(entries.map(({ key }) => key));
   const missing = new Set([...named].filter((key) => !keys.has(key)).map(lettersOf));
@@ -45,7 +66,7 @@ export function withRestrictedEntries(entries: readonly ParsedEntry[], text: str
   );
   const parents = new Set([...missing].flatMap((key) => Array.from(key, (_, at) => documents.get(key.slice(0, at)) ?? []).flat()));
   const separator = shape.springProfiles === undefined ? (shape.separator ?? '/') : '.';
-  const isSecret = (entry: ParsedEntry): boolean =>
+  const isNamed = (entry: ParsedEntry): boolean =>
     named.has(entry.key) || parents.has(entry) || withParents(entry.key, separator).some((key) => missing.has(lettersOf(key)));
-  return entries.map((entry) => (isSecret(entry) ? { ...entry, isSecret: true } : entry));
+  return entries.map((entry) => (isNamed(entry) ? { ...entry, [field]: true } : entry));
 }

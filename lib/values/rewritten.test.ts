@@ -55,7 +55,7 @@ test.each([
   ['db: {!!str <<: {a: 1}}', 'db: {"<<": {a: 1}}'],
   ['db: !!map {a: !!seq [1]}', 'db: {a: [1]}'],
   ['a: !!int "5"\nb: !!float 1.5\nc: !!bool "true"\nd: !!null null', 'a: 5\nb: 1.5\nc: true\nd: null'],
-  ['a: !!float 1\nb: !!float "-2"\nc: !!float 1e3\nd: !!bool yes\ne: !!bool "Off"', 'a: 1\nb: -2\nc: 1e3\nd: true\ne: false'],
+  ['a: !!float 1\nb: !!float "-2"\nc: !!float 1.5\nd: !!bool yes\ne: !!bool "Off"', 'a: 1.0\nb: -2.0\nc: 1.5\nd: true\ne: false'],
   ['a: !!int 1_000\nb: !!float 1:30.5\nc: !!int 0644\nd: !!timestamp 2026-01-01', 'a: 1_000\nb: 1:30.5\nc: 0644\nd: 2026-01-01'],
   ['a: ! 12\nb: !!null ""\nc: !!str', 'a: "12"\nb:\nc: ""'],
 ])('%j is flattened as %j', async (one, other) => {
@@ -86,10 +86,10 @@ test('standard tags within a value count for schemas and for JSON', () => {
   expect(jsonOf({ kind: 'entry', entry: { key: 'k', type: 'yaml', value } })).toBe('{"rate":1,"open":true}');
 });
 
-test('what loses its YAML type by becoming a key or a text gets one note', async () => {
+test('a name that loses its YAML type by becoming a key gets one note, and so does a tag', async () => {
   const text = 'pages: {404: a, "500": b}\non: {x: 1, z: 2}\nday: 2026-01-01\nlogo: !!binary aGk=\n';
   const noted = (await entriesOf(text, { separator: '/' })).filter(({ note }) => note !== undefined);
-  expect(noted.map(({ key }) => key)).toEqual(['pages/404', 'on/x', 'day', 'logo']);
+  expect(noted.map(({ key }) => key)).toEqual(['pages/404', 'on/x', 'logo']);
 });
 
 test('keys that would name one entry are refused', async () => {

@@ -1,22 +1,22 @@
-/** Reads the entries of a TOML document. Numbers and dates keep their digits; tables and arrays become JSON. */
+/** Reads the entries of a TOML document. Tables and arrays become JSON, or YAML if they hold what JSON lacks, such as a date. */
 import { type AST, ParseError, getStaticTOMLValue, parseTOML } from 'toml-eslint-parser';
 import { violationAt } from './violation.ts';
 import { jsonValue } from './json-entries.ts';
 import { JSON_NUMBER } from './plain-violation.ts';
 import { type Shape, childKey, flattens, separatorNote } from './shape.ts';
+import type { Tree } from './structured/tree.ts';
+import { yamlFragment } from './structured/yaml.ts';
 import type { ParsedEntry } from './entry.ts';
 
 /** A table (children by name), an array (children by index) or a scalar. */
 interface Item {
   readonly line: number;
   readonly children: Map<string | number, Item>;
-  /** The item as JSON, if it has no children. */
+  /** The item's text, if it has no children. */
   leaf: string;
-  /** Whether the leaf is a string only because JSON lacks its type. */
-  isForeign?: boolean;
+  /** Whether the leaf is YAML, because JSON lacks its type. */
+  isYaml?: boolean;
 }
-
-const TEXT_NOTE = 'a date, a time, inf or nan is stored as text, which an export writes in quotes';
 
 /** @throws Error naming the first invalid line */
 export function readToml(text: string, shape: Shape): readonly ParsedEntry[] {
@@ -25,8 +25,7 @@ export function readToml(text: string, shape: Shape): readonly ParsedEntry[] {
     [...children].flatMap(([name, item]) => {
       const key = parent === null ? String(name) : childKey(parent, name, shape);
       if (item.children.size > 0 && flattens(item.children.has(0) ? 'list' : 'map', shape)) return entriesOf(item, key, depth + 1);
-      const note = losesType(item) ? { note: TEXT_NOTE } : separatorNote(key, depth, shape);
-      return [{ key, line: item.line, isLiteral: true, ...jsonValue(jsonOf(item)), ...note }];
+      return [{ key, line: item.line, ...separatorNote(key, depth, shape), ...valueOf(item) }];
     });
   try {
     fill(root, parseTOML(text, { tomlVersion: '1.1' }).body[0]);
@@ -49,8 +48,7 @@ function messageOf(text: string, { index, message }: ParseError): string {
 
 function fill(item: Item, node: AST.TOMLTopLevelTable | AST.TOMLTable | AST.TOMLContentNode): void {
   if (node.type === 'TOMLValue') {
-    item.leaf = scalarJson(node);
-    item.isForeign = node.kind !== 'string' && item.leaf.startsWith('"');
+    Object.assign(item, leafOf(node));
   } else if (node.type === 'TOMLArray') {
     item.leaf = '[]';
     for (const [at, element] of node.elements.entries()) fill(itemAt(item, [at], element), element);
@@ -73,17 +71,31 @@ function itemAt(from: Item, path: readonly (string | number)[], { loc }: AST.TOM
   return item;
 }
 
-function scalarJson(node: AST.TOMLValue): string {
-  if (node.kind === 'string' || node.kind === 'boolean') return JSON.stringify(node.value);
-  if (node.kind === 'integer') return String(node.bigint);
-  if (node.kind !== 'float') return JSON.stringify(node.datetime);
+function leafOf(node: AST.TOMLValue): Pick<Item, 'leaf' | 'isYaml'> {
+  if (node.kind === 'string' || node.kind === 'boolean') return { leaf: JSON.stringify(node.value) };
+  if (node.kind === 'integer') return { leaf: String(node.bigint) };
+  // YAML and TOML 1.0 need the seconds of a time.
+  if (node.kind !== 'float') return { leaf: node.datetime.toUpperCase().replace(/(?<=(?:^|[T ])\d\d:\d\d)(?!:)/, ':00'), isYaml: true };
   const digits = node.number.replaceAll(/^\+|_/g, '');
-  // JSON has neither inf nor nan.
-  return JSON_NUMBER.test(digits) ? digits : JSON.stringify(digits);
+  return JSON_NUMBER.test(digits)
+    ? { leaf: digits }
+    : { leaf: digits.endsWith('nan') ? '.nan' : digits.replace('inf', '.inf'), isYaml: true };
 }
 
-function losesType({ children, isForeign }: Item): boolean {
-  return isForeign === true || [...children.values()].some(losesType);
+function valueOf(item: Item): Omit<ParsedEntry, 'key'> {
+  if (!holdsYaml(item)) return jsonValue(jsonOf(item));
+  const value = item.children.size === 0 ? item.leaf : `${yamlFragment(treeOf(item), 0, new Set())}\n`;
+  return { value, type: 'yaml', explicitType: true };
+}
+
+function holdsYaml({ children, isYaml }: Item): boolean {
+  return isYaml === true || [...children.values()].some(holdsYaml);
+}
+
+function treeOf({ children, leaf, isYaml }: Item): Tree {
+  if (children.size === 0) return { kind: 'entry', entry: { key: '', type: isYaml === true ? 'yaml' : 'json', value: leaf } };
+  if (children.has(0)) return { kind: 'list', items: Array.from(children.values(), treeOf) };
+  return { kind: 'map', members: Array.from(children, ([name, child]) => [String(name), treeOf(child)]) };
 }
 
 function jsonOf({ children, leaf }: Item): string {

@@ -7,8 +7,8 @@ import { type Shape, childKey, flattens, separatorNote } from './shape.ts';
 import { multiDocumentError } from './whole-file.ts';
 import { type ParsedYaml, YAML_LEVELS_MAX, composeYaml, isEmptyDocument, readYamlInput } from './yaml.ts';
 import { CORE_TAG, TYPE_TAG, type YamlPair, hasOwnTag, isMergeKey } from './yaml-merges.ts';
-import { TOO_DEEP, YamlSource, changesInQuotes } from './yaml-source.ts';
-import { DATE_IN_1_1, TEXT_NOTE, TYPED_IN_1_1 } from './yaml-text.ts';
+import { DATE_IN_1_1, TYPED_IN_1_1, YAML_NULL, isCommonNumber, isKeptAsWritten } from './yaml-scalars.ts';
+import { TOO_DEEP, YamlSource } from './yaml-source.ts';
 
 /** Limit on the text copied for aliases, which could make a document many times as long. */
 const COPIED_CHARS_MAX = 64 * 1024 * 1024;
@@ -17,7 +17,6 @@ const COPIED_ENTRIES_MAX = 100_000;
 /** Aliases become references to one object, so their number does not matter. */
 const ANY_ALIASES = { maxAliasCount: -1 } as const;
 
-const NUMBER_NOTE = 'it is stored as a number, though parsers of YAML 1.1 read it as text: quote it, or write it like 1.0e+3';
 const SPACE_NOTE = 'it is stored as text, because a no-break space follows its colon: for a map, replace that with a space';
 const KEY_NOTE = 'a name in its key is stored as text, and exported in quotes, though YAML parsers may read it as another type: quote it';
 const TAG_NOTE = 'it is stored as YAML with its tag, which a program gets as part of the value';
@@ -129,9 +128,7 @@ class EntryParser {
       if (value === null) return null;
       this.#copiedChars += value.value.length;
       this.#entryCount += 1;
-      // Strings and null state no type, so that a typo cannot turn a number into text.
-      const explicitType = (isCollection(node) && value.type === 'yaml') || value.type === 'number' || value.type === 'boolean';
-      entries.push({ key, ...separatorNote(key, level + 1, shape), ...value, explicitType, isLiteral: true, line: this.#lineAt(offset) });
+      entries.push({ key, ...separatorNote(key, level + 1, shape), ...value, explicitType: true, line: this.#lineAt(offset) });
       return null;
     };
     return add(root, null, 0) ?? entries;
@@ -166,11 +163,11 @@ class EntryParser {
   #springValue(node: Node | null): Omit<ParsedEntry, 'key'> | null {
     if (isCollection(node) && node.items.length === 0) return isMap(node) ? null : { value: '', type: 'text' };
     const value = this.#value(node);
-    return value.isNull === true ? { ...value, value: '' } : value;
+    return value.type === 'yaml' && YAML_NULL.test(value.value) ? { ...value, value: '', type: 'text' } : value;
   }
 
   #value(node: Node | null): Omit<ParsedEntry, 'key'> {
-    if (node === null) return { value: '', type: 'yaml', isNull: true };
+    if (node === null) return { value: '', type: 'yaml' };
     const { tag } = node;
     if (isScalar(node) && (tag === undefined || tag === '!' || TYPE_TAG.test(tag))) return scalarValue(node);
     if (isScalar(node) && node.type === 'PLAIN' && node.source === '') return { value: '', type: 'text', fault: BARE_TAG };
@@ -195,13 +192,11 @@ function scalarValue({ value, source = '', tag, type }: Scalar): Omit<ParsedEntr
   const isString = tag === undefined ? type !== 'PLAIN' : tag === '!' || tag === `${CORE_TAG}str`;
   if (isString) return { value: source, type: 'text' };
   if (typeof value === 'boolean') return { value: String(value), type: 'boolean' };
-  if (value === null) return { value: source, type: 'yaml', isNull: true };
   if (tag !== undefined && typeof value === 'string' && !isOlderNumber(tag, source)) return { value: '', type: 'text', fault: WRONG_TAG };
-  if (JSON_NUMBER.test(source))
-    return { value: source, type: 'number', ...(TYPED_IN_1_1.test(source) || tag !== undefined ? {} : { note: NUMBER_NOTE }) };
-  if (source.includes(':\u00a0')) return { value: source, type: 'text', note: SPACE_NOTE };
-  // 0644, 0x1F and .5 are numbers in YAML, but not valid values of type number.
-  return { value: source, type: 'text', ...(typeof value !== 'string' || changesInQuotes(source) ? { note: TEXT_NOTE } : {}) };
+  if (tag === `${CORE_TAG}float` && /^-?\d+$/.test(source) && JSON_NUMBER.test(source)) return { value: `${source}.0`, type: 'number' };
+  if (tag === undefined ? isCommonNumber(source) : JSON_NUMBER.test(source)) return { value: source, type: 'number' };
+  if (isKeptAsWritten(source)) return { value: source, type: 'yaml' };
+  return { value: source, type: 'text', ...(source.includes(':\u00a0') && { note: SPACE_NOTE }) };
 }
 
 /** Whether a tagged scalar is a number that only YAML 1.1 has, such as `!!int 1_000`. */

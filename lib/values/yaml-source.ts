@@ -3,11 +3,10 @@ import { type Node, type Scalar, type YAMLMap, type YAMLSeq, isAlias, isCollecti
 import { type ValueViolation, isViolation } from './violation.ts';
 import { type ParsedYaml, YAML_LEVELS_MAX, composeYaml, readYaml, someNode } from './yaml.ts';
 import { type AliasTargets, CORE_TAG, type YamlPair, isMergeKey, mergeSources } from './yaml-merges.ts';
-import { DATE_IN_1_1, TYPED_IN_1_1, yamlString } from './yaml-text.ts';
+import { changesInQuotes } from './yaml-scalars.ts';
+import { yamlString } from './yaml-text.ts';
 
 export const TOO_DEEP = `with its aliases written out it is nested too deeply: at most ${YAML_LEVELS_MAX} levels`;
-/** Matches the booleans of go-yaml 2, and the symbols of Ruby. */
-const TYPED_ELSEWHERE = /^(?:[yYnN]|:\w+)$/;
 /** Matches what can change its meaning at the start of a line or a text: markers of documents, and unusual white space. */
 const MEANS_MORE_WHEN_MOVED = /^(?:---|\.\.\.|%)|[\t\ufeff]|\r(?!\n)/m;
 
@@ -21,11 +20,6 @@ interface NodeText {
 /** Parses a stored value, so that its lines can be moved into another document. */
 export function readStoredYaml(value: string): ParsedYaml | ValueViolation {
   return readYaml(value.replace(/^\ufeff/, '').replaceAll('\r\n', '\n'));
-}
-
-/** Whether some parser reads a plain scalar as another type than text. */
-export function changesInQuotes(source: string): boolean {
-  return [TYPED_IN_1_1, DATE_IN_1_1, TYPED_ELSEWHERE].some((form) => form.test(source));
 }
 
 /** Returns a string or a number on one line, if writing only its value would change it for some parser; otherwise null. */

@@ -5,13 +5,6 @@
  */
 const PLAIN = /^[A-Za-z](?:[\w./@+-]|[ :](?=[\w./@+-]))*$/;
 const WORDS = /^(?:y|n|yes|no|on|off|true|false|null)$/i;
-/** Matches the plain scalars that YAML 1.1 reads as a boolean or a number, and YAML 1.2 as a string. */
-export const TYPED_IN_1_1 =
-  /^(?:[Yy]es|YES|[Nn]o|NO|[Oo]n|ON|[Oo]ff|OFF|[-+]?(?:0b[01_]+|0x[\da-fA-F_]+|\d[\d_]*(?::[0-5]?\d)*(?:\.[\d_]*(?:[eE][-+]\d+)?)?|\.\d[\d_]*(?:[eE][-+]\d+)?))$/;
-/** Matches the plain scalars that YAML 1.1 reads as a date or a time. */
-export const DATE_IN_1_1 = /^\d{4}-\d\d?-\d\d?(?:(?:[Tt]|[ \t]+)\d\d?:\d\d:\d\d(?:\.\d*)?(?:[ \t]*(?:Z|[-+]\d\d?(?::\d\d)?))?)?$/;
-export const TEXT_NOTE =
-  'it is stored as text, which exports and templates write in quotes, though YAML parsers may read it as another type: quote it, write it as in JSON, or annotate it as yaml';
 // Matches characters that JSON does not escape, but YAML parsers refuse or treat as a line break.
 const UNPRINTABLE = /[\u007f-\u009f\u2028\u2029\ufeff\ufffe\uffff]/g;
 /** Matches lines that can be in a block scalar unchanged. */

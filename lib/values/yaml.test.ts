@@ -126,17 +126,17 @@ describe('formatting YAML', () => {
 describe('entries of YAML', () => {
   test('have the digits and quotes that were written', () => {
     expect(entries('zip: 01234\nmode: 0644\nrelease: 1.10\naccount: 12345678901234567890\nhex: 0x1F\nhalf: .5\n01: a\n')).toEqual([
-      ['zip', 'text', '01234'],
-      ['mode', 'text', '0644'],
+      ['zip', 'yaml', '01234'],
+      ['mode', 'yaml', '0644'],
       ['release', 'number', '1.10'],
       ['account', 'number', '12345678901234567890'],
-      ['hex', 'text', '0x1F'],
-      ['half', 'text', '.5'],
+      ['hex', 'yaml', '0x1F'],
+      ['half', 'yaml', '.5'],
       ['01', 'text', 'a'],
     ]);
     expect(entries('app:\n    country: "NO" # no\n    opens: "12:30"\n\n    mode: 0644\nnext: yes\nlast: True\n')).toEqual([
       ['app', 'yaml', 'country: "NO" # no\nopens: "12:30"\n\nmode: 0644\n'],
-      ['next', 'text', 'yes'],
+      ['next', 'yaml', 'yes'],
       ['last', 'boolean', 'true'],
     ]);
     expect(entries('app: # said\n  # the port\n  # of all\n  port: 1 # open\n  # end\nlist:\n# one\n- a\n')).toEqual([
@@ -153,7 +153,7 @@ describe('entries of YAML', () => {
     const text = 'base: &base {pool: 05, list: [a]}\n<<: *base\nport: 80\nweb:\n  <<: *base\n  also: *base\n  port: 1\nsame: *base\n';
     expect(entries(text)).toEqual([
       ['base', 'yaml', '{pool: 05, list: [a]}\n'],
-      ['pool', 'text', '05'],
+      ['pool', 'yaml', '05'],
       ['list', 'yaml', '[a]\n'],
       ['port', 'number', '80'],
       ['web', 'yaml', '<<: &base\n  pool: 05\n  list:\n    - a\nalso: *base\nport: 1\n'],

@@ -1,16 +1,14 @@
 /** Writes entries as TOML 1.0, with the content of JSON and YAML entries as tables and arrays. */
+import type { Scalar } from 'yaml';
 import { jsonChildren } from '../format-json.ts';
+import { type Converted as Data, type ConvertedMap as Table, convertYaml, scalarJson } from './convert-yaml.ts';
 import { jsonOf } from './json.ts';
 import type { Members, Tree } from './tree.ts';
 
 const LEVELS_MAX = 100;
-
-/** A scalar as TOML text, an array or a table. */
-type Data = string | { readonly items: readonly Data[] } | Table;
-
-interface Table {
-  readonly members: readonly (readonly [string, Data])[];
-}
+const TIME = String.raw`(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d+)?`;
+/** Matches a date, a time, or both. The group is the date. */
+const DATE_TIME = new RegExp(String.raw`^(?:(\d{4}-\d\d-\d\d)(?:[T ]${TIME}(?:Z|[-+](?:[01]\d|2[0-3]):[0-5]\d)?)?|${TIME})$`, 'i');
 
 /** @throws Error naming an entry that TOML cannot express */
 export function writeToml(members: Members): string {
@@ -24,15 +22,30 @@ function tableOf(members: Members): Table {
 }
 
 function dataOf(tree: Tree): Data {
-  if (tree.kind === 'entry') return fromJson(jsonOf(tree), tree.entry.key, 0);
-  return tree.kind === 'map' ? tableOf(tree.members) : { items: tree.items.map(dataOf) };
+  if (tree.kind !== 'entry') return tree.kind === 'map' ? tableOf(tree.members) : { items: tree.items.map(dataOf) };
+  const { key, type } = tree.entry;
+  if (type !== 'yaml') return fromJson(jsonOf(tree), key, 0);
+  return convertYaml(tree.entry, (scalar) => beyondJson(scalar) ?? scalarText(scalarJson(scalar), key));
+}
+
+/** Writes a scalar that YAML and TOML have, and JSON lacks; null for any other. */
+function beyondJson(scalar: Scalar | null): string | null {
+  const { value, source = '', type, tag } = scalar ?? {};
+  if (typeof value === 'number') return /^[-+]?\.[a-z]/i.test(source) ? source.replace('.', '').toLowerCase() : null;
+  const found = type === 'PLAIN' && tag === undefined ? DATE_TIME.exec(source) : null;
+  const date = found?.[1];
+  // A day that its month lacks moves into the next month.
+  return found !== null && (date === undefined || (new Date(date).toJSON() as string | null)?.startsWith(date) === true) ? source : null;
+}
+
+function scalarText(json: string, key: string): string {
+  if (json === 'null') throw new Error(`${key}: TOML cannot hold null`);
+  return json.startsWith('"') ? quoted(JSON.parse(json) as string) : json;
 }
 
 function fromJson(json: string, key: string, level: number): Data {
-  if (json === 'null') throw new Error(`${key}: TOML cannot hold null`);
   if (level > LEVELS_MAX) throw new Error(`${key}: it is nested too deeply: at most ${LEVELS_MAX} levels`);
-  if (json.startsWith('"')) return quoted(JSON.parse(json) as string);
-  if (!/^[{[]/.test(json)) return json;
+  if (!/^[{[]/.test(json)) return scalarText(json, key);
   const children = (jsonChildren(json) ?? []).map(({ name, value }) => [String(name), fromJson(value, key, level + 1)] as const);
   // Of equal names the last one counts.
   return json.startsWith('[') ? { items: children.map(([, item]) => item) } : { members: [...new Map(children)] };

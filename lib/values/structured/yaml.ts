@@ -4,6 +4,7 @@ import { isViolation } from '../violation.ts';
 import { jsonChildren } from '../format-json.ts';
 import { YAML_LEVELS_MAX, composeYaml, isEmptyDocument } from '../yaml.ts';
 import { YamlSource, readStoredYaml } from '../yaml-source.ts';
+import { numberAsYaml } from '../yaml-scalars.ts';
 import { yamlString } from '../yaml-text.ts';
 import type { ParsedEntry } from '../entry.ts';
 import type { Members, Tree } from './tree.ts';
@@ -48,9 +49,8 @@ function treeText(tree: Tree, column: number): string {
 }
 
 function entryText({ type, value }: ParsedEntry, column: number): string {
-  if (type === 'number' || type === 'boolean') return ` ${value}`;
   if (type === 'text') return ` ${yamlString(value, column)}`;
-  if (type === 'json') return jsonText(value.trim(), column);
+  if (type !== 'yaml') return jsonText(value.trim(), column);
   const parsed = readStoredYaml(value);
   const documents = isViolation(parsed) ? [] : parsed.documents.filter((document) => !isEmptyDocument(document));
   // Several documents cannot be part of one.
@@ -70,7 +70,7 @@ function entryText({ type, value }: ParsedEntry, column: number): string {
 /** Parsers of YAML 1.1 misread some JSON: escapes of surrogates, Unicode's line breaks, and `1e3`, which needs a point and a sign. */
 function jsonText(json: string, column: number): string {
   if (json.startsWith('"')) return ` ${yamlString(JSON.parse(json) as string, column)}`;
-  if (!/^[{[]/.test(json)) return ` ${json.replace(/^(-?\d+)(?=e)/i, '$1.0').replace(/(?<=\de)(?=\d)/i, '+')}`;
+  if (!/^[{[]/.test(json)) return ` ${numberAsYaml(json)}`;
   // The depth of JSON has no limit, unlike that of the stack.
   if (column > 2 * YAML_LEVELS_MAX) return ` ${json.replaceAll(/[\t\r\n]/g, ' ')}`;
   const children = (jsonChildren(json) ?? []).map(

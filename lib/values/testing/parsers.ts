@@ -73,6 +73,7 @@ export const tomllib = python('tomllib', 'tomllib.loads(text)');
 export const pyYaml = python('yaml', 'yaml.safe_load(text)');
 /** Gives each member as Python prints it, which shows the types of keys and values. */
 export const typedPyYaml = python('pprint, yaml', '{name: pprint.pformat(data) for name, data in yaml.safe_load(text).items()}');
+export const typedTomllib = python('pprint, tomllib', '{name: pprint.pformat(data) for name, data in tomllib.loads(text).items()}');
 
 const JAVA = String.raw`
 import java.nio.file.*;

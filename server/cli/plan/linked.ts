@@ -10,9 +10,13 @@ import type { Reach } from '../../../lib/contract/schemas/inheritance.ts';
 import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { readLayers } from '../inherited.ts';
-import { nullIfUnavailable } from './earlier-types.ts';
 
 const READS_AT_ONCE = 16;
+
+export function nullIfUnavailable(error: unknown): null {
+  if (isConfmanError(error) && (error.status === 403 || error.status === 404)) return null;
+  throw error;
+}
 
 export class LinkedNamespaces {
   readonly policyOf: PolicyOf;

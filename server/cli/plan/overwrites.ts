@@ -6,7 +6,8 @@ import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import type { Connection } from '../connect.ts';
 import { preview } from '../text-table.ts';
-import { type Plan, isUncompared, keepsValue } from './plan.ts';
+import { nullIfUnavailable } from './linked.ts';
+import { type Plan, isUncompared, keepsValue, planReads } from './plan.ts';
 import type { Note } from './source.ts';
 
 const KEYS_NAMED_MAX = 5;
@@ -32,17 +33,30 @@ async function isFromApply({ client, compare }: Connection, { namespace, key, ve
   }
 }
 
+/** Returns the deletions of the keys that a plan adds again. */
+async function undoneDeletions(connection: Connection, changes: Plan['changes']): Promise<readonly LastWrite[]> {
+  const additions = groupBy(
+    changes.filter(({ now }) => now === null),
+    ({ namespace }) => namespace,
+  );
+  const deletions = await mapConcurrently([...additions], READS_AT_ONCE, async ([namespace, added]) => {
+    const keys = new Set(added.map(({ operation }) => operation.key));
+    const deleted = await connection.client.config.deleted(namespace, planReads(connection)).all().catch(nullIfUnavailable);
+    return deleted?.filter(({ key }) => keys.has(key)) ?? [];
+  });
+  return deletions.flat();
+}
+
 /** Returns one note for each such write. */
 export async function overwriteNotes(connection: Connection, { changes }: Plan): Promise<readonly Note[]> {
   const { client, read } = connection;
-  const overwritten = changes.flatMap((change): LastWrite | [] => {
-    const { now, lastRevision } = change;
-    return now === null
-      ? (lastRevision ?? [])
-      : keepsValue(change)
-        ? []
-        : { ...now, key: isUncompared(change) ? `${now.key} (if it differs)` : now.key, author: now.updatedBy, time: now.updatedAt };
+  const replaced = changes.flatMap((change): LastWrite | [] => {
+    const { now } = change;
+    return now === null || keepsValue(change)
+      ? []
+      : { ...now, key: isUncompared(change) ? `${now.key} (if it differs)` : now.key, author: now.updatedBy, time: now.updatedAt };
   });
+  const overwritten = [...replaced, ...(await undoneDeletions(connection, changes))];
   if (overwritten.length === 0) return [];
   const { actor } = (await client.signIn.whoAmI({ ...read, session: false })).data;
   const foreign = overwritten.filter(({ author }) => author !== actor.name);

@@ -1,16 +1,9 @@
-/** Plans an import across namespaces: compares a source with the cluster. `lib/values/import` decides about each key. */
+/** Plans an import across namespaces: compares a source with the cluster. `lib/changes/plan-import.ts` decides about each key. */
 import { isConfmanError } from '../../../lib/client/errors.ts';
 import { isRestrictedKey } from '../../../lib/contract/policy.ts';
 import { formatOfExport } from '../../../lib/values/documents.ts';
 import { type FileType, typeOfFile, typeOfName } from '../../../lib/values/file-type.ts';
-import {
-  type ImportRow,
-  type PlanOptions as TypeOptions,
-  type TypedValue,
-  isRetyped,
-  planEntry,
-  statesType,
-} from '../../../lib/changes/plan-import.ts';
+import { type PlanOptions as TypeOptions, type TypedValue, isRetyped, planEntry } from '../../../lib/changes/plan-import.ts';
 import { valueViolation } from '../../../lib/values/value-violation.ts';
 import { pointerReason } from '../../../lib/values/unreadable-file.ts';
 import { CONFLICT, conflictLine } from '../../../lib/values/whole-file.ts';
@@ -19,12 +12,10 @@ import { CommandError } from '../exit.ts';
 import { append } from '../../../lib/kernel/append.ts';
 import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
 import { Coverage } from './coverage.ts';
-import { withEarlierTypes } from './earlier-types.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { type PruneOptions, Pruner, outOfScopeNotes, pruneOptions } from './prune.ts';
 import { type Note, type Origin, type Refused, type SourceEntry, type SourceReader, locationOf, originOf, readValue } from './source.ts';
 import type { ReadOptions } from '../../../lib/client/types.ts';
-import type { Revision } from '../../../lib/contract/model.ts';
 import type { BatchOperation, Entry } from '../../../lib/contract/schemas/entries.ts';
 import type { WriteOrder } from '../../../lib/changes/write-order.ts';
 import { readPolicies } from '../read-policies.ts';
@@ -40,8 +31,6 @@ export interface Change extends Origin {
   /** The write, conditional on the version of `now`. */
   readonly operation: BatchOperation;
   readonly now: Entry | null;
-  /** Known for a key that is added again, where it is the deletion. */
-  readonly lastRevision?: Revision | undefined;
   readonly wholeFile?: boolean | undefined;
   readonly isRestricted?: boolean | undefined;
   /** Whether an undo returns a secret whose key is no longer restricted. */
@@ -54,7 +43,10 @@ export interface Change extends Origin {
   readonly hints?: readonly string[] | undefined;
 }
 
-export interface DesiredEntry extends Pick<SourceEntry, 'key' | 'expands' | 'usesDefault' | 'isExported' | 'isSecret' | 'secretIn'> {
+export interface DesiredEntry extends Pick<
+  SourceEntry,
+  'key' | 'expands' | 'usesDefault' | 'isExported' | 'isSecret' | 'isMasked' | 'secretIn'
+> {
   readonly value?: string | undefined;
   /** Set if the entry is known to have this value already. */
   readonly isEqual?: true | undefined;
@@ -144,9 +136,6 @@ export async function makePlan(connection: Connection, readSource: SourceReader,
   const pruner = new Pruner(source, options);
   const spared: Coverage['saved']['spared'] = [];
   const mayDelete: Entry[] = [];
-  const typedEntries = new Map<string, readonly SourceEntry[]>();
-  // An import that is repeated with --infer-types is meant to replace the types of the deleted one.
-  const lookup = { ...options, read: planReads(connection), skipDeleted: !options.strict && options.inferTypes === true };
   await mapConcurrently([...new Set([...covered, ...nestedNamespaces])], NAMESPACES_AT_ONCE, async (namespace) => {
     const current = await readNamespace(connection, namespace).catch((error: unknown) => {
       // The validation of the plan reports that at the namespace's files.
@@ -155,12 +144,11 @@ export async function makePlan(connection: Connection, readSource: SourceReader,
     });
     const demands = (key: string): boolean => options.strict && deletes !== 'none' && !pruner.spares(namespace, key);
     plan.namespaces.set(namespace, { current, desired: new Map(), hasSource: covered.has(namespace), demands });
-    typedEntries.set(namespace, await withEarlierTypes(connection.client, entriesByNamespace.get(namespace) ?? [], current, lookup));
   });
   const linked = await readLinked(connection, plan);
   const planNamespace = async ([namespace, { current }]: [string, PlannedNamespace], replacedBy: ReplacedBy): Promise<void> => {
     const desired = new Map<string, SourceEntry>();
-    for (const entry of typedEntries.get(namespace) ?? []) {
+    for (const entry of entriesByNamespace.get(namespace) ?? []) {
       const duplicate = desired.get(entry.key);
       desired.set(entry.key, duplicate ?? entry);
       const now = current.get(entry.key) ?? null;
@@ -318,9 +306,6 @@ async function planPut(entry: GuardedEntry, now: Entry | null, plan: Plan, optio
     ? await fileTypeOf(entry, value)
     : { type: entry.type ?? typeOfName(path), note: null };
   const row = await planEntry({ ...entry, value, type, validType }, now, options, replaced);
-  // Removing the quotes of a number changes nothing, which needs an explanation.
-  if (row.kind === 'equal' && type === 'number' && row.desired.type === 'text')
-    plan.notes.push({ ...origin, text: row.desired.note ?? '' });
   const conflict = options.strict ? conflictLine(value) : null;
   const unreadable = wholeFile ? pointerReason(value, base?.value) : null;
   if (row.kind === 'equal') {
@@ -330,15 +315,14 @@ async function planPut(entry: GuardedEntry, now: Entry | null, plan: Plan, optio
   else if (row.reason !== null) refuse(row.reason, row.valueLine);
   else if (conflict !== null) refuse(CONFLICT, conflict);
   else {
-    const put = operationOf({
+    const operation = operationOf({
       key: row.key,
       before: now,
       after: row.desired,
       description: row.desired.description,
       ifRestricted: entry.ifRestricted,
     });
-    const operation = withTypeOrigin(put, isRetypedByFile(entry, row));
-    plan.changes.push({ ...origin, namespace, wholeFile, now, operation, lastRevision: entry.lastRevision });
+    plan.changes.push({ ...origin, namespace, wholeFile, now, operation });
     for (const text of [note, row.desired.note, contentNote(value)]) if (typeof text === 'string') plan.notes.push({ ...origin, text });
   }
 }
@@ -350,15 +334,6 @@ async function fileTypeOf({ path, isSecret }: SourceEntry, value: string): Promi
   if (type === typeOfName(path)) return { type, note, validType: type };
   // A parser's error may quote the value.
   return { type, note: isSecret === true ? `not valid ${typeOfName(path)}, so it is kept as text` : note };
-}
-
-/** Whether a file gives an entry another type than it has, or had before its deletion. */
-function isRetypedByFile(entry: SourceEntry, { current, desired }: ImportRow): boolean {
-  return ((current ?? entry.lastRevision)?.type ?? desired.type) !== desired.type && statesType(entry) && entry.isLiteral !== true;
-}
-
-export function withTypeOrigin(operation: BatchOperation, isFromFile: boolean): BatchOperation {
-  return operation.op === 'put' && isFromFile ? { ...operation, typeOrigin: 'file' } : operation;
 }
 
 function contentNote(value: string): string | null {

@@ -22,19 +22,20 @@ export async function readSecrecy(connection: Connection, plan: Plan): Promise<S
 }
 
 export function secrecyIn(policyOf: PolicyOf, { namespaces, masked }: Plan): SecrecyOf {
-  const cache = new Map<string, { readonly masks: Masks; readonly expanding: ReadonlySet<string> }>();
+  const cache = new Map<string, { readonly masks: Masks; readonly wholeKeys: ReadonlySet<string> }>();
   return (change) => {
     const { namespace, operation } = change;
     if (operation.op === 'put' && operation.ifRestricted === true) return 'whole';
     let masking = cache.get(namespace);
     if (masking === undefined) {
       const planned = namespaces.get(namespace);
-      const desired = [...(planned?.desired.values() ?? [])];
+      const desired = Array.from(planned?.desired.values() ?? [], (entry) => ({ ...entry, secret: entry.isMasked }));
       const masks = masksAmong(policyInForce(namespace, policyOf), [...(planned?.current.values() ?? []), ...desired]);
-      masking = { masks, expanding: new Set([...keysExpandingSecrets(masks, desired), ...(planned?.masked ?? [])]) };
+      const marked = desired.flatMap(({ key, isMasked }) => (isMasked === true ? key : []));
+      masking = { masks, wholeKeys: new Set([...keysExpandingSecrets(masks, desired), ...marked, ...(planned?.masked ?? [])]) };
       cache.set(namespace, masking);
     }
-    return masking.expanding.has(operation.key) || masked?.has(`${namespace} ${operation.key}`) === true
+    return masking.wholeKeys.has(operation.key) || masked?.has(`${namespace} ${operation.key}`) === true
       ? 'whole'
       : secrecyOf(masking.masks, operation.key, ...sidesOf(change).map((side) => side?.value));
   };

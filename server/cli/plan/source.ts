@@ -1,6 +1,5 @@
 /** The entries that an import wants to store, whether they come from a folder, a document or another system. */
 import type { ConfmanError } from '../../../lib/client/errors.ts';
-import type { Revision } from '../../../lib/contract/model.ts';
 import type { ParsedEntry } from '../../../lib/values/entry.ts';
 
 export interface Origin {
@@ -25,8 +24,6 @@ export interface SourceEntry extends Origin, Partial<Omit<ParsedEntry, 'value'>>
   readonly isEncrypted?: boolean | undefined;
   /** Whether its file is encrypted, but its value is not. */
   readonly isReadable?: boolean | undefined;
-  /** The key's newest revision, which may be a deletion. */
-  readonly lastRevision?: Revision | undefined;
   /** Reads the value. @throws Error if it cannot be read, is larger than any value may be, or is not text */
   readonly read: () => string;
 }

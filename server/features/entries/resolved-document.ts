@@ -19,7 +19,7 @@ export interface ResolvedDocument {
 }
 
 type Item = Resolution<Pick<Entry, 'namespace' | 'key' | 'type' | 'revision' | 'value' | 'description' | 'restricted'>> &
-  Pick<ParsedEntry, 'isSecret'>;
+  Pick<ParsedEntry, 'isSecret' | 'isMasked'>;
 
 function textOf(namespace: string, items: readonly Item[], { format, plain }: ResolvedQuery): string {
   if (format === 'entries') {

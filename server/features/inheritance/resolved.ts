@@ -4,6 +4,7 @@ import { pathOf } from '../../../lib/contract/paths.ts';
 import { isRestrictedKey } from '../../../lib/contract/policy.ts';
 import { Resolved } from '../../../lib/contract/schemas/entries.ts';
 import { ResolvedQuery } from '../../../lib/contract/schemas/queries.ts';
+import { isMarked } from '../../../lib/contract/secrets.ts';
 import { isUnchanged } from '../../http/preconditions.ts';
 import { longPollMs, waitAppliedHeader } from '../../http/prefer.ts';
 import { type RouteResponse, bodyResponse } from '../../http/response.ts';
@@ -42,10 +43,11 @@ async function readDocument(
     const items = inKeyOrder(resolveLayers(layers.map((layer) => layer.rows())).values());
     if (query.format === 'entries') return resolvedDocument(namespace, items, query, names);
     const policies = new Map(names.map((name) => [name, services.rules.inForce(name)]));
-    const marked = items.map((item) => ({
-      ...item,
-      isSecret: [namespace, item.namespace].some((name) => isRestrictedKey(policies.get(name) ?? {}, item.key)),
-    }));
+    const marked = items.map((item) => {
+      const inForce = [namespace, item.namespace].map((name) => policies.get(name) ?? {});
+      const isSecret = inForce.some((policy) => isRestrictedKey(policy, item.key));
+      return { ...item, isSecret, isMasked: !isSecret && inForce.some((policy) => isMarked(policy, item.key) === true) };
+    });
     return resolvedDocument(namespace, marked, query, names);
   };
   return { ...read, data: shared.document(layers, ['resolved', query], render) };

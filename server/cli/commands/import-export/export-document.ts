@@ -12,14 +12,13 @@ import { resolvedEntries } from '../../../../lib/changes/resolved-entries.ts';
 import { readLayers } from '../../inherited.ts';
 import { noteInherited } from './left-out.ts';
 import { type MarkedEntry, readMarked, readOwnEntries } from './marked-entries.ts';
-import { readSecretTest, warnOfSecretFiles } from './secret-files.ts';
+import { readExportSecrecy, warnOfSecretFiles } from './secret-files.ts';
 import { shapeOption } from './shape-options.ts';
 import { writeWholeFile } from './write-file.ts';
 import type { Entry } from '../../../../lib/contract/model.ts';
-import { planImport } from '../../../../lib/changes/plan-import.ts';
+import { type ImportRow, planImport } from '../../../../lib/changes/plan-import.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
-import { withStatedTypes } from '../../plan/earlier-types.ts';
 import { skippedLines } from '../../restricted.ts';
 
 const KEYS_SHOWN_MAX = 10;
@@ -44,7 +43,8 @@ async function readEntries(run: Run, connection: Connection, format: ImportForma
   if (!flagOption(run, 'resolved')) return readOwnEntries(run, connection, namespace);
   const { client, read } = connection;
   const layers = await readMarked(run, async (restricted) => readLayers(client, namespace, { ...read, restricted }));
-  const entries = resolvedEntries(namespace, layers);
+  // The node says which entries the policies of the sources mask.
+  const entries = resolvedEntries(namespace, { ...layers, entries: layers.entries.map((entry) => ({ ...entry, isMasked: entry.secret })) });
   // The list of layers does not tell an empty namespace from a mistyped one.
   if (entries.length === 0) await client.namespaces.get(namespace, read);
   return format === 'env' ? withVariablePrecedence(entries, [...layers.sources, namespace]) : entries;
@@ -57,21 +57,22 @@ export async function writeDocuments(
   format: ImportFormat,
   { root, paths }: { readonly root: string | null; readonly paths: readonly (readonly [namespace: string, path: string])[] },
 ): Promise<undefined> {
-  const isSecret = root === null ? () => false : await readSecretTest(connection);
+  const { isSecret, withMask } = await readExportSecrecy(connection);
   const documents: { readonly file: string; readonly text: string; readonly secret: boolean }[] = [];
   const skipped: Pick<Entry, 'namespace' | 'key'>[] = [];
-  const annotatesTypes = format === 'env' || format === 'properties' || (format === 'yaml' && flagOption(run, 'plain'));
   let written = 0;
   let lacksKeptKeys = false;
   for (const [namespace, path] of paths) {
     const file = resolve(root ?? '-', path);
     const allEntries = await readEntries(run, connection, format, namespace);
-    const entries = allEntries.filter(({ restricted }) => restricted !== true).map((entry) => ({ ...entry, value: entry.value ?? '' }));
+    const entries = allEntries
+      .filter(({ restricted }) => restricted !== true)
+      .map((entry) => withMask({ ...entry, namespace, value: entry.value ?? '' }));
     const skippedKeys = allEntries.filter(({ restricted }) => restricted === true).map(({ key }) => key);
-    const text = await writerOf(run, format, namespace, file)(annotatesTypes ? await withStatedTypes(connection, entries) : entries);
+    const text = await writerOf(run, format, namespace, file)(entries);
     const annotatedText = withKeptKeys(format, text, skippedKeys);
     lacksKeptKeys ||= annotatedText === null;
-    documents.push({ file, text: annotatedText ?? text, secret: entries.some((entry) => isSecret({ ...entry, namespace })) });
+    documents.push({ file, text: annotatedText ?? text, secret: root !== null && entries.some(isSecret) });
     for (const key of skippedKeys) skipped.push({ namespace, key });
     written += entries.length;
   }
@@ -102,29 +103,41 @@ function writerOf(run: Run, format: ImportFormat, namespace: string, path: strin
     refuseOptions(run, ['structured', 'unflatten'], `does not work with ${format}, which has no nested values`);
     return (entries) => writeDocument(format, namespace, entries);
   }
-  if ((format === 'json' || format === 'yaml') && !flagOption(run, 'structured') && !flagOption(run, 'unflatten'))
-    return (entries) => (flagOption(run, 'plain') ? writePlainDocument(format, entries) : writeDocument(format, namespace, entries));
   const shape = { ...givenShape, dialect: givenShape.dialect ?? dialectOfName(path) };
-  return async (entries) => {
+  const withWarning =
+    (write: Writer): Writer =>
+    async (entries) => {
+      const text = await write(entries);
+      const parsed = await parseDocument(format, text, shape);
+      await warnOfChanges(run, await planImport(parsed.kind === 'error' ? [] : parsed.entries, entries), entries);
+      return text;
+    };
+  if ((format === 'json' || format === 'yaml') && !flagOption(run, 'structured') && !flagOption(run, 'unflatten')) {
+    if (!flagOption(run, 'plain')) return (entries) => writeDocument(format, namespace, entries);
+    const writePlain: Writer = (entries) => writePlainDocument(format, entries);
+    // Plain YAML has annotations for the types that its values do not show.
+    return format === 'yaml' ? writePlain : withWarning(writePlain);
+  }
+  return withWarning(async (entries) => {
     const { writeStructured } = await import('../../../../lib/values/structured/structured.ts');
-    let text: string;
     try {
-      text = writeStructured(format, entries, shape);
+      return writeStructured(format, entries, shape);
     } catch (error) {
       if (!(error instanceof Error)) throw error;
       const advice =
         format === 'ini' ? 'choose another --dialect, --separator or --format' : 'change the entry, or choose another --format';
       throw new CommandError(`${error.message}: ${advice}; nothing was written`);
     }
-    const parsed = await parseDocument(format, text, shape);
-    const rows = await planImport(parsed.kind === 'error' ? [] : parsed.entries, entries);
-    const equal = new Set(rows.filter(({ kind }) => kind === 'equal').map(({ key }) => key));
-    const changed = entries.map(({ key }) => key).filter((key) => !equal.has(key));
-    const keys = [...changed.slice(0, KEYS_SHOWN_MAX), ...(changed.length > KEYS_SHOWN_MAX ? ['…'] : [])].join(', ');
-    if (changed.length > 0)
-      await run.io.stderr.write(
-        `warning: importing this document would change the type, layout or keys of ${changed.length} of its entries: ${keys}\n`,
-      );
-    return text;
-  };
+  });
+}
+
+/** @param rows what an import of the exported document would do */
+async function warnOfChanges({ io }: Run, rows: readonly ImportRow[], entries: readonly Entry[]): Promise<void> {
+  const equal = new Set(rows.filter(({ kind }) => kind === 'equal').map(({ key }) => key));
+  const changed = entries.map(({ key }) => key).filter((key) => !equal.has(key));
+  const keys = [...changed.slice(0, KEYS_SHOWN_MAX), ...(changed.length > KEYS_SHOWN_MAX ? ['…'] : [])].join(', ');
+  if (changed.length > 0)
+    await io.stderr.write(
+      `warning: importing this document would change the type, layout or keys of ${changed.length} of its entries: ${keys}\n`,
+    );
 }

@@ -7,7 +7,7 @@ import { flagOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
 
-export type MarkedEntry = Entry & Pick<ParsedEntry, 'isSecret'>;
+export type MarkedEntry = Entry & Pick<ParsedEntry, 'isSecret' | 'isMasked'>;
 
 /**
  * Marks the restricted entries. The node has to tell which they are, because the caller may not see the policies of a source. One that

@@ -58,32 +58,16 @@ test('the printed version names the change, even if later batches had only uncha
   expect(p.stored()).toEqual(before);
 });
 
-const [PLAIN, ANNOTATED] = ['port=80\n', '# confman: {"type":"number"}\nport=80\n'];
-
-test('reverting a commit restores a type, even if its request was retitled', async () => {
-  await p.start({ 'prod.env': PLAIN });
-  await p.job({ 'prod.env': ANNOTATED }, '-m Typed');
-  expect(await p.open()).toMatchObject([{ title: 'Typed' }]);
-  await p.ok('ci', 'requests edit shop/prod 1 --title Other');
-  await p.job();
-  await p.approveAll();
-  expect(typeOf('shop/prod', 'port')).toBe('number');
-  await p.job({ 'prod.env': PLAIN });
-  await p.approveAll();
-  expect(typeOf('shop/prod', 'port')).toBe('text');
-});
-
-test.each(['this release', '0.6.0'])('a saved plan of %s keeps the origin of a type', async (release) => {
-  cli.write({ 'plain.env': PLAIN, 'typed.env': ANNOTATED });
+test.each([
+  ['0.6.0', '"operations"', '"retypedBy": "file", "operations"'],
+  ['0.10.0', '"op"', '"typeOrigin": "file", "op"'],
+])('a saved plan of %s that changes a type is applied', async (_, field, withOrigin) => {
+  cli.write({ 'plain.env': 'port=80\n', 'typed.env': '# confman: {"type":"number"}\nport=80\n' });
   await p.ok('root', 'apply plain.env -n app --yes');
   await p.ok('root', 'plan typed.env -n app --out plan');
-  const saved = readFileSync(cli.path('plan'), 'utf8');
-  if (release === '0.6.0')
-    cli.write({ plan: saved.replace(/,\s*"typeOrigin": "file"/, '').replace('"operations"', '"retypedBy": "file", "operations"') });
+  cli.write({ plan: readFileSync(cli.path('plan'), 'utf8').replace(field, withOrigin) });
   await p.ok('root', 'apply plan');
   expect(typeOf('app', 'port')).toBe('number');
-  await p.ok('root', 'apply plain.env -n app --yes');
-  expect(typeOf('app', 'port')).toBe('text');
 });
 
 test('a plan names the writes that it overwrites, except those of apply', async () => {

@@ -4,7 +4,7 @@ import { basename, isAbsolute, join, normalize, posix, resolve, sep } from 'node
 import { decodeText } from '../../../../lib/values/decode-text.ts';
 import { formatOfExport } from '../../../../lib/values/documents.ts';
 import { readKeptKeys } from '../../../../lib/values/kept-keys.ts';
-import { SourceError, type SourceFile } from '../../../../lib/values/importers/types.ts';
+import { type FoundSetting, SourceError, type SourceFile } from '../../../../lib/values/importers/types.ts';
 import { type ConvertOptions, type Source as System, convertSource, isFormat } from '../../../../lib/values/importers/convert.ts';
 import { hasRestrictedKeys } from '../../../../lib/values/restricted-keys.ts';
 import { isReadable, sopsOutline } from '../../../../lib/values/sops.ts';
@@ -13,7 +13,7 @@ import { UsageError } from '../../exit.ts';
 import { withoutContent } from './declare-secrets.ts';
 import { walkFolder } from './walk.ts';
 import type { Io } from '../../io.ts';
-import type { Source, SourceEntry } from '../../plan/source.ts';
+import type { Source } from '../../plan/source.ts';
 
 export interface SecretFiles {
   /** Whether `--secrets` names a file. */
@@ -102,7 +102,7 @@ async function parseFiles(system: System, files: readonly SourceFile[], file: st
         path: at,
         file,
         isExported,
-        isBareName: isBareName(value, entry, lines[(entry.line ?? 0) - 1]),
+        isBareName: isBareName({ value, type, explicitType: entry.explicitType }, lines[(entry.line ?? 0) - 1]),
         read: () => value,
       })),
       notes: skipped.map(({ at, line, text }) => ({ path: at, file, line, text })),
@@ -122,10 +122,13 @@ function textOf(file: SourceFile | undefined): string {
   return decodeText(file?.bytes ?? new Uint8Array()).text ?? '';
 }
 
-function isBareName(value: string, { isNull, isLiteral }: Pick<SourceEntry, 'isNull' | 'isLiteral'>, line: string | undefined): boolean {
+function isBareName(
+  { value, type, explicitType }: Pick<FoundSetting, 'value' | 'type' | 'explicitType'>,
+  line: string | undefined,
+): boolean {
   if (line === undefined) return false;
   if (value === '=') return line.trimEnd().endsWith('==');
-  return value === '' && (isNull === true || (isLiteral !== true && !/[=:]/.test(line)));
+  return value === '' && (explicitType === true ? type === 'yaml' : !/[=:]/.test(line));
 }
 
 function documentMetadata(

@@ -28,7 +28,6 @@ import {
   readLinked,
   readNamespace,
   withIfChanged,
-  withTypeOrigin,
 } from '../../plan/plan.ts';
 import type { RequestName } from '../../../../lib/client/resources/change-requests.ts';
 import type { Entry } from '../../../../lib/contract/model.ts';
@@ -56,7 +55,7 @@ const SavedPlan = z.strictObject({
       deleted: z.array(z.tuple([z.string(), z.int()])).optional(),
       /** Keys whose values are masked as a whole. */
       masked: z.array(z.string()).optional(),
-      /** Plans of 0.6.0 have this instead of the `typeOrigin` of each put. */
+      /** Only in plans of 0.6.0. It has no effect. */
       retypedBy: z.literal('file').optional(),
     }),
   ),
@@ -212,7 +211,7 @@ export async function resumePlan(connection: Connection, saved: SavedPlan, secre
   const unchanged: SavedPlan['namespaces'] = [...secretsIn.keys()]
     .filter((namespace) => !saved.namespaces.some((one) => one.namespace === namespace))
     .map((namespace) => ({ namespace, operations: [] }));
-  for (const { namespace, operations: savedOperations, deleted, masked, retypedBy } of [...saved.namespaces, ...unchanged]) {
+  for (const { namespace, operations: savedOperations, deleted, masked } of [...saved.namespaces, ...unchanged]) {
     const operations = savedOperations.map((operation) => operationToApply(namespace, operation, secrets));
     const current = await readNamespace(connection, namespace);
     const puts = operations.filter((operation) => operation.op === 'put');
@@ -237,8 +236,7 @@ export async function resumePlan(connection: Connection, saved: SavedPlan, secre
       const [path, now] = [`${namespace} ${operation.key}`, current.get(operation.key) ?? null];
       const wasDeleted = deletedNow.has(operation.key) && deletedNow.get(operation.key) !== deletedThen.get(operation.key);
       if (done.has(operation.key)) plan.equal += 1;
-      else if (operation.ifMatch === now?.version && !wasDeleted)
-        plan.changes.push({ path, namespace, operation: withTypeOrigin(operation, retypedBy === 'file'), now });
+      else if (operation.ifMatch === now?.version && !wasDeleted) plan.changes.push({ path, namespace, operation, now });
       else plan.refused.push({ path, reason: await staleReason(now), exitCode: EXIT.conflict });
     }
   }

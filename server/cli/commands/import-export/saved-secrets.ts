@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import * as z from 'zod';
 import { editId } from '../../../../lib/changes/edit.ts';
-import { valueOf } from '../../../../lib/changes/plan-import.ts';
+import { valueOfFile } from '../../../../lib/values/file-type.ts';
 import type { BatchOperation } from '../../../../lib/contract/schemas/entries.ts';
 import { shellWord } from '../../../../lib/kernel/shell-word.ts';
 import { listOption, textOption } from '../../arguments.ts';
@@ -60,5 +60,6 @@ export function operationToApply(namespace: string, operation: BatchOperation, s
   const id = editId({ namespace, key: operation.key });
   const secret = secrets.get(id);
   if (secret === undefined) throw new CommandError(`the files no longer have the secret ${id}: plan again`, EXIT.conflict);
-  return { ...operation, value: valueOf(secret, operation.type ?? 'text') };
+  const type = secret.explicitType === true ? secret.type : operation.type;
+  return { ...operation, type, value: valueOfFile(type ?? 'text', secret.value) };
 }

@@ -45,7 +45,7 @@ export function scanTree(root: string, givenOptions: ScanOptions): Source {
   const options = { ...givenOptions, topNamespace: givenOptions.topNamespace ?? (isBelowPrefix ? givenOptions.prefix : null) };
   const entries: SourceEntry[] = [];
   for (const path of listing.paths.filter((each) => each !== MANIFEST_NAME)) {
-    const { folder, key, type, description, restricted: isSecret } = entryOfPath(path, manifest);
+    const { folder, key, type, description, restricted: isSecret, masked: isMasked } = entryOfPath(path, manifest);
     const namespace = namespaceOf(folder, options);
     const reason = namespace === null ? AT_TOP_REASON : (namespaceError(namespace) ?? keyError(key));
     if (namespace === null || reason !== null) {
@@ -55,7 +55,17 @@ export function scanTree(root: string, givenOptions: ScanOptions): Source {
     if (type === null && /%2F|%~[0-9a-f]{16}$/.test(key))
       notes.push({ path, text: manifest === null ? NO_MANIFEST_NOTE : `${MANIFEST_NAME} does not list it, so its key is ${key}` });
     const typed = type === null ? {} : { type, explicitType: true, isExported: manifest?.files.has(path) };
-    entries.push({ path, namespace, key, ...typed, description, isSecret, wholeFile: true, read: () => readText(join(root, path)) });
+    entries.push({
+      path,
+      namespace,
+      key,
+      ...typed,
+      description,
+      isSecret,
+      isMasked,
+      wholeFile: true,
+      read: () => readText(join(root, path)),
+    });
   }
   const kept = (manifest?.skipped ?? []).flatMap(({ folder, key }) => {
     const namespace = namespaceOf(folder, options);

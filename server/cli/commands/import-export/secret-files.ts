@@ -3,17 +3,31 @@ import { existsSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { ComparedEntry } from '../../../../lib/changes/compare.ts';
 import { policyInForce } from '../../../../lib/contract/policy.ts';
-import { isSecretKey } from '../../../../lib/contract/secrets.ts';
+import { isMarked, isSecretKey } from '../../../../lib/contract/secrets.ts';
 import { joinTruncated } from '../../../../lib/kernel/truncate.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
 import { readPolicies } from '../../read-policies.ts';
+import type { MarkedEntry } from './marked-entries.ts';
 
-/** If the policies cannot be read, every value counts as a secret. */
-export async function readSecretTest({ client, read }: Connection): Promise<(entry: ComparedEntry) => boolean> {
+export interface ExportSecrecy {
+  /** Whether the entry's file holds a secret. If the policies cannot be read, every file does. */
+  readonly isSecret: (entry: ComparedEntry) => boolean;
+  /** Marks an unrestricted entry that a policy masks, which its value alone would not show. */
+  readonly withMask: <E extends MarkedEntry & ComparedEntry>(entry: E) => E;
+}
+
+export async function readExportSecrecy({ client, read }: Connection): Promise<ExportSecrecy> {
   const policyOf = await readPolicies(client, read).catch(() => null);
-  return ({ namespace, key, value, secret }) =>
-    policyOf === null || secret === true || isSecretKey(policyInForce(namespace, policyOf), key, value);
+  return {
+    isSecret: ({ namespace, key, value, secret }) =>
+      policyOf === null || secret === true || isSecretKey(policyInForce(namespace, policyOf), key, value),
+    withMask: (entry) => {
+      const isMasked =
+        entry.isMasked === true || (policyOf !== null && isMarked(policyInForce(entry.namespace, policyOf), entry.key) === true);
+      return { ...entry, isMasked: (isMasked && entry.isSecret !== true) || undefined };
+    },
+  };
 }
 
 function isInWorkTree(path: string): boolean {

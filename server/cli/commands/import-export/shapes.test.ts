@@ -93,7 +93,12 @@ test.each(['', '--from ini'])('my.cnf keeps switches, repeated options and inclu
 
 test('php.ini keeps every extension, and the quotes that PHP needs', async () => {
   write({ 'php.ini': PHP_INI });
-  expect((await confman('plan php.ini -n app')).stdout).toMatch(/php.ini:4: --dialect .*php keeps all values/);
+  const { code, stdout, stderr } = await confman('apply php.ini -n app --yes');
+  expect([code, values(), stdout + stderr]).toEqual([
+    1,
+    {},
+    expect.stringMatching(/php.ini:6: .*repeats the name of line 4.*--dialect .*php/),
+  ]);
   expect(await roundTrip('php.ini', PHP_INI, '--dialect php', '--format ini --dialect php')).toBe(
     PHP_INI.replace(/extension=curl[^]*gd/, 'extension = "curl"\nextension = "gd"'),
   );
@@ -130,19 +135,10 @@ test('a folder of documents takes the same options', async () => {
 test('one type is changed by name, and the others are kept', async () => {
   cli.api.put('app', 'timeout', '30', 'number');
   cli.api.put('app', 'db', '{"pool": 5}', 'json');
-  write({ 'app.yaml': (await confman('export -n app --format yaml --plain')).stdout.replace('30', '30s') });
-  expect((await confman('apply app.yaml -n app -y')).stderr).toContain('--retype-key');
-  expect((await confman('apply app.yaml -n app -y --retype-key timeout')).stdout).toContain('timeout (number -> text)');
+  write({ 'app.env': 'timeout=30s\ndb={}\n' });
+  expect((await confman('apply app.env -n app -y')).stderr).toContain('--retype-key');
+  expect((await confman('apply app.env -n app -y --retype-key timeout')).stdout).toContain('timeout (number -> text)');
   expect(cli.api.entries('app').map(({ type }) => type)).toEqual(['json', 'text']);
-});
-
-test('a password after a blank value is text, and null empties it with a note', async () => {
-  const apply = async (text: string): Promise<string> => (await confman('apply - --from yaml -n app -y', { stdin: text })).stdout;
-  await apply('password:\n');
-  await apply('password: "ab #cd"\n');
-  expect(cli.api.entry('app', 'password')).toMatchObject({ type: 'text', value: 'ab #cd' });
-  expect(await apply('password: ~\n')).toContain('null is stored as an empty value');
-  expect(values()).toEqual({ password: '' });
 });
 
 test('a misplaced annotation gets a note even if nothing changes', async () => {

@@ -38,6 +38,24 @@ async function fillProduction(): Promise<void> {
 }
 
 test.for([
+  ['out --format json', 'out --from json'],
+  ['out --format yaml', 'out --from yaml'],
+  ['out --format env', 'out --from env'],
+  ['out --format toml --unflatten', 'out --from toml'],
+  ['out --format yaml --unflatten', 'out --from yaml --flatten'],
+  ['out', 'out'],
+])('a value that a policy masks stays masked in the plan of its export: %s', async ([target, source]) => {
+  cli.api.put('pay/prod', 'app/license', SECRET);
+  cli.api.put('pay/prod', 'level', 'debug');
+  await run('policy set pay/prod secret=app/license');
+  await run(`export ${target} -n pay/prod`);
+  expect(readFileSync(cli.path(source === 'out' ? 'out/app%2Flicense' : 'out'), 'utf8')).toContain(SECRET);
+  expect(await run(`plan ${source} -n pay/qa --out plan`)).toContain('"debug"');
+  await run('apply plan');
+  expect(storedIn('pay/qa').join()).toContain(SECRET);
+});
+
+test.for([
   ['out.json -n pay/prod --format json', 'out.json'],
   ['out.yaml -n pay/prod --format yaml', 'out.yaml'],
   ['out.env -n pay/prod --format env', 'out.env'],
@@ -80,7 +98,7 @@ test('an inherited value is marked if its source restricts it, by the API too', 
   await run('policy set base restricted=license secret=masked sharedWith=app --yes');
   await run('policy set app inherits=base');
   const { stdout } = await cli.confman('export -n app --format env --resolved');
-  expect(stdout.match(/^# confman-restricted.*/gm)).toEqual(['# confman-restricted = "license"']);
+  expect(stdout.match(/^# confman-.*/gm)).toEqual(['# confman-restricted = "license"', '# confman-masked = "masked"']);
   const headers = { authorization: `Bearer ${apiKey}` };
   expect(await (await fetch(`${cli.api.url}/api/v1/namespaces/app/resolved?format=env`, { headers })).text()).toBe(stdout);
 });

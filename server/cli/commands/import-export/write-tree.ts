@@ -90,6 +90,7 @@ export class TreeWriter {
       ...(type === typeOfName(path) ? {} : { type }),
       description: entry.description,
       restricted: entry.isSecret === true || undefined,
+      masked: entry.isMasked,
     });
   }
 

@@ -1,4 +1,4 @@
-/** Makes the text `false` false in every condition of a template. For Liquid all text is true, and a new entry is text. */
+/** Makes the text `false`, and a bare `no` or `off` of YAML, false in every condition of a template. For Liquid all text is true. */
 import {
   type Comparable,
   IfTag,
@@ -10,20 +10,38 @@ import {
   toValue,
   toValueSync,
 } from 'liquidjs';
+import { WrittenSwitch } from './data.ts';
 
 /** These test a member if they get no value to compare it with. Each has a variant `_exp`, which tests an expression. */
 const SELECTING_FILTERS = ['where', 'reject', 'find', 'find_index', 'has'] as const;
 
+function switchAsBoolean(operand: unknown): unknown {
+  return operand instanceof WrittenSwitch ? /^(?:yes|on)$/i.test(operand.valueOf()) : operand;
+}
+
 function isTrue(operand: unknown): boolean {
-  const value: unknown = toValue(operand);
+  const value: unknown = toValue(switchAsBoolean(operand));
   return typeof value === 'string' ? !/^\s*false\s*$/i.test(value) : value !== false && value !== null && value !== undefined;
 }
 
 const never = (): boolean => false;
-const anyTrueValue: Comparable = { equals: isTrue, gt: never, geq: never, lt: never, leq: never };
+const matching = (equals: (operand: unknown) => boolean): Comparable => ({ equals, gt: never, geq: never, lt: never, leq: never });
+
+/** Returns what a value is compared with in place of `expected`, so that a bare `no` equals `false`. */
+function comparand(expected: unknown): unknown {
+  return typeof expected === 'boolean' ? matching((operand) => switchAsBoolean(operand) === expected) : expected;
+}
+
+function comparingSwitches(name: '==' | '!='): Operators[string] {
+  const compare = defaultOperators[name] as (left: unknown, right: unknown) => boolean;
+  return (left: unknown, right: unknown) =>
+    compare(typeof right === 'boolean' ? switchAsBoolean(left) : left, typeof left === 'boolean' ? switchAsBoolean(right) : right);
+}
 
 export const operators: Operators = {
   ...defaultOperators,
+  '==': comparingSwitches('=='),
+  '!=': comparingSwitches('!='),
   not: (operand: unknown) => !isTrue(operand),
   and: (left: unknown, right: unknown) => isTrue(left) && isTrue(right),
   or: (left: unknown, right: unknown) => isTrue(left) || isTrue(right),
@@ -50,7 +68,7 @@ export function registerConditions(liquid: Liquid): void {
   );
   liquid.registerFilter('_is_true', isTrue);
   for (const name of SELECTING_FILTERS) {
-    mapLastArgument(liquid, name, (expected) => (expected === undefined ? anyTrueValue : expected));
+    mapLastArgument(liquid, name, (expected) => (expected === undefined ? matching(isTrue) : comparand(expected)));
     mapLastArgument(liquid, `${name}_exp`, (expression) => `${String(expression)} | _is_true`);
   }
 }

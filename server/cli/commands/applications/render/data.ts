@@ -1,12 +1,12 @@
 /** Converts values for templates. JSON and YAML become data, which remembers how it was written. */
 import { type Comparable, Drop } from 'liquidjs';
 import { type Node, type Scalar, isMap, isPair, isScalar, isSeq } from 'yaml';
-import { JSON_NUMBER } from '../../../../../lib/values/plain-violation.ts';
 import type { Tree } from '../../../../../lib/values/structured/tree.ts';
 import { type AnchorNames, yamlFragment } from '../../../../../lib/values/structured/yaml.ts';
 import { isViolation } from '../../../../../lib/values/violation.ts';
 import { isEmptyDocument } from '../../../../../lib/values/yaml.ts';
 import type { YamlPair } from '../../../../../lib/values/yaml-merges.ts';
+import { scalarAsJson } from '../../../../../lib/values/yaml-scalars.ts';
 import { YamlSource, readStoredYaml, scalarText } from '../../../../../lib/values/yaml-source.ts';
 import type { Setting } from '../subscription/settings.ts';
 import { jsonData } from '../../../../../lib/values/json-data.ts';
@@ -53,7 +53,7 @@ export class WrittenNumber extends Drop implements Comparable {
   }
 }
 
-/** A text of YAML that quotes would change for some parser, such as `no`, `12:30` or `!secret db`. Only the filter `yaml` sees that. */
+/** A text of YAML that quotes would change for some parser, such as `12:30` or `!secret db`. Only the filter `yaml` sees that. */
 export class WrittenText extends Drop {
   readonly #text: string;
 
@@ -78,6 +78,9 @@ export class WrittenText extends Drop {
     return this.#text;
   }
 }
+
+/** A bare `yes`, `on`, `no` or `off` of YAML. It is printed as it was written, and is a boolean in conditions. */
+export class WrittenSwitch extends WrittenText {}
 
 /** What the objects of the data were read from. Whatever a template has computed is absent. */
 const origins = new WeakMap<object, () => Tree>();
@@ -108,9 +111,7 @@ export function dataOf({ type, value }: Setting): unknown {
     case 'text':
       return value;
     case 'number':
-      return writtenNumber(value, value);
     case 'boolean':
-      return value === 'true';
     case 'json':
       return parseJson(value);
     case 'yaml':
@@ -150,7 +151,8 @@ function yamlConverter(source: YamlSource): (node: Node | null) => unknown {
     const yaml = scalarText(node);
     if (typeof value === 'number') return writtenNumber(text, yaml ?? text);
     if (yaml === null) return text;
-    const written = texts.get(yaml) ?? withOrigin(new WrittenText(text), () => entryTree('yaml', yaml));
+    const Written = /^(?:yes|on|no|off)$/i.test(yaml) ? WrittenSwitch : WrittenText;
+    const written = texts.get(yaml) ?? withOrigin(new Written(text), () => entryTree('yaml', yaml));
     texts.set(yaml, written);
     return written;
   };
@@ -195,26 +197,13 @@ export function toJson(value: unknown, indent = 0): string {
     (_, inner: unknown) => {
       if (!(inner instanceof WrittenNumber)) return inner;
       const mark = `${numberMark}${numbers.size}`;
-      numbers.set(JSON.stringify(mark), jsonNumber(inner.text));
+      numbers.set(JSON.stringify(mark), scalarAsJson(inner.text));
       return mark;
     },
     indent,
   ) as string | undefined;
   if (numbers.size === 0) return text ?? 'null';
   return (text ?? '').replaceAll(/"\u{10fffd}number\d+"/gu, (mark) => numbers.get(mark) ?? mark);
-}
-
-/**
- * Writes a number of YAML in JSON: `+.5` as `0.5`, `0x1F` as `31`. What has no such form, or is another number for other parsers, becomes
- * text: `.inf`, `0644`.
- */
-function jsonNumber(text: string): string {
-  if (/^0[xo]/.test(text)) return String(BigInt(text));
-  const plain = text
-    .replace(/^\+/, '')
-    .replace(/^-?(?=\.)/, (sign) => `${sign}0`)
-    .replace(/\.(?=e|$)/i, '');
-  return JSON_NUMBER.test(plain) ? plain : JSON.stringify(text);
 }
 
 /**

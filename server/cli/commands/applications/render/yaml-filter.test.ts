@@ -92,15 +92,30 @@ test.each([
   expect(render(template, [yaml('k', stored)])).toBe(expected);
 });
 
-test.each(['no', 'n', '0644', '12:30', '2026-03-01', ':info'])(
-  'an import says that %s gets quotes, and how to keep them off',
-  async (word) => {
-    const parsed = await parseDocument('yaml', `a: ${word}\n# confman: {"type":"yaml"}\nb: ${word}\n`);
-    const entries = parsed.kind === 'error' ? [] : parsed.entries;
-    expect(entries.map(({ note }) => note)).toEqual([expect.stringContaining('write in quotes'), undefined]);
-    expect(render('{{ config | yaml }}', entries)).toBe(`a: "${word}"\nb: ${word}`);
-  },
-);
+test.each(['no', 'n', '0644', '12:30', '2026-03-01', ':info', '.5', '1e3'])('%s keeps its quotes, or stays without them', async (word) => {
+  const file = `a: ${word}\nb: "${word}"`;
+  const parsed = await parseDocument('yaml', file);
+  expect(render('{{ config | yaml }}', parsed.kind === 'error' ? [] : parsed.entries)).toBe(file);
+});
+
+test.each([
+  ['no', 'off off off is-false'],
+  ['Off', 'off off off is-false'],
+  ['yes', 'on on on is-true'],
+  ['"no"', 'on on on '],
+  ['!secret no', 'on on on '],
+])('in conditions, %s gives %j', (word, expected) => {
+  const tests = ['config.k', 'config.map.k', 'config.map.k and true'].map((one) => `{% if ${one} %}on{% else %}off{% endif %} `);
+  const template = `${tests.join('')}{% if config.k == false %}is-false{% endif %}{% if true == config.k %}is-true{% endif %}`;
+  expect(render(template, [yaml('k', word), yaml('map', `k: ${word}\n`)])).toBe(expected);
+});
+
+test('the filters that select take a bare no as false', () => {
+  const hosts = yaml('k', '- {name: a, up: yes}\n- {name: b, up: no}\n');
+  const template =
+    "{{ config.k | where: 'up' | map: 'name' }} {{ config.k | where: 'up', false | map: 'name' }} {{ config.k | reject_exp: 'h', 'h.up' | map: 'name' }}";
+  expect(render(template, [hosts])).toBe('["a"] ["b"] ["b"]');
+});
 
 test('JSON is written so that parsers of YAML 1.1 read the same data', () => {
   const settings: readonly Setting[] = [{ key: 'k', type: 'json', value: '{"no": [1e3, 2.5E-7, "\\ud83d\\ude00\u2028", {"a": {}}]}' }];
@@ -115,14 +130,14 @@ test('a template that writes the whole config depends on every key', () => {
   expect(readKeys).toContain('*');
 });
 
-test('a text without quotes is ordinary text for every other filter and tag', () => {
-  const filters = Object.keys(new Liquid().filters).filter((filter) => !['sample', 'jsonify', 'inspect'].includes(filter));
+test('apart from its truth, a bare no is ordinary text for every filter and tag', () => {
+  const filters = Object.keys(new Liquid().filters).filter((filter) => !/^(?:sample|jsonify|inspect|\w+_exp)$/.test(filter));
   const templates = [
     ...filters.flatMap((filter) =>
       [`v | ${filter}`, `v | ${filter}: 1`, `l | ${filter}`, `'x no' | ${filter}: v`, `m | ${filter}: 'a', v`].map((use) => `{{ ${use} }}`),
     ),
     '{{ v.size }} {{ v[0] }} {{ l | jsonify }} {{ v | sh }} {{ l }} {{ config.k[v] }}{% echo v %}{% cycle v %}{% capture c %}{{ v }}{% endcapture %}{{ c }}',
-    ...['v', "v == 'no'", "'no' == v", "v contains 'o'", "l contains 'no'", 'l contains v', "v > 'a'", 'v == blank', 'v == empty'].map(
+    ...["v == 'no'", "'no' == v", "v contains 'o'", "l contains 'no'", 'l contains v', "v > 'a'", 'v == blank', 'v == empty'].map(
       (condition) => `{% if ${condition} %}1{% endif %}`,
     ),
     "{% case v %}{% when 'no' %}1{% endcase %}{% for one in v %}{{ one }}{% endfor %}",
