@@ -70,7 +70,9 @@ test('a restore names the running rollout first, rolls it back, and keeps a rota
   const { config, changeRequests } = api.client;
   await api.fill(namespace, { pool: 40 });
   await api.fill(`${namespace}/eu`, { pool: 40 });
+  await config.put(namespace, 'db', { type: 'yaml', value: 'password: old' });
   const { version } = (await config.put(namespace, 'password', { value: 'leaked' })).data;
+  await config.put(namespace, 'db', { type: 'yaml', value: 'password: new' });
   await config.put(namespace, 'password', { value: 'fresh', message: 'Rotate' });
   await config.put(namespace, 'level', { value: 'debug', message: 'Log' });
   let pool: unknown;
@@ -81,10 +83,11 @@ test('a restore names the running rollout first, rolls it back, and keeps a rota
   await as('editor', paths.changes(namespace, version));
   await press(/^Restore all/);
   await expectText(dialog, /Rolls back the running rollout.*password in \S+ is a secret.*"Log".*not restored: \S+\/eu/);
+  await expectText(dialog, /db in \S+ has a secret that would change/);
   await click(the('checkbox', /^Undo the rest/));
   await submitDialog();
   await expect.poll(() => pool).toBe('40');
-  await expect.poll(async () => api.values(namespace)).toEqual({ password: 'fresh', pool: '40' });
+  await expect.poll(async () => api.values(namespace)).toEqual({ db: 'password: new', password: 'fresh', pool: '40' });
 });
 
 test('History cancels a waiting rollout, and a later undo does not warn of a rolled-back request', async ({ as, api, namespace }) => {

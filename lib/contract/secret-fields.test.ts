@@ -27,6 +27,7 @@ test.each([
   'Server=db;Password=pw;Pool=5',
   '{"API key": "pw"}',
   'db password = pw',
+  'export DB_PASSWORD_OLD=pw',
   'credentials:\n  username: app\n  pin: pw\nhost: db',
   'secrets = { ttl = 5, stripe = "pw" }',
   'password: # rotated in March\n  pw\nhost: db',
@@ -49,6 +50,7 @@ test.each([
   '{"label": "Password:", "hint": "Token: "}',
   '<password/><password></password> Send <token> here',
   'token bucket',
+  'Token lifetime: how long a login lasts',
   'Password reset\nhas been requested',
 ])('finds no secret in %j', (text) => {
   expect(found(text)).toEqual([]);

@@ -119,7 +119,8 @@ function* assignments(text: string): Generator<SecretField> {
   let [groupEnd, valueEnd] = [0, 0];
   for (const match of text.matchAll(ASSIGNMENT)) {
     const { quoted, bare = '' } = match.groups ?? {};
-    const name = quoted ?? bare;
+    // `db password` is a name, but `Token lifetime` begins a sentence.
+    const name = quoted ?? (bare.includes(' ') && !endsInSecretWord(bare) ? bare.slice(bare.lastIndexOf(' ') + 1) : bare);
     // The value before has been tested for random text already.
     if (!SECRET_HINT.test(name) || (match.index < valueEnd && isKeyName(name))) continue;
     // Neither `token-service:8080` nor `arn:…:secret:db` is a field.

@@ -87,11 +87,17 @@ test.each([
   ['text', 'password = a\n  b', 'password = a\n  c', true],
   ['text', 'postgres://app:a@db', 'postgres://app:b@db', true],
 ] as const)('in %s, %j and %j differ in a secret field: %s', (type, a, b, expected) => {
-  const [before, after] = [a, b].map((value) => ({ type, value }));
+  const [before, after] = [
+    { type, value: a },
+    { type, value: b },
+  ];
   expect([changesSecretField(before, after), changesSecretField(after, before)]).toEqual([expected, expected]);
 });
 
-const shapes = [
+type Form<T> = (name: string, value: string) => T;
+type Version = { readonly type: 'json' | 'yaml' | 'text'; readonly value: string };
+
+const shapes: Form<unknown>[] = [
   (name, value) => ({ [name]: value }),
   (name, value) => ({ [name]: [value, value] }),
   (name, value) => ({ [name]: { prod: { eu: value } } }),
@@ -113,15 +119,16 @@ const shapes = [
   (name, value) => ({ args: ['serve', `--${name}`, value] }),
   (name, value) => ({ embedded: JSON.stringify({ [name]: value }) }),
 ];
-const writers = [
+const writers: ((data: unknown) => Version)[] = [
   (data) => ({ type: 'json', value: JSON.stringify(data) }),
   (data) => ({ type: 'json', value: JSON.stringify(data, null, 2) }),
   (data) => yaml(stringify(data)),
   (data) => yaml(stringify(data, { indentSeq: false, lineWidth: 30 })),
   (data) => yaml(stringify(data, { collectionStyle: 'flow' })),
 ];
-const xml = (value) => value.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;').replaceAll('"', '&quot;');
-const lines = [
+const xml = (value: string): string =>
+  value.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;').replaceAll('"', '&quot;');
+const lines: Form<string>[] = [
   (name, value) => `<${name}>${xml(value)}</${name}>`,
   (name, value) => `<${name}><![CDATA[${value.replaceAll(']', '')}]]></${name}>`,
   (name, value) => `<add key="${name}" value="${xml(value)}"/>`,
@@ -135,12 +142,15 @@ const lines = [
 ];
 const document = fc.oneof(
   fc
-    .tuple(fc.constantFrom(...shapes), fc.constantFrom(...writers), fc.constantFrom('json', 'yaml', 'text'))
-    .map(([shape, write, type]) => (name, value, pool) => {
+    .tuple(fc.constantFrom(...shapes), fc.constantFrom(...writers), fc.boolean())
+    .map(([shape, write, isText]) => (name: string, value: string, pool: number): Version => {
       const written = write({ db: shape(name, value), pool });
-      return type === 'text' ? { ...written, type } : written;
+      return isText ? { ...written, type: 'text' } : written;
     }),
-  fc.constantFrom(...lines).map((line) => (name, value, pool) => ({ type: 'text', value: `${line(name, value)}\npool=${pool}\n` })),
+  fc.constantFrom(...lines).map((line) => (name: string, value: string, pool: number): Version => ({
+    type: 'text',
+    value: `${line(name, value)}\npool=${pool}\n`,
+  })),
 );
 const secret = fc
   .array(fc.constantFrom('§', '\n', ' ', '"', "'", '#', ': ', '\\', ',', ';', '&', '{', '}', ']', '<', '>', '=', '- '), { maxLength: 20 })

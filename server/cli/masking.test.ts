@@ -151,3 +151,23 @@ test.each(['put shop/prod pin Hunter-2 --secret', 'set shop/prod pin=Hunter-2 --
     expect(stderr).not.toContain('Hunter');
   },
 );
+
+test.each([
+  ['env.yaml', 'yaml', '- name: DB_PASSWORD\n  value: Hunter-N\n- name: POOL\n  value: size-N\n'],
+  ['task.json', 'json', '[\n{"value": "Hunter-N", "name": "DB_PASSWORD"},\n{"value": "size-N", "name": "POOL"}\n]\n'],
+  ['web.xml', 'text', '<add key="SmtpPassword" value="Hunter-N"/>\n<password>Hunter-N</password>\n<pool>size-N</pool>\n'],
+  ['redis.conf', 'text', 'requirepass Hunter-N\npool size-N\n'],
+] as const)('a plan shows the changed lines of %s, but not its password', async (key, type, text) => {
+  cli.write({
+    old: text.replaceAll('-N', '-1'),
+    'new.json': JSON.stringify({ confman: 1, entries: [{ key, type, value: text.replaceAll('-N', '-2') }] }),
+  });
+  expect(await confman(`put files ${key} --file old --type ${type}`)).toMatchObject({ code: 0 });
+  for (const output of ['table', 'json']) {
+    const { stdout, stderr } = await confman(`plan new.json -n files -o ${output}`);
+    expect(stdout, stderr).toContain('size-2');
+    expect(stdout).toContain('******** (changed)');
+    expect(stdout + stderr).not.toContain('Hunter');
+  }
+  expect((await confman('ls files --values')).stdout).not.toContain('Hunter');
+});

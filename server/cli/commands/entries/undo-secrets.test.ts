@@ -184,10 +184,11 @@ test('the value of a flattened pair is a secret by the name beside it', async ()
   const n = await make({});
   const env = { CONFMAN_ENDPOINT: n.fixture.urls[0] ?? '', CONFMAN_KEY: n.as('root').key };
   const first = await cli(n, 'set NS env/0/name=DB_PASSWORD env/0/value=leak env/1/name=REGION env/1/value=eu-west');
-  await cli(n, 'set NS env/0/value=rotated-Pw1 env/1/value=us-east');
+  const second = await cli(n, 'set NS env/0/value=rotated-Pw1 env/1/value=us-east');
   const restore = `restore NS --to ${/\d+:\d+/.exec(first.stdout)?.[0]} --yes`;
   expect(await cli(n, restore)).toMatchObject({ code: 4 });
-  const lines = ['ls NS --values', 'history NS env/0/value', 'diff NS env/0/value', 'search Pw1', restore];
+  const revert = `revert NS ${/\d+:\d+/.exec(second.stdout)?.[0]} --dry-run`;
+  const lines = ['ls NS --values', 'history NS env/0/value', 'diff NS env/0/value', 'search Pw1', revert];
   for (const line of lines) {
     const { stdout, stderr } = await workspace.run(line.replaceAll('NS', n.name).split(' '), { env, terminal: true });
     expect(stdout + stderr, line).toMatch(/\*{8}|masked/);
