@@ -1,19 +1,18 @@
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { makeDirectory } from '../../../../lib/client/node/make-directory.ts';
-import { withVariablePrecedence } from '../../../../lib/values/env.ts';
 import { type ImportFormat, parseDocument, writeDocument, writePlainDocument } from '../../../../lib/values/documents.ts';
 import { withKeptKeys } from '../../../../lib/values/kept-keys.ts';
-import { dialectOfName } from '../../../../lib/values/shape.ts';
 import { flagOption, namespaceOption, refuseOptions } from '../../arguments.ts';
 import { connectToCurrent } from '../../current-reads.ts';
 import { CommandError, UsageError } from '../../exit.ts';
 import { resolvedEntries } from '../../../../lib/changes/resolved-entries.ts';
 import { readLayers } from '../../inherited.ts';
+import { withLayerPrecedence } from './layered-entries.ts';
 import { noteInherited } from './left-out.ts';
 import { type MarkedEntry, readMarked, readOwnEntries } from './marked-entries.ts';
 import { readExportSecrecy, warnOfSecretFiles } from './secret-files.ts';
-import { shapeOption } from './shape-options.ts';
+import { exportShape } from './shape-options.ts';
 import { writeWholeFile } from './write-file.ts';
 import type { Entry } from '../../../../lib/contract/model.ts';
 import { type ImportRow, planImport } from '../../../../lib/changes/plan-import.ts';
@@ -39,7 +38,13 @@ export async function exportDocument(run: Run, format: ImportFormat, path: strin
   await writeDocuments(run, connection, format, { root: path === '-' ? null : file, paths: [[namespace, '']] });
 }
 
-async function readEntries(run: Run, connection: Connection, format: ImportFormat, namespace: string): Promise<readonly MarkedEntry[]> {
+async function readEntries(
+  run: Run,
+  connection: Connection,
+  format: ImportFormat,
+  namespace: string,
+  file: string,
+): Promise<readonly MarkedEntry[]> {
   if (!flagOption(run, 'resolved')) return readOwnEntries(run, connection, namespace);
   const { client, read } = connection;
   const layers = await readMarked(run, async (restricted) => readLayers(client, namespace, { ...read, restricted }));
@@ -47,7 +52,7 @@ async function readEntries(run: Run, connection: Connection, format: ImportForma
   const entries = resolvedEntries(namespace, { ...layers, entries: layers.entries.map((entry) => ({ ...entry, isMasked: entry.secret })) });
   // The list of layers does not tell an empty namespace from a mistyped one.
   if (entries.length === 0) await client.namespaces.get(namespace, read);
-  return format === 'env' ? withVariablePrecedence(entries, [...layers.sources, namespace]) : entries;
+  return withLayerPrecedence(format, exportShape(run, format, file), entries, [...layers.sources, namespace]);
 }
 
 /** Writes a document per namespace, once all have been read. Paths are relative to `root`, which is null for standard output. */
@@ -64,7 +69,7 @@ export async function writeDocuments(
   let lacksKeptKeys = false;
   for (const [namespace, path] of paths) {
     const file = resolve(root ?? '-', path);
-    const allEntries = await readEntries(run, connection, format, namespace);
+    const allEntries = await readEntries(run, connection, format, namespace, file);
     const entries = allEntries
       .filter(({ restricted }) => restricted !== true)
       .map((entry) => withMask({ ...entry, namespace, value: entry.value ?? '' }));
@@ -98,12 +103,8 @@ export async function writeDocuments(
 /** Chooses the form of the document, and refuses options that do not apply to it. */
 function writerOf(run: Run, format: ImportFormat, namespace: string, path: string): Writer {
   if (format !== 'json' && format !== 'yaml') refuseOptions(run, ['plain'], 'works only with --format json or yaml');
-  const givenShape = shapeOption(run, 'unflatten', format);
-  if (format === 'env' || format === 'properties') {
-    refuseOptions(run, ['structured', 'unflatten'], `does not work with ${format}, which has no nested values`);
-    return (entries) => writeDocument(format, namespace, entries);
-  }
-  const shape = { ...givenShape, dialect: givenShape.dialect ?? dialectOfName(path) };
+  const shape = exportShape(run, format, path);
+  if (format === 'env' || format === 'properties') return (entries) => writeDocument(format, namespace, entries);
   const withWarning =
     (write: Writer): Writer =>
     async (entries) => {
