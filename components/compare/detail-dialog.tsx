@@ -44,8 +44,7 @@ export function DetailDialog({ sides, row, renderMissing, onPromote, onClose }: 
   );
   return (
     <InfoDialog size="wide" title={key} description={<StateTag row={row} sides={sides} />} actions={action} onClose={onClose}>
-      {row.renamed === null ? null : <p className="text-sm text-ink-soft">{renamedHint(row.renamed)}</p>}
-      {row.isMarkedOwn && !row.own ? <p className="text-sm text-ink-soft">{MARKED_OWN}</p> : null}
+      <Remarks row={row} />
       {left !== null && right !== null && left.type !== right.type ? (
         <p className="text-sm">
           Type: {TYPE_LABELS[right.type]} → {TYPE_LABELS[left.type]}
@@ -76,6 +75,11 @@ export function DetailDialog({ sides, row, renderMissing, onPromote, onClose }: 
       </div>
     </InfoDialog>
   );
+}
+
+function Remarks({ row: { renamed, isMarkedOwn, own } }: Pick<DetailDialogProps, 'row'>): ReactElement | null {
+  const remarks = [renamed === null ? [] : `${renamedHint(renamed)}.`, isMarkedOwn && !own ? MARKED_OWN : []].flat();
+  return remarks.length === 0 ? null : <p className="text-sm text-ink-soft">{remarks.join(' ')}</p>;
 }
 
 function Side({

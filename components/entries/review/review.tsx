@@ -107,16 +107,7 @@ export function Review({ children, split, table, problems, onClose, ...proposal 
         <>
           {problems}
           <RunFailure run={run} indivisible={proposal.indivisible === true} canSkip={canSkip} onRetry={() => void save(choices)} />
-          {invalidCount === undeletable ? null : (
-            <Notice
-              variant="bad"
-              live="polite"
-              title={`${pluralize(invalidCount - undeletable, 'value is', 'values are')} invalid. The reasons are in the list.`}
-            />
-          )}
-          {undeletable === 0 ? null : (
-            <Notice variant="bad" live="polite" title={`${pluralize(undeletable, 'required key', 'required keys')} cannot be deleted.`} />
-          )}
+          <Refusals values={invalidCount - undeletable} deletions={undeletable} />
           {run.prepared.length === 0 || outcome.kind === 'saving' ? null : (
             <Notice variant="info" live="polite" title="Partly done. Trying again continues from here">
               {run.prepared.join(' ')}
@@ -153,6 +144,24 @@ function addressAfter(batches: readonly SavedBatch[], isDraft: boolean): string 
   return second === undefined
     ? paths.request(first)
     : `${paths.requests}?show=${open.length === 0 ? 'published' : isDraft ? 'draft' : 'open'}`;
+}
+
+/** Counts the edits that the dry run has refused. */
+function Refusals({ values, deletions }: Readonly<Record<'values' | 'deletions', number>>): ReactElement {
+  return (
+    <>
+      {values === 0 ? null : (
+        <Notice
+          variant="bad"
+          live="polite"
+          title={`${pluralize(values, 'value is', 'values are')} invalid. The reasons are in the list.`}
+        />
+      )}
+      {deletions === 0 ? null : (
+        <Notice variant="bad" live="polite" title={`${pluralize(deletions, 'required key', 'required keys')} cannot be deleted.`} />
+      )}
+    </>
+  );
 }
 
 function RunFailure({

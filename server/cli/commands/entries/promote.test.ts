@@ -81,7 +81,10 @@ describe('without keys', () => {
 
   test('a script also fails while nothing differs', async () => {
     await prepare('set a k=1', 'set b k=1');
-    expect(await confman('promote a b --yes')).toMatchObject({ code: 2, stderr: expect.stringContaining('a and b are the same') });
+    expect(await confman('promote a b --yes')).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('a and b are the same') as string,
+    });
   });
 
   test('a dry run shows what diff-env shows', async () => {
@@ -161,7 +164,7 @@ describe('a document with secret fields', () => {
     }
     expect(await confman('promote s/dev s/prod db --dry-run')).toMatchObject({
       code: 0,
-      stderr: expect.stringContaining('--with-secrets'),
+      stderr: expect.stringContaining('--with-secrets') as string,
     });
     expect(current()).toBe(PROD);
     await prepare('promote s/dev s/prod db --with-secrets db --yes', 'promote s/dev s/prod db --with-secrets db --yes');
