@@ -61,11 +61,9 @@ export function expandReferences(source: string, variables: Map<string, string>,
     else if (HAS_WORD.test(frame.operator) && match.index < (lastQuotes.get(token) ?? 0)) frame.quote = token;
     else if (token === '}' && frame !== root) {
       openFrames.pop();
-      const { text, unresolved, usesDefault, needsEnvironment } = resolve(frame, variables);
-      const outer = openFrames.at(-1) ?? root;
-      outer.usesDefault ||= usesDefault;
-      outer.needsEnvironment ||= needsEnvironment;
-      add(text, unresolved);
+      const word = resolve(frame, variables);
+      passOnDefaults(word, openFrames.at(-1) ?? root);
+      add(word.text, word.unresolved);
     } else if (letter !== undefined) add(unescaped(letter, hasEscapes));
     else if (plain !== undefined || operator === '}') add(variables.get(name) ?? token, !variables.has(name));
     else if (token.includes('{')) openFrames.push({ opening: token, name, operator, text: '', unresolved: token === '${' });
@@ -74,6 +72,11 @@ export function expandReferences(source: string, variables: Map<string, string>,
   add(source.slice(at));
   for (const frame of openFrames.splice(0)) add(frame.opening + frame.text, frame.unresolved || frame.name !== '');
   return root;
+}
+
+function passOnDefaults(word: Expansion, outer: Frame): void {
+  outer.usesDefault ||= word.usesDefault;
+  outer.needsEnvironment ||= word.needsEnvironment;
 }
 
 function unescaped(letter: string, hasEscapes: boolean): string {

@@ -2,6 +2,7 @@
 import { joinTruncated } from '../kernel/truncate.ts';
 import type { OnNote, ParsedEntry } from './entry.ts';
 import { type Expansion, expandReferences } from './env-references.ts';
+import { isVariable, variableOf, variableValue } from './env-variables.ts';
 import { type Annotation, WARNING_PREFIX, annotatedEntry, readComments, statedType, writeComments } from './annotations.ts';
 import { isSection, sectionError } from './whole-file.ts';
 
@@ -13,8 +14,6 @@ const QUOTES: readonly string[] = ['"', "'", '`'];
 const LINE_END = /[^\S\n]*;?[^\S\n]*(?:\n|$)|[^\S\n]+#/y;
 /** Matches a line that has no value, and passes on what other lines have set. */
 const EXPORT = /^\s*export(?:[^\S\n]+[A-Za-z_]\w*)+[^\S\n]*;?[^\S\n]*(?:#.*)?$/;
-/** Matches a null of YAML or JSON, without comments. */
-const NULL = /^(?:---(?:\s+|$))?(?:!!null(?:\s+|$))?(?:(?:~|null|Null|NULL)(?:\s+|$))?(?:\.\.\.)?$/;
 const LINES_SHOWN_MAX = 20;
 const UNRESOLVED = 'it refers to a variable that no line above sets, or to a shell feature: the reference is stored as written';
 const SHELL_DIFFERS =
@@ -254,24 +253,6 @@ export function withVariablePrecedence<E extends { readonly namespace: string; r
     const winner = winners.get(variableOf(entry.key, '')) ?? entry;
     return winner.namespace === entry.namespace ? entry : { ...winner, key: entry.key };
   });
-}
-
-/** Returns the value that a program gets in a variable. A null is empty, however JSON or YAML writes it. */
-export function variableValue({ type, value }: Pick<ParsedEntry, 'type' | 'value'>): string {
-  if (type !== 'json' && type !== 'yaml') return value;
-  const content = value.replaceAll(/(?<!\S)#.*/g, '').trim();
-  return NULL.test(content) ? '' : value;
-}
-
-/** Converts a key to the name of a variable: `DB_POOL` for `db/pool`. */
-export function variableOf(key: string, prefix: string, keepCase = false): string {
-  const word = key.replaceAll(/[^A-Za-z0-9_]/gu, '_');
-  const name = `${prefix}${keepCase ? word : word.toUpperCase()}`;
-  return /^\d/.test(name) ? `_${name}` : name;
-}
-
-export function isVariable(key: string): boolean {
-  return /^[A-Za-z_]\w*$/.test(key);
 }
 
 function plainName(key: string): string {

@@ -1,6 +1,6 @@
 /** Reads and writes the entries of INI files, in one dialect or in the syntax that all of them share. */
 import { groupBy } from '../../kernel/group-by.ts';
-import { variableValue } from '../env.ts';
+import { variableValue } from '../env-variables.ts';
 import { jsonChildren } from '../format-json.ts';
 import { jsonValue } from '../json-entries.ts';
 import { COMMON } from './common.ts';

@@ -1,5 +1,6 @@
 /** Resolves entries of several layers whose keys differ, but take the same place in a document. */
-import { variableValue, withVariablePrecedence } from '../../../../lib/values/env.ts';
+import { variableValue } from '../../../../lib/values/env-variables.ts';
+import { withVariablePrecedence } from '../../../../lib/values/env.ts';
 import type { ImportFormat } from '../../../../lib/values/documents.ts';
 import type { ParsedEntry } from '../../../../lib/values/entry.ts';
 import type { Shape } from '../../../../lib/values/shape.ts';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { variableOf } from '../../../../../lib/values/env.ts';
+import { variableOf } from '../../../../../lib/values/env-variables.ts';
 import { BLOCKED_NAMES } from './blocked-names.ts';
 import { type EnvironmentOptions, variablesOf } from './environment.ts';
 import type { Settings } from '../subscription/settings.ts';

@@ -1,5 +1,5 @@
 /** Converts entries to environment variables. */
-import { variableValue } from '../../../../../lib/values/env.ts';
+import { variableValue } from '../../../../../lib/values/env-variables.ts';
 import { type Setting, type Settings, layersOf, mergeSettings } from '../subscription/settings.ts';
 import { isBlocked } from './blocked-names.ts';
 import { type Naming, namedSettings } from './variable-names.ts';

@@ -1,6 +1,6 @@
 /** Decides under which names a program gets its entries. */
 import { groupBy } from '../../../../../lib/kernel/group-by.ts';
-import { isVariable, variableOf } from '../../../../../lib/values/env.ts';
+import { isVariable, variableOf } from '../../../../../lib/values/env-variables.ts';
 import type { Setting } from '../subscription/settings.ts';
 
 export interface Naming {
