@@ -50,6 +50,7 @@ test.each([
   await layers(base, prod);
   for (const namespaces of ['-n app/prod', '-n app/base -n app/prod --own'])
     expect(JSON.parse(await ok(`render ${namespaces} --document - --format json --unflatten`))).toEqual(expected);
+  expect(JSON.parse(await ok('export -n app/prod --resolved --format json --unflatten'))).toEqual(expected);
 });
 
 test('keeps a value beside the keys below it where the program reads both, or the value has other members', async () => {
