@@ -59,7 +59,7 @@ export function useImport(namespace: string | null): ImportState {
         return;
       }
       if (parsed.kind === 'error') {
-        setResult({ plan: null, fault: `This is not valid ${IMPORT_FORMAT_LABELS[input.format]}: ${parsed.message}` });
+        setResult({ plan: null, fault: `This cannot be imported as ${IMPORT_FORMAT_LABELS[input.format]}: ${parsed.message}` });
         return;
       }
       const [own, inherited] = await loadExistingEntries(signal);

@@ -50,3 +50,10 @@ test('properties round-trip exactly, in ASCII', () => {
     { seed: 7, numRuns: 60 },
   );
 });
+
+test('null is written as the empty value, and read back as null', () => {
+  const entries = [{ key: 'a', type: 'yaml', value: '~' }] as const;
+  const text = writeProperties(entries);
+  expect(text).toMatch(/^a=\n/m);
+  expect(readProperties(text)).toMatchObject(entries);
+});

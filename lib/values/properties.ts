@@ -1,6 +1,7 @@
 /** Reads and writes `.properties` files as `java.util.Properties` does. */
 import type { OnNote, ParsedEntry } from './entry.ts';
 import { annotatedEntry, readComments, statedType, writeComments } from './annotations.ts';
+import { variableValue } from './env-variables.ts';
 import { multiDocumentError, isSection, sectionError } from './whole-file.ts';
 
 const BLANK = /^[ \t\f]*/;
@@ -42,9 +43,9 @@ export function propertiesDocuments(source: string, onNote?: OnNote): readonly (
     const [head = '', name = ''] = KEY.exec(logicalLine) ?? [];
     const [key, value] = [unescaped(name, firstLine), logicalLine.slice(head.length)];
     const annotation = readComments(comments, { line: firstLine, onNote, sets: (annotatedKey) => annotatedKey === key });
-    documents
-      .at(-1)
-      ?.push({ ...annotatedEntry({ key, value: unescaped(value, firstLine), source: value }, annotation, escapedValue), line: firstLine });
+    const formatValue = (stored: string): string => escapedValue(variableValue({ type: annotation.type ?? 'text', value: stored }));
+    const entry = annotatedEntry({ key, value: unescaped(value, firstLine), source: value }, annotation, formatValue);
+    documents.at(-1)?.push({ ...entry, line: firstLine });
     comments = [];
   }
   return documents.filter((entries) => entries.length > 0);
@@ -61,10 +62,11 @@ function unescaped(text: string, line: number): string {
 /** Writes entries as a properties file, in characters that Java reads in every encoding. */
 export function writeProperties(entries: readonly ParsedEntry[]): string {
   return entries
-    .map(
-      (entry) =>
-        `${writeComments(entry, statedType(entry))}${escaped(entry.key).replaceAll(/[ =:]/g, '\\$&')}=${escapedValue(entry.value)}\n`,
-    )
+    .map((entry) => {
+      const written = variableValue(entry);
+      const comments = writeComments(entry, { ...statedType(entry), ...(written !== entry.value && { value: entry.value }) });
+      return `${comments}${escaped(entry.key).replaceAll(/[ =:]/g, '\\$&')}=${escapedValue(written)}\n`;
+    })
     .join('');
 }
 
