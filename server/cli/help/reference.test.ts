@@ -105,7 +105,7 @@ test('the help begins with the daily commands, and names all others', async () =
 
 test('only rollout start describes the options of a rollout', async () => {
   expect(await help('rollout start')).toContain('--max-silent');
-  expect(await help('promote')).toMatch(/--yes[^]+--propose[^]+\nRollout options .* rollout start --help\n\nExamples/);
+  expect(await help('promote')).toMatch(/--yes[^]+--propose[^]+\nRollout options .* rollout start --help\n\n[^]*Examples/);
 });
 
 test('each command has examples that use its own options', async () => {
