@@ -80,23 +80,20 @@ test.each<[ImportFormat, string, string, string]>([
   expect(`${row?.kind} ${row?.desired.type} ${row?.desired.value}`).toBe(expected);
 });
 
-test('an untyped value that a yaml entry would read as something else gets a note', async () => {
-  expect(
-    (
-      await importAll([
-        ['yaml', 'a: [1]'],
-        ['env', 'a="ab #cd"'],
-      ])
-    )?.desired.note,
-  ).toContain('YAML source');
-  expect(
-    (
-      await importAll([
-        ['yaml', 'a: [1]'],
-        ['env', 'a="b: 2\n"'],
-      ])
-    )?.desired.note,
-  ).toBeUndefined();
+test.each([
+  ['#ff0000', 'refused'],
+  ['closed today #1', 'refused'],
+  ['&Xy7', 'refused'],
+  ['!Xy7 a', 'refused'],
+  ['-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----\n', 'refused'],
+  ['ff#000', 'changed'],
+  ['"a #1"', 'changed'],
+  ['a: 1 # one', 'changed'],
+  ['# all off\n# a, b\n', 'changed'],
+  ['- a\n- b\n', 'changed'],
+])('the untyped value %j over a yaml entry is %s', async (value, kind) => {
+  const row = await planEntry({ key: 'port', type: 'text', value }, { ...port, type: 'yaml', value: '000000' }, {});
+  expect(row.kind).toBe(kind);
 });
 
 test('a long untyped value over a yaml entry is planned without backtracking', async () => {

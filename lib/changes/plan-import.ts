@@ -5,7 +5,7 @@ import { valueOfFile } from '../values/file-type.ts';
 import { CONFLICT, conflictLine } from '../values/whole-file.ts';
 import { lastOfEachKey } from '../values/repeated-keys.ts';
 import { suggestType } from '../values/suggest-type.ts';
-import { YAML_NULL } from '../values/yaml-scalars.ts';
+import { YAML_NULL, lossAsYaml } from '../values/yaml-scalars.ts';
 import type { Entry, EntryType } from '../contract/model.ts';
 import type { ParsedEntry } from '../values/entry.ts';
 
@@ -35,10 +35,6 @@ export interface PlanOptions {
 }
 
 export type TypedValue = Pick<Entry, 'type' | 'value'>;
-
-/** Matches what YAML does not read as text in a single line. */
-const YAML_SYNTAX = /^(?:[-?:] |[#'"&*!|>[{])|\s#|: /;
-const YAML_SOURCE_NOTE = 'the entry has the type yaml, so this string is stored as YAML source';
 
 /**
  * Compares imported entries with the existing ones. If a key occurs twice, the last one counts, as in programs that read such files.
@@ -79,10 +75,12 @@ export async function planEntry(
   const type = typeOf(entry, baseEntry, options);
   const value = valueOfFile(type, entry.value);
   const description = entry.description === (current?.description ?? '') ? undefined : entry.description;
-  const desired = { ...entry, type, value, description, note: noteOf(entry, type) ?? entry.note };
+  const desired = { ...entry, type, value, description };
   const row = { key: entry.key, reason: entry.fault ?? keyError(entry.key), desired, current };
   if (row.reason !== null) return { ...row, kind: 'refused' };
   if (current?.value === value && current.type === type && description === undefined) return { ...row, kind: 'equal' };
+  const loss = type === 'yaml' && entry.type !== type ? lossAsYaml(value) : null;
+  if (loss !== null) return { ...row, kind: 'refused', reason: `not valid for the entry's type, yaml: ${loss}; ${retypeAdvice(entry)}` };
   const error = type === validType ? null : await checkValue(type, value);
   if (error === null) return { ...row, kind: current === null ? 'added' : 'changed' };
   const conflict = conflictLine(value);
@@ -105,17 +103,11 @@ export function isRetyped(key: string, { retype, retypeKeys }: PlanOptions): boo
   return retype === true || retypeKeys?.includes(key) === true;
 }
 
-/** Whether a line of a document gives a value to an entry that holds null, whose type only tells the format that it came from. */
-function replacesNull({ line, value }: ParsedEntry, current: TypedValue): boolean {
+/** Whether a source gives a value to an entry that holds null, whose type only tells the format that it came from. */
+function replacesNull({ value }: ParsedEntry, current: TypedValue): boolean {
   const holdsNull =
     (current.type === 'json' || current.type === 'yaml') && current.value !== undefined && YAML_NULL.test(current.value.trimEnd());
-  return holdsNull && line !== undefined && value !== current.value;
-}
-
-function noteOf(entry: ParsedEntry, type: EntryType): string | undefined {
-  if (entry.explicitType === true || entry.line === undefined) return undefined;
-  const isMisread = type === 'yaml' && entry.type === 'text' && !entry.value.includes('\n') && YAML_SYNTAX.test(entry.value);
-  return isMisread ? `${YAML_SOURCE_NOTE}; ${retypeAdvice(entry)}` : undefined;
+  return holdsNull && value !== current.value;
 }
 
 function retypeAdvice({ type, line }: ParsedEntry): string {

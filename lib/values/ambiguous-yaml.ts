@@ -1,7 +1,8 @@
 /** Finds unquoted values that YAML 1.1 reads differently. Schemas see YAML 1.2, but PyYAML, SnakeYAML and Ruby implement 1.1. */
-import { visit } from 'yaml';
+import { parse, visit } from 'yaml';
 import { violationAt, isViolation, type ValueViolation } from './violation.ts';
 import { composeYaml } from './yaml.ts';
+import { changesInQuotes } from './yaml-scalars.ts';
 
 /** What YAML 1.1 makes of each form. */
 const FORMS: readonly (readonly [RegExp, string])[] = [
@@ -13,6 +14,14 @@ const FORMS: readonly (readonly [RegExp, string])[] = [
   [/^(?:0o[0-7]+|[-+]?(?:0\d*[89]\d*|\d+[eE][-+]?\d+|\d*\.\d*[eE]\d+))$/, 'text'],
 ];
 const SCALAR_CHARS_MAX = 64;
+
+/** Returns what YAML 1.1 reads from a value that is one such scalar; null for any other value. A date is an object, as no JSON scalar is. */
+export function olderReading(value: string): { readonly data: unknown; readonly kind: string } | null {
+  const source = value.trim();
+  const kind = source.length <= SCALAR_CHARS_MAX && changesInQuotes(source) ? FORMS.find(([form]) => form.test(source))?.[1] : undefined;
+  if (kind === undefined || kind === 'text') return null;
+  return { kind, data: kind === 'a date' ? {} : parse(source, { version: '1.1' }) };
+}
 
 /** Returns the first such value of a YAML text, without quoting it; null if there is none. */
 export function ambiguousScalar(text: string): ValueViolation | null {

@@ -1,14 +1,10 @@
 /** The names and values of entries as environment variables. */
 import type { ParsedEntry } from './entry.ts';
+import { YAML_NULL } from './yaml-scalars.ts';
 
-/** Matches a null of YAML or JSON, without comments. */
-const NULL = /^(?:---(?:\s+|$))?(?:!!null(?:\s+|$))?(?:(?:~|null|Null|NULL)(?:\s+|$))?(?:\.\.\.)?$/;
-
-/** Returns the value that a program gets in a variable. A null is empty, however JSON or YAML writes it. */
+/** Returns the value that a program gets in a variable. A null of JSON or YAML is empty. */
 export function variableValue({ type, value }: Pick<ParsedEntry, 'type' | 'value'>): string {
-  if (type !== 'json' && type !== 'yaml') return value;
-  const content = value.replaceAll(/(?<!\S)#.*/g, '').trim();
-  return NULL.test(content) ? '' : value;
+  return (type === 'json' || type === 'yaml') && YAML_NULL.test(value.trim()) ? '' : value;
 }
 
 /** Converts a key to the name of a variable: `DB_POOL` for `db/pool`. */

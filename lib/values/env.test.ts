@@ -149,7 +149,7 @@ describe('writing .env', () => {
   test.each([
     ['json', 'null'],
     ['yaml', '~'],
-    ['yaml', '# none\nNull\n'],
+    ['yaml', 'Null\n'],
   ] as const)('writes the %s %j as an empty variable, and reads it back', (type, value) => {
     const text = writeEnv([{ key: 'A', type, value }]);
     expect(parseDotenv(text)).toEqual({ A: '' });

@@ -187,13 +187,14 @@ function isTyped(node: Node | null): boolean {
 }
 
 /** Converts a scalar whose tag, if it has one, only states a type. SOPS removes such tags, and yq adds them. */
-function scalarValue({ value, source = '', tag, type }: Scalar): Omit<ParsedEntry, 'key'> {
+function scalarValue({ value, source: written = '', tag, type }: Scalar): Omit<ParsedEntry, 'key'> {
+  // Without its tag, `!!float 1` would be an integer.
+  const source = tag === `${CORE_TAG}float` && /^[-+]?\d[\d_]*$/.test(written) ? `${written}.0` : written;
   if (tag === '!' && type === 'PLAIN' && source === '') return { value: '', type: 'text', fault: BARE_TAG };
   const isString = tag === undefined ? type !== 'PLAIN' : tag === '!' || tag === `${CORE_TAG}str`;
   if (isString) return { value: source, type: 'text' };
   if (typeof value === 'boolean') return { value: String(value), type: 'boolean' };
   if (tag !== undefined && typeof value === 'string' && !isOlderNumber(tag, source)) return { value: '', type: 'text', fault: WRONG_TAG };
-  if (tag === `${CORE_TAG}float` && /^-?\d+$/.test(source) && JSON_NUMBER.test(source)) return { value: `${source}.0`, type: 'number' };
   if (tag === undefined ? isCommonNumber(source) : JSON_NUMBER.test(source)) return { value: source, type: 'number' };
   if (isKeptAsWritten(source)) return { value: source, type: 'yaml' };
   return { value: source, type: 'text', ...(source.includes(':\u00a0') && { note: SPACE_NOTE }) };

@@ -45,3 +45,17 @@ export function scalarAsJson(source: string): string {
     .replace(/\.(?=e|$)/i, '');
   return JSON_NUMBER.test(digits) ? digits : JSON.stringify(source);
 }
+
+/** Matches the start of a map or a list. */
+const COLLECTION = /^[ \t]*[[{]|:(?:\s|$)|^[ \t]*-(?:\s|$)/m;
+
+/**
+ * Says why a value whose type nobody has stated cannot keep the type `yaml`; null if it can. An entry that held `null` or `0644` has that
+ * type, and its next value may be a password such as `#Xy7`, or a certificate.
+ */
+export function lossAsYaml(value: string): string | null {
+  const text = value.trim();
+  if (COLLECTION.test(text)) return null;
+  if (text.includes('\n')) return /^(?:[#|>'"!&]|---\s)/.test(text) ? null : 'YAML would join its lines';
+  return /^[#&!|>]|^[^'"].*[ \t]#/.test(text) ? 'YAML would read a part of it as a comment, a tag or an anchor' : null;
+}

@@ -4,6 +4,7 @@ import type { Entry } from '../../../lib/contract/model.ts';
 import { keyError } from '../../../lib/contract/names.ts';
 import { checkValue } from '../../../lib/values/check-value.ts';
 import { suggestType } from '../../../lib/values/suggest-type.ts';
+import { lossAsYaml } from '../../../lib/values/yaml-scalars.ts';
 import { MASK } from '../../policies/secret-masking.tsx';
 import { type Content, type Edit, changesNothing, storedContentOf } from '../../../lib/changes/edit.ts';
 import { problemAtLine } from '../review/edit-messages.ts';
@@ -92,5 +93,6 @@ async function contentOf(key: string, { value, line }: Line, entry: Entry | unde
     keyError(key) ??
     (value.includes(MASK.slice(0, 2)) ? 'replace the whole mask with the new value' : (await checkValue(type, value))?.detail);
   if (error !== undefined) throw lineError(line, `${key}: ${error}`);
-  return { value, type };
+  // The review shows the change of type.
+  return { value, type: type === 'yaml' && value !== entry?.value && lossAsYaml(value) !== null ? 'text' : type };
 }

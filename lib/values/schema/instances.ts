@@ -15,7 +15,7 @@ export interface Instance {
   readonly shifted: (direction: 1 | -1) => unknown;
 }
 
-function plainInstance(data: unknown): Instance {
+export function plainInstance(data: unknown): Instance {
   return { data, offsetOf: () => 0, inexact: [], shifted: () => data };
 }
 

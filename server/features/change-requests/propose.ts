@@ -6,7 +6,7 @@ import { linearizable } from '../../services/routing/linearizable.ts';
 import { versionPosition } from '../../services/routing/version-position.ts';
 import type { WriteCall } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
-import { validatePut } from '../entries/validate-put.ts';
+import { checkKeptType, validatePut } from '../entries/validate-put.ts';
 import { checkBytes, checkKeys } from '../entries/write-batch.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireDescription } from '../entries/require-description.ts';
@@ -124,6 +124,7 @@ async function changeOf(
   const { value, ifRestricted = base.ifRestricted, ifChanged = base.ifChanged } = operation;
   const put = { key, value, type: operation.type ?? base.type ?? 'text', ifRestricted, ifChanged };
   await validatePut(services, call, namespace, { ...put, undoes }, `/operations/${at}/value`, false);
+  if (operation.type === undefined) checkKeptType(put.type, put, `/operations/${at}/value`);
   const typeOrigin = operation.typeOrigin ?? (put.type === base.type ? base.typeOrigin : undefined);
   return { op, ...put, revision, typeOrigin, description: operation.description ?? null, undoes };
 }

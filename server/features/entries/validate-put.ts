@@ -5,7 +5,8 @@ import { linearizableDueToLag } from '../../services/routing/linearizable.ts';
 import type { WriteCall } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
-import type { ValueViolation } from '../../../lib/values/violation.ts';
+import { type ValueViolation, violationAt } from '../../../lib/values/violation.ts';
+import { lossAsYaml } from '../../../lib/values/yaml-scalars.ts';
 
 /** A put as the caller sent it. Its value has not been validated yet. */
 export type PutInput = Omit<PutOperation, 'op' | 'envelope' | 'validFor'>;
@@ -43,7 +44,7 @@ export async function validatePut(
     return put([type]);
   }
   const assumedType = mayGuess && services.types.isText(namespace) ? 'text' : localType(services, namespace, key);
-  const error = await services.values.validate(assumedType, value);
+  const error = keptTypeViolation(assumedType, input) ?? (await services.values.validate(assumedType, value));
   if (error === null) return put(assumedType === 'text' ? ['text'] : ['text', assumedType]);
   // This replica may be behind, so the value is refused only for the type that a linearizable read returns.
   const { data } = await services.reads.read(namespace, { type: 'entryType', namespace, key }, linearizableDueToLag(call));
@@ -81,8 +82,19 @@ function checkSize(services: Services, { key, value }: PutInput, pointer: ValueP
 }
 
 export async function checkValue(services: Services, type: EntryType, put: PutInput, pointer: ValuePointer): Promise<void> {
-  const error = await services.values.validate(type, put.value);
+  const error = keptTypeViolation(type, put) ?? (await services.values.validate(type, put.value));
   if (error !== null) throw invalidValue(type, error, put, pointer);
+}
+
+/** For a put without a type, whose type the caller has taken from the entry. @throws ServiceError `invalid-value` */
+export function checkKeptType(type: EntryType, put: PutInput, pointer: ValuePointer): void {
+  const error = keptTypeViolation(type, { ...put, type: null });
+  if (error !== null) throw invalidValue(type, error, put, pointer);
+}
+
+function keptTypeViolation(type: EntryType, put: PutInput): ValueViolation | null {
+  const loss = type === 'yaml' && put.type === null ? lossAsYaml(put.value) : null;
+  return loss === null ? null : violationAt(put.value, 0, `${loss}: state the type text to store it as it is, or yaml if you mean that`);
 }
 
 function invalidValue(type: EntryType, error: ValueViolation, { key, ifRestricted }: PutInput, pointer: ValuePointer): ServiceError {

@@ -3,7 +3,8 @@ import { createContext, Script } from 'node:vm';
 import type { EntryType } from '../../../lib/contract/model.ts';
 import { violationAt, type ValueViolation } from '../../../lib/values/violation.ts';
 import { type CompiledSchema, compileSchema } from '../../../lib/values/schema/compile.ts';
-import { type Instance, instancesOf } from '../../../lib/values/schema/instances.ts';
+import { type Instance, instancesOf, plainInstance } from '../../../lib/values/schema/instances.ts';
+import { olderReading } from '../../../lib/values/ambiguous-yaml.ts';
 import { type Mismatch, MISMATCHES_MAX, mismatchesOf } from '../../../lib/values/schema/mismatches.ts';
 
 const VALUE_MS_MAX = 1000;
@@ -89,7 +90,15 @@ export function matchValues(job: MatchJob): MatchResult {
     try {
       const instances = instancesOf(type, value);
       const startMs = performance.now();
-      const mismatches = runWithTimeout(Math.min(VALUE_MS_MAX, remainingMs), () => instances.flatMap(check).slice(0, MISMATCHES_MAX));
+      const mismatches = runWithTimeout(Math.min(VALUE_MS_MAX, remainingMs), () => {
+        const found = instances.flatMap(check).slice(0, MISMATCHES_MAX);
+        // A file that drops the quotes of "NO" changes its type, though not for YAML 1.2.
+        const older = type === 'yaml' && found.length === 0 ? olderReading(value) : null;
+        const cause = `, also for YAML 1.1 parsers such as PyYAML, which read it as ${older?.kind}: quote or rewrite it`;
+        return older === null
+          ? found
+          : check(plainInstance(older.data)).map((one) => ({ ...one, keyword: undefined, detail: one.detail + cause }));
+      });
       remainingMs -= performance.now() - startMs;
       if (mismatches === null) break;
       results.push(

@@ -1,5 +1,4 @@
 /** Resolves entries of several layers whose keys differ, but take the same place in a document. */
-import { variableValue } from '../../../../lib/values/env-variables.ts';
 import { withVariablePrecedence } from '../../../../lib/values/env.ts';
 import type { ImportFormat } from '../../../../lib/values/documents.ts';
 import type { ParsedEntry } from '../../../../lib/values/entry.ts';
@@ -44,5 +43,6 @@ function isEmptyMap({ type, value = '' }: LayeredEntry): boolean {
 
 /** Whether a value is a map that was not flattened. Its other members would be lost if one key replaced it. */
 function hasMembers({ type, value = '' }: LayeredEntry): boolean {
-  return (type === 'json' || type === 'yaml') && /:(?:\s|$)|":/.test(variableValue({ type, value }));
+  const content = value.replaceAll(/^(?:[ \t]*#.*|---)$/gm, '').trim();
+  return (type === 'json' || type === 'yaml') && !/^(?:\[|-\s)/.test(content) && /:(?:\s|$)|":/.test(content);
 }

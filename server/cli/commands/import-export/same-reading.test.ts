@@ -1,6 +1,6 @@
 /**
- * Applies seeded histories of a file, with reverted commits. After each commit, every parser has to read from an export and from a
- * template what it reads from the file. `CONFMAN_SEEDS=50` runs more seeds.
+ * Applies seeded histories of a file, with reverted commits. After each commit, every parser has to read from an export, a rendered
+ * document and a template what it reads from the file. `CONFMAN_SEEDS=50` runs more seeds.
  */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
@@ -90,10 +90,10 @@ async function ok(line: string, stdin?: string): Promise<string> {
 async function outputsOf(format: Format, shape: string): Promise<readonly string[]> {
   const nesting = shape === '' ? (format === 'toml' ? '' : '--structured') : shape.replace('--flatten', '--unflatten');
   const outputs = [await ok(`export -n app --format ${format} ${nesting}`)];
-  if (format === 'toml' || shape !== '') return outputs;
+  const hasTemplate = format !== 'toml' && shape === '';
   cli.write({ template: `{{ config | ${format} }}\n` });
-  await ok('render -n app --once template:out');
-  return [...outputs, readFileSync(cli.path('out'), 'utf8')];
+  await ok(`render -n app --once --document out.${format} ${shape === '' ? '' : nesting} ${hasTemplate ? 'template:out' : ''}`);
+  return [...outputs, ...[`out.${format}`, ...(hasTemplate ? ['out'] : [])].map((file) => readFileSync(cli.path(file), 'utf8'))];
 }
 
 const CASES = modelSeeds(1, 20).flatMap((seed) =>

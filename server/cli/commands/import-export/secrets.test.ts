@@ -60,7 +60,7 @@ const SHAPES: readonly ((a: string, b: string, value: string) => readonly [exten
   (a, b, value) => ['yaml', `${a}: &x {inner: ${value}}\n${b}: {<<: *x, more: 1}`],
   (a, b, value) => ['yml', `${a}: [${value}]\n${b}: https://host/%2F${value}`],
   (a, b, value) => ['env', `# it was ${value}\n${a}=${value}\n${b}="at \${${a}}"`],
-  (a, b, value) => ['env', `${a}=\${X:=${value}}\n${b}=$X`],
+  (a, b, value) => ['env', `X=\n${a}=\${X:=${value}}\n${b}=$X`],
   (a, b, value) => ['json', JSON.stringify({ [a]: { [b]: value } })],
   (a, b, value) => ['toml', `[${a}]\n${b} = "${value}"`],
   (a, b, value) => ['properties', `# ${value}\n${a}.${b}=${value}`],

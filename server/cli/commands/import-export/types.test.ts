@@ -37,7 +37,30 @@ test('a schema refuses a change of type', async () => {
   expect(await cli.confman('policy set app schemas=@schemas.json')).toMatchObject({ code: 0 });
   for (const file of ['port: 8O\ntag: a1b2\n', 'port: "80"\ntag: a1b2\n', 'port: 80\ntag: 4815\n', 'port: 80\ntag: 48e15\n'])
     expect((await apply('yaml', file)).code, file).toBe(1);
+  for (const tag of ['NO', '12:30', '2026-03-01'])
+    expect((await apply('yaml', `port: 80\ntag: ${tag}\n`)).stderr, tag).toMatch(/must be of type .*string.*PyYAML.*quote/);
   expect(entries()).toEqual(['port number 80', 'tag text a1b2']);
+  expect(await apply('yaml', 'port: 0120\ntag: "NO"\n')).toMatchObject({ code: 0 });
+});
+
+test('a value without a type is refused where the type yaml would lose a part of it', async () => {
+  await cli.confman('import - --from yaml -n base', { stdin: 'inherited: null\n' });
+  await cli.confman('policy set base sharedWith=app --yes');
+  await apply('yaml', 'pin: 0123\ndebug: no\n');
+  await cli.confman('policy set app inherits=base restricted=pin --yes');
+  for (const line of [
+    'put app pin #Xy7',
+    'set app pin=#Xy7',
+    'put app inherited #Xy7',
+    'put app pin #Xy7 --propose',
+    'put app pin #Xy7 --dry-run',
+  ]) {
+    const { code, stderr } = await cli.confman(line);
+    expect([code, stderr], line).toEqual([1, expect.stringContaining('state the type text')]);
+  }
+  await cli.confman('put app pin #Xy7 --type text');
+  await cli.confman('put app debug yes');
+  expect(entries()).toEqual(['debug yaml yes', 'pin text #Xy7']);
 });
 
 test('an override has the type that its file gives it, and without one that of the inherited value', async () => {

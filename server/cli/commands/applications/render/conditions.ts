@@ -1,5 +1,6 @@
 /** Makes the text `false`, and a bare `no` or `off` of YAML, false in every condition of a template. For Liquid all text is true. */
 import {
+  CaseTag,
   type Comparable,
   IfTag,
   type Liquid,
@@ -53,7 +54,7 @@ export function registerConditions(liquid: Liquid): void {
     class extends IfTag {
       constructor(...parts: ConstructorParameters<typeof IfTag>) {
         super(...parts);
-        for (const { value } of this.branches) makeCondition(value);
+        for (const { value } of this.branches) mapValue(value, isTrue);
       }
     },
   );
@@ -62,7 +63,17 @@ export function registerConditions(liquid: Liquid): void {
     class extends UnlessTag {
       constructor(...parts: ConstructorParameters<typeof UnlessTag>) {
         super(...parts);
-        for (const { value } of this.branches) makeCondition(value);
+        for (const { value } of this.branches) mapValue(value, isTrue);
+      }
+    },
+  );
+  liquid.registerTag(
+    'case',
+    class extends CaseTag {
+      constructor(...parts: ConstructorParameters<typeof CaseTag>) {
+        super(...parts);
+        const hasBoolean = this.branches.some(({ values }) => values.some((token) => /^(?:true|false)$/.test(token.getText())));
+        if (hasBoolean) mapValue(this.value, switchAsBoolean);
       }
     },
   );
@@ -73,9 +84,9 @@ export function registerConditions(liquid: Liquid): void {
   }
 }
 
-function makeCondition(value: Value): void {
+function mapValue(value: Value, map: (operand: unknown) => unknown): void {
   const evaluate = value.value.bind(value);
-  value.value = (context, lenient) => isTrue(toValueSync(evaluate(context, lenient)));
+  value.value = (context, lenient) => map(toValueSync(evaluate(context, lenient)));
 }
 
 function mapLastArgument(liquid: Liquid, name: string, map: (argument: unknown) => unknown): void {

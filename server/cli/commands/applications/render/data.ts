@@ -24,6 +24,10 @@ export class WrittenNumber extends Drop implements Comparable {
     this.text = text;
   }
 
+  get size(): number {
+    return this.text.length;
+  }
+
   override valueOf(): string {
     return this.text;
   }

@@ -44,6 +44,7 @@ test('has the bytes of an export, in every format and shape', async () => {
 
 test.each([
   ['a: {b: 1, c: {d: 2}}', 'a: false', { a: false }],
+  ['a:\n  # first\n  - b: 1\nc: ["d: 1"]', 'a: {b: 2}\nc: {d: 2}', { a: { b: 2 }, c: { d: 2 } }],
   ['a: {b: 1}', 'a: {}', { a: { b: 1 } }],
   ['a: no\nb: {}\nc: [1]', 'a: {x: 1}\nb: {x: 2}\nc: {x: 3}', { a: { x: 1 }, b: { x: 2 }, c: { x: 3 } }],
 ])('%j with the override %j is merged', async (base, prod, expected) => {

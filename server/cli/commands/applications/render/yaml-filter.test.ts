@@ -110,6 +110,15 @@ test.each([
   expect(render(template, [yaml('k', word), yaml('map', `k: ${word}\n`)])).toBe(expected);
 });
 
+test('a case takes a bare no as false, or as its text', () => {
+  const cases = ['false', "'no'", 'true'].map((branch) => `{% case config.k %}{% when ${branch} %}1{% else %}0{% endcase %}`);
+  expect(render(cases.join(''), [yaml('k', 'no')])).toBe('110');
+});
+
+test('digits that are kept as written have the size of their text', () => {
+  expect(render('{{ config.k | size }} {{ config.k.size }} {{ config.k | slice: 0, 2 }}', [yaml('k', '01234')])).toBe('5 5 01');
+});
+
 test('the filters that select take a bare no as false', () => {
   const hosts = yaml('k', '- {name: a, up: yes}\n- {name: b, up: no}\n');
   const template =
