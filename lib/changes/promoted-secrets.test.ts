@@ -15,6 +15,8 @@ test.each([
   ['a deletion', yaml('password: a'), null, 'fields', false],
   ['a file that cannot be parsed', text('password=a\nmax=1'), text('password=b\nmax=2'), 'fields', true],
   ['JSON as text', text('{"password":"a"}'), text('{"password":"b"}'), 'fields', true],
+  ['XML in one line', null, text('<c><password>a</password><pool>5</pool></c>'), 'fields', true],
+  ['a password in angle brackets', text('<a>'), text('<b>'), 'whole', false],
   ['an exempt document', yaml('password: a'), yaml('password: b'), 'none', false],
   ['a document that is masked as a whole', yaml('login: a'), yaml('login: b'), 'whole', true],
   ['only the type of such a document', json('{"login":"a"}'), yaml('{"login":"a"}'), 'whole', false],

@@ -10,7 +10,8 @@ function isDocument(content: Content | null): boolean {
   if (content.restricted === true) return isStructured;
   const text = content.value.trim();
   if (text.startsWith('-----BEGIN')) return false;
-  return text.includes('\n') || (isStructured ? /^(?:[{[]|- )|: / : /^\{ ?"/).test(text);
+  const isXml = text.startsWith('<') && text.endsWith('>') && /<\/|\/>/.test(text);
+  return isXml || text.includes('\n') || (isStructured ? /^(?:[{[]|- )|: / : /^\{ ?"/).test(text);
 }
 
 /**

@@ -12,7 +12,6 @@ export interface Span {
 /** A value inside a group, and the last name before it. */
 export interface Leaf extends Span {
   readonly name: string;
-  readonly followsName: boolean;
 }
 
 /** How far a value without quotes is read: to the end of its line, to punctuation, or also to white space. */
@@ -23,6 +22,8 @@ export const BARE = {
 } as const;
 
 const QUOTED = /"""[^]*?"""|'''[^]*?'''|"[^"\\]*(?:\\[^][^"\\]*)*"|'[^']*(?:''[^']*)*'/y;
+/** A quote that starts a value, although no other ends it. */
+const OPEN_QUOTE = /["'](?=[^\s"',;&\]}])/y;
 /** The anchor and the tag of a YAML node. */
 const PROPERTIES = /(?:[&!]\S{0,64}[ \t]{1,32}(?=[^\s#])){0,2}/y;
 const ELEMENT_TEXT = /(?:[^<]|<!\[CDATA\[(?:(?!\]\]>|<!\[CDATA\[)[^])*\]\]>)*/y;
@@ -55,7 +56,8 @@ function readScalar(text: string, start: number, bare: RegExp): Span {
     const isClosed = /^[\s,;/>)\]}]?$/.test(text.charAt(end)) && !quoted.endsWith("\\'");
     return { start, end, text: quoted.slice(quotes, -quotes), isClosed };
   }
-  const found = matchAt(bare, text, start).trimEnd();
+  const quote = matchAt(OPEN_QUOTE, text, start);
+  const found = quote + matchAt(bare, text, start + quote.length).trimEnd();
   const value = found.replace(/(?<=.)[,;]$/, '');
   return { start, end: start + found.length, text: value === 'null' || value === '~' ? '' : value, isClosed: false };
 }
@@ -92,7 +94,7 @@ function leavesBlock(text: string, filler: string, at: number, column: number): 
  */
 export function* leavesOf(text: string, start: number, column: number): Generator<Leaf> {
   const isFlow = /[[{]/.test(text.charAt(start));
-  let [at, depth, name, followsName] = [start, 0, '', false];
+  let [at, depth, name] = [start, 0, ''];
   while (at < text.length) {
     const filler = matchAt(depth > 0 ? FLOW_FILLER : BLOCK_FILLER, text, at);
     at += filler.length;
@@ -107,8 +109,7 @@ export function* leavesOf(text: string, start: number, column: number): Generato
     const token = readScalar(text, at, depth > 0 ? FLOW_SCALAR : BLOCK_SCALAR);
     const colon = matchAt(COLON, text, token.end);
     if (colon !== '') name = token.text.slice(-LINE_PREFIX_MAX);
-    yield { start: token.start, end: token.end, text: colon === '' ? token.text : '', isClosed: token.isClosed, name, followsName };
-    followsName = colon !== '';
+    yield { start: token.start, end: token.end, text: colon === '' ? token.text : '', isClosed: token.isClosed, name };
     at = Math.max(token.end + colon.length, at + 1);
   }
 }

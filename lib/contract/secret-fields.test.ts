@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest';
 import { secretFields } from './secret-fields.ts';
 
-const found = (text: string): readonly string[] => [...new Set(Array.from(secretFields(text), (field) => field.text))];
+const found = (text: string): readonly string[] => [
+  ...new Set([...secretFields(text)].filter((field) => field.isCertain).map((field) => field.text)),
+];
 
 test.each([
   '- name: POOL\n  value: a\n- name: DB_PASSWORD\n  value: pw\n- value: b\n  name: HOST',
@@ -27,9 +29,16 @@ test.each([
   'Server=db;Password=pw;Pool=5',
   '{"API key": "pw"}',
   'db password = pw',
-  'export DB_PASSWORD_OLD=pw',
-  'credentials:\n  username: app\n  pin: pw\nhost: db',
-  'secrets = { ttl = 5, stripe = "pw" }',
+  'secret = { ttl = 5, stripe = "pw" }',
+  '{"password": {"prod": "pw"}}',
+  'auth:\n  passwords:\n    host: pw',
+  'api_keys: pw',
+  '- --password\n# rotated in March\n- pw',
+  '<password value="pw"/>',
+  '<apiKey env="prod" value="pw"></apiKey>',
+  'APIkey: pw',
+  '{"APIkeys": ["pw"]}',
+  'PASSword=pw',
   'password: # rotated in March\n  pw\nhost: db',
   '{"password":\n"pw"}',
 ])('finds only the secret in %j', (text) => {
@@ -50,12 +59,34 @@ test.each([
   '{"label": "Password:", "hint": "Token: "}',
   '<password/><password></password> Send <token> here',
   'token bucket',
+  'Use --token to log in',
+  '{"js-tokens": ["sha512-RdJUflcE3cUzKiMqQgsCu06FPu9UdIJO0beYbPhHN4k"]}',
+  'jwt:\n  refresh-token-expiration: 604800000\n  accessTokenExpirationMs: 86400000',
+  'services: {token-service: {image: "x:1.0"}}',
+  'imagePullSecrets: [regcred]\nsecrets: [db_password]',
+  'external-secrets:\n  image:\n    tag: v0.9.11',
+  'server.ssl.client-auth: need',
+  '<Connector clientAuth="want"/>',
+  'token: {algorithm: RS256}',
+  'refresh_token:\n  rotation: daily',
+  'aws.secretsmanager.region: eu-west-1\ntoken_endpoint_auth_method: client_secret_basic',
+  'password_encoder: org.springframework.security.crypto.bcrypt.BCryptPasswordEncoder',
+  'password_reset_subject: Réinitialisez immédiatement, sous 24 heures',
+  'password_encryption = scram-sha-256',
+  'credentials: include\nsecrets: inherit',
+  '- name: GOOGLE_APPLICATION_CREDENTIALS\n  value: /etc/gcp/key.json',
+  'auth:\n  clientId: 3f2b8c1e-7a4d-4e9b-b6c2-91d05e8f7a3c',
+  'secretName: shop-tls-8f7c9d5b6k2m4',
   'Token lifetime: how long a login lasts',
   'Password reset\nhas been requested',
 ])('finds no secret in %j', (text) => {
   expect(found(text)).toEqual([]);
 });
 
-test('a name about a secret holds one if its value looks random', () => {
-  expect(found('secret_id: 3f2b8c1e-7a4d-4e9b-b6c2-91d05e8f7a3c')).toHaveLength(1);
-});
+test.each(['secret_id: §', 'auth:\n  hmac: §', '{"auth": "§"}', 'secrets:\n  stripe: §', 'DB_PASSWORD_OLD=§'])(
+  '%j is certain if its value looks random',
+  (form) => {
+    expect(found(form.replace('§', '3f2b8c1e-7a4d-4e9b-b6c2-91d05e8f7a3c'))).toHaveLength(1);
+    expect(found(form.replace('§', 'word'))).toEqual([]);
+  },
+);

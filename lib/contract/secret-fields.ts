@@ -4,19 +4,23 @@
  */
 import { BARE, type Span, leavesOf, linePrefix, matchAt, readElement, readValue, skipProperties } from './field-syntax.ts';
 import {
+  type Certainty,
+  type Cover,
   SECRET_HINT,
+  certaintyBelow,
+  certaintyOf,
+  coverOf,
   endsInSecretWord,
-  hasSecretName,
   hasSecretWord,
   isCandidateName,
   isKeyName,
-  isMetadataName,
-  looksRandom,
 } from './secret-names.ts';
 
 export interface SecretField extends Span {
   /** Empty for a credential that is recognized by its form. */
   readonly name: string;
+  /** See `Certainty`. */
+  readonly isCertain: boolean;
   /** Whether the name is another item or member, as in `[--password, …]` and `{name: DB_PASSWORD, value: …}`. */
   readonly isLabelled?: boolean;
 }
@@ -40,9 +44,9 @@ const PRIVATE_KEY = /-----BEGIN [A-Z ]{0,24}PRIVATE KEY[^]*?(?:-----END [A-Z ]{0
 
 const NAME_CHAR = String.raw`[^\s"'\x60:=,;&?<>{}()[\]#|\\]`;
 const SEPARATOR = String.raw`[ \t]{0,32}(?<separator>=>|:=|:|=(?!= ))[ \t]{0,32}`;
-/** A name in quotes, up to three words that start a line, or one word. */
+/** A name in quotes, up to six words that start a line, or one word. */
 const ASSIGNMENT = new RegExp(
-  String.raw`(?:(?<quote>["'])(?<quoted>[^"'\n:=]{1,128})\k<quote>|(?<!${NAME_CHAR})(?=${NAME_CHAR})(?<bare>(?<=^[ \t-]{0,64})(?:\w{1,32} ){1,2}\w{1,32}|${NAME_CHAR}{1,256})["']?)(?:\[\d{0,4})?\]?${SEPARATOR}`,
+  String.raw`(?:(?<quote>["'])(?<quoted>(?:[^"'\n:=]|(?<=\w):(?=\w)){1,128})\k<quote>|(?<!${NAME_CHAR})(?=${NAME_CHAR})(?<bare>(?<=^[ \t-]{0,64})(?:[\w()]{1,32} ){1,5}[\w()]{1,32}|${NAME_CHAR}{1,256})["']?)(?:\[\d{0,4})?\]?${SEPARATOR}`,
   'gm',
 );
 const LINE_START = /^[ \t]*(?:- +)*(?:export )?$/;
@@ -53,13 +57,15 @@ const NEXT_LINE_VALUE = /\s{0,256}(?=["[{])/y;
 const AFTER_STRING = /^(?:,?\s*$|,\s|[\r\n]|[\]}](?:[\s,\]}]|$))/;
 const ELEMENT = /<(?<tag>[\w.:-]{1,128})(?<attributes>\s[^<>]{0,1024})?(?<!\/)>(?:\s{0,256}<value>)?/gi;
 const LABEL_ATTRIBUTE = /\s(?:name|key)=["']([^"']{1,128})/i;
-/** Forms in which white space or a comma follows the name. */
+/** Forms in which white space, a comma or an attribute follows the name. */
 const ARGUMENTS: readonly RegExp[] = [
-  // An option in a command line, or in a list of its words.
-  /(?<![^\s"',[])--?(\w[\w.-]{0,64})(?:["']?,\s{0,256}|["']?\r?\n[ \t]{0,256}- {1,8}|[ \t]{1,32}(?:\\\r?\n[ \t]{0,256})?)(?!["']?--|-\w?\s|\s)/g,
+  // An option in a command line, or in a list of its words. `Use --token to log in` is a sentence.
+  /(?<![^\s"',[])--?(\w[\w.-]{0,64})(?:["']?,\s{0,256}|["']?(?:\s{1,256}#.{0,256}$){0,8}\r?\n[ \t]{0,256}- {1,8}|[ \t]{1,32}(?:\\\r?\n[ \t]{0,256})?)(?!["']?--|-\w?\s|\s|(?:to|or|and|is|for|with) )/gm,
   // Redis, and constants of PHP.
   /\b(requirepass|masterauth|auth-pass(?= \S{1,64} \S))(?:(?<=-pass) \S{1,64})?[ \t]{1,32}(?![\s:=])/gi,
   /\bdefine\( ?["'](\w{1,64})["'], {0,32}/g,
+  // `<password value="…"/>`.
+  /<([\w.:-]{1,128})(?:\s[^<>]{0,256}?)?\svalue=/gi,
 ];
 /** A line with a name and one value. In nginx, `proxy_pass` and its like name a server. */
 const DIRECTIVE =
@@ -71,25 +77,29 @@ const MEMBER = new RegExp(
 );
 /** How many members may lie between the two of a pair. */
 const MEMBERS_BETWEEN_MAX = 3;
+/** A string that is too short to look random. */
+const SHORT_STRING = /"[^"\\]{1,11}"/y;
 const STRING = /"[^"\\\n]*(?:\\.[^"\\\n]*)*"?/g;
 
-/** A field is judged like a key, except that a setting about a secret, such as `secretName`, is none unless it looks random. */
-function isSecret(name: string, { text }: Span, mayBeMetadata = true): boolean {
-  if (text.trim() === '' || !hasSecretName(`/${name}`, text)) return false;
-  return !(mayBeMetadata && (/value_?from$/i.test(name) || (isMetadataName(name) && !looksRandom(text))));
+function fieldOf(name: string, value: Span, certainty: Certainty | null = certaintyOf(name, value.text)): readonly SecretField[] {
+  return certainty === null ? [] : [{ ...value, name, isCertain: certainty === 'certain' }];
 }
 
-/** Yields the secrets in a group, and returns how far it has read. Only a name with a secret's word covers the names below it. */
-function* groupFields(text: string, name: string, start: number, column: number): Generator<SecretField, number> {
-  const coversNames = hasSecretWord(name);
-  let end = start;
+/**
+ * Yields the secrets in a group.
+ * @param ends how far groups have been read. A group inside one with the same cover adds nothing, and skipping it keeps the time linear
+ */
+function* groupFields(text: string, name: string, [start, column]: Group, ends: Map<Cover, number>): Generator<SecretField> {
+  const cover = coverOf(name, /[[{]/.test(text.charAt(start)));
+  if (start < (ends.get(cover) ?? 0)) return;
   for (const leaf of leavesOf(text, start, column)) {
-    if (leaf.name !== '' && !coversNames) break;
-    const path = leaf.name === '' ? name : `${name}/${leaf.name}`;
-    if (isSecret(path, leaf, leaf.followsName || leaf.name === '')) yield { ...leaf, name: path };
-    end = leaf.end;
+    if (leaf.name !== '' && cover === 'none') break;
+    ends.set(cover, leaf.end);
+    if (leaf.name === '' || leaf.name === 'value') yield* fieldOf(name, leaf);
+    if (leaf.name === '') continue;
+    const own = certaintyOf(leaf.name, leaf.text);
+    yield* fieldOf(`${name}/${leaf.name}`, leaf, own === 'certain' ? own : certaintyBelow(name, cover, leaf.name, leaf.text));
   }
-  return end;
 }
 
 /** The value after the separator that `match` ends with. */
@@ -116,11 +126,11 @@ function valueAfter(text: string, match: RegExpExecArray): Span | Group {
 
 /** `password: …`, `PASSWORD=…` and `password="…"`. */
 function* assignments(text: string): Generator<SecretField> {
-  let [groupEnd, valueEnd] = [0, 0];
+  const groupEnds = new Map<Cover, number>();
+  let valueEnd = 0;
   for (const match of text.matchAll(ASSIGNMENT)) {
     const { quoted, bare = '' } = match.groups ?? {};
-    // `db password` is a name, but `Token lifetime` begins a sentence.
-    const name = quoted ?? (bare.includes(' ') && !endsInSecretWord(bare) ? bare.slice(bare.lastIndexOf(' ') + 1) : bare);
+    const name = quoted ?? bare;
     // The value before has been tested for random text already.
     if (!SECRET_HINT.test(name) || (match.index < valueEnd && isKeyName(name))) continue;
     // Neither `token-service:8080` nor `arn:…:secret:db` is a field.
@@ -128,9 +138,9 @@ function* assignments(text: string): Generator<SecretField> {
     if (isTight && ((name === 'secret' && text[match.index - 1] === ':') || (hasSecretWord(name) && !endsInSecretWord(name)))) continue;
     const value = valueAfter(text, match);
     if ('text' in value) {
-      if (isSecret(name, value)) yield { ...value, name };
+      yield* fieldOf(name, value);
       if (!value.isClosed && isKeyName(name)) valueEnd = value.end;
-    } else if (match.index >= groupEnd && isCandidateName(`/${name}`)) groupEnd = yield* groupFields(text, name, ...value);
+    } else if (isCandidateName(`/${name}`)) yield* groupFields(text, name, value, groupEnds);
   }
 }
 
@@ -141,8 +151,7 @@ function* elements(text: string): Generator<SecretField> {
     const names = [tag, LABEL_ATTRIBUTE.exec(attributes)?.[1] ?? ''].filter((name) => isCandidateName(`/${name}`));
     if (names.length === 0) continue;
     const value = readElement(text, match.index + match[0].length);
-    const name = names.find((one) => isSecret(one, value));
-    if (name !== undefined) yield { ...value, name };
+    for (const name of names) yield* fieldOf(name, value);
   }
 }
 
@@ -158,7 +167,7 @@ function* namedArguments(text: string): Generator<SecretField> {
         match.index + head.length,
         head.includes(',') ? BARE.phrase : head.includes('\n') ? BARE.line : BARE.word,
       );
-      if (isSecret(name, value)) yield { ...value, name, isLabelled: true };
+      for (const field of fieldOf(name, value)) yield { ...field, isLabelled: true };
     }
 }
 
@@ -198,17 +207,18 @@ function isOneItem(text: string, first: Member, second: Member): boolean {
 /** `{name: DB_PASSWORD, value: …}` and `<add key="SmtpPassword" value="…"/>`, in either order. */
 function* pairs(text: string): Generator<SecretField> {
   const members = /value["']?[ \t]{0,32}[:=>]/i.test(text) ? [...text.matchAll(MEMBER)] : [];
-  let groupEnd = 0;
+  const groupEnds = new Map<Cover, number>();
   for (const [at, member] of members.entries()) {
     const label = isLabel(member) ? valueOf(text, member) : null;
     if (label === null || !('text' in label) || !isCandidateName(`/${label.text}`)) continue;
     const name = label.text.slice(-128);
+    const needsRandom = isKeyName(name);
     for (const other of members.slice(Math.max(0, at - MEMBERS_BETWEEN_MAX - 1), at + MEMBERS_BETWEEN_MAX + 2)) {
-      if (isLabel(other) || !(other.index < member.index ? isOneItem(text, other, member) : isOneItem(text, member, other))) continue;
+      if (isLabel(other) || (needsRandom && matchAt(SHORT_STRING, text, endOf(other)) !== '')) continue;
+      if (!(other.index < member.index ? isOneItem(text, other, member) : isOneItem(text, member, other))) continue;
       const value = valueOf(text, other);
-      if ('text' in value) {
-        if (isSecret(name, value)) yield { ...value, name, isLabelled: true };
-      } else if (other.index >= groupEnd) groupEnd = yield* groupFields(text, name, ...value);
+      if ('text' in value) for (const field of fieldOf(name, value)) yield { ...field, isLabelled: true };
+      else yield* groupFields(text, name, value, groupEnds);
     }
   }
 }
@@ -217,7 +227,7 @@ function* credentials(text: string): Generator<SecretField> {
   for (const form of [...CREDENTIALS, PRIVATE_KEY])
     if (text.search(form) >= 0)
       for (const { 0: found, index: start } of text.matchAll(form))
-        yield { name: '', start, end: start + found.length, text: found, isClosed: form === PRIVATE_KEY };
+        yield { name: '', start, end: start + found.length, text: found, isClosed: form === PRIVATE_KEY, isCertain: true };
 }
 
 /** Strings whose escapes hide a field, as JSON inside JSON does. */
@@ -225,7 +235,9 @@ function* escapedStrings(text: string): Generator<SecretField> {
   for (const { 0: found, index: start } of text.matchAll(STRING)) {
     if (!found.includes('\\')) continue;
     const content = found.replaceAll(/^"|"$|\\(.)/g, (_, char: string | undefined = '') => ({ n: '\n', r: '\r', t: '\t' })[char] ?? char);
-    if (secretFields(content).next().done !== true) yield { name: '', start, end: start + found.length, text: content, isClosed: false };
+    const fields = [...secretFields(content)];
+    const isCertain = fields.some((field) => field.isCertain);
+    if (fields.length > 0) yield { name: '', start, end: start + found.length, text: content, isClosed: false, isCertain };
   }
 }
 

@@ -42,7 +42,14 @@ test.each([
   ['TOKENIZER', 'bpe', 'none'],
   ['TOKENIZER_API_KEY', 'abc', 'whole'],
   ['DB_PASSWORD_OLD', '12345678', 'whole'],
-  ['smtpPass', 'abc', 'whole'],
+  ['smtpPass', 'abc-1', 'whole'],
+  ['renderPass', 'shadow', 'none'],
+  ['requireAuth', 'always', 'none'],
+  ['proxyAuth', 'app:pw', 'whole'],
+  ['APIkey', 'abc', 'whole'],
+  ['APIkeys', 'abc', 'whole'],
+  ['PASSword', 'abc', 'whole'],
+  ['JWTKey', '0f1e2d3c4b5a69788796a5b4', 'whole'],
   ['env/0/valueFrom/secretKeyRef/name', 'db', 'none'],
   ['PASSWORD_LOGIN', 'off', 'none'],
   ['REQUIRE_PASSWORD', 'true', 'none'],
@@ -60,7 +67,7 @@ test('a setting is masked beside a secret of its key, while it is unknown, and b
     expect(secrecyOf({ [list]: [{ value: 'MAX_*', from: '' }] }, 'MAX_TOKENS', '4096')).toBe('whole');
 });
 
-test.each(['15m', '5 minutes', '1h30m', 'PT15M', '500ms', '7d', '00:15:00', '482913', '-1', '0.5'])(
+test.each(['15m', '5 minutes', '15.minutes', '1h30m', 'PT15M', '500ms', '7d', '00:15:00', '482913', '-1', '0.5'])(
   '%s is a secret only under a name that ends in the word, as a key and as a field',
   (value) => {
     const forms = (name: string): readonly boolean[] => [

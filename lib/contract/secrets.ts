@@ -56,7 +56,8 @@ export function mayContainSecret(value: string): boolean {
 }
 
 export function hasCredential(value: string): boolean {
-  return secretFields(value).next().done !== true;
+  for (const { isCertain } of secretFields(value)) if (isCertain) return true;
+  return false;
 }
 
 /** Whether the nearest policy with a matching pattern marks the key as secret; null if no pattern matches. */

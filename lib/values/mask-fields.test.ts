@@ -19,6 +19,8 @@ test.each([
   ],
   ['token: a\nargs: [--db-password, b, --pool, 5]', 'token: ********\nargs: [--db-password, ********, --pool, 5]'],
   ['mountToken: true\nenabled: true\npassword: x', 'mountToken: true\nenabled: true\npassword: ********'],
+  ['passwords:\n  host: pw\n  bob: 482913', 'passwords:\n  host: ********\n  bob: ********'],
+  ['password: x # token_url: see the wiki', 'password: ******** # token_url: see the wiki'],
   ['shared: &pw hunter2\npassword: *pw', null],
   ['# old password: hunter1\npassword: hunter2', null],
   ['password: hunter2 # hunter2 until March', null],
@@ -40,24 +42,34 @@ test('says what kind of change a masked field gets', () => {
   );
 });
 
+test('masks any other text as a whole, because it may hold secrets that have no known form', () => {
+  const value = 'DB_PASSWORD=hunter22\nSENTRY_DSN=https://9f8a7c6b5d4e3f2a@o1.ingest.sentry.io/1\n';
+  expect(maskFields(null, { type: 'text', value })).toBeNull();
+});
+
 test.each([
-  ['port 6379\nrequirepass a-b\n', 'port 6379\nrequirepass ********\n'],
-  ['<a>\n<add key="SmtpPassword" value="a b"/><pool>5</pool></a>', '<a>\n<add key="SmtpPassword" value=********/><pool>5</pool></a>'],
-  ['<db>\n  <password>\n    a\n  </password>\n</db>', '<db>\n  <password>********</password>\n</db>'],
-  ['POOL=5\nPASSWORD=a b;c #d\nHOST=db', 'POOL=5\nPASSWORD=********\nHOST=db'],
-  ["POOL=5\nPASSWORD='a'\\''b\nc'", null],
-  ['POOL=5\nPASSWORD="a\nb"\nHOST=db', 'POOL=5\nPASSWORD=********\nHOST=db'],
-  ['password: a', null],
-  ['postgres://app:pw@db', null],
-  ['pool=5\npassword=a\\\nb', null],
-  ['pool = 5\npassword = a\n  b', null],
-  ['pool: 5\npassword: |\n  a', null],
-  ['pool=5\npassword="a\nb', null],
-  ['pool = 5\npassword = <<EOT\na\nEOT', null],
-  ['a: &pw b\npassword: *pw', null],
-  ['password=hunter2\nlogin=app/hunter2', null],
-])('masks the text %j as %j', (value, masked) => {
-  expect(maskFields(null, { type: 'text', value })?.after ?? null).toBe(masked);
+  'auth: {users: {alice: §}}',
+  'auth:\n  admin: §',
+  'auth:\n  key: §',
+  'basic_auth:\n  - alice:§',
+  'authorization: Token §',
+  'secret_id: §',
+  'token_name: §',
+  'API_KEY_ID: §',
+  'secrets: {db_url: §}',
+  'credentials:\n  id: §',
+  'password (prod): §',
+  'Access Token Value: §',
+  '"Jwt:Token Value": §',
+  'db: {name: DB_PASSWORD, tags: [{key: a, value: b}, {key: c, value: d}], value: §}',
+  'env:\n- name: VAULT_SECRET_ID\n  value: §',
+])('%j is a secret field only beside a certain one', (form) => {
+  const [before, after] = [form.replace('§', 'one'), form.replace('§', 'two')];
+  expect([hasCredential(before), changesSecretField(yaml(before), yaml(after))]).toEqual([false, false]);
+  const [first, second] = [yaml(`password: hunter22\n${before}`), yaml(`password: hunter22\n${after}`)];
+  expect(maskFields(first, second)?.after).toContain('******** (changed)');
+  expect(JSON.stringify(maskFields(first, second))).not.toMatch(/one|two/);
+  expect(changesSecretField(first, second)).toBe(true);
 });
 
 const ENV = ['- name: DB_PASSWORD\n  value: a\n', '- name: POOL\n  value: 5\n'];
@@ -75,7 +87,22 @@ test.each([
   ['yaml', ENV.join(''), ENV.toReversed().join(''), false],
   ['yaml', '# password: b\npassword: a\npool: 5', '# password: b\npassword: a\npool: 6', false],
   ['yaml', 'a: &pw b\npassword: *pw\npool: 5', 'a: &pw b\npassword: *pw\npool: 6', false],
-  ['text', 'requirepass a\nport 1', 'requirepass a\nport 2', false],
+  ['yaml', 'url: "postgres://u:a@h/db?pool=5"', 'url: "postgres://u:a@h/db?pool=6"', false],
+  ['yaml', '- name: a\n  password: x', '- name: z\n- name: a\n  password: x', false],
+  ['yaml', 'data: |\n  password: a\n  pool: 5', 'data: |\n  password: a\n  pool: 6', false],
+  ['yaml', 'run: redis --requirepass a --maxmemory 1gb', 'run: redis --requirepass a --maxmemory 2gb', false],
+  ['yaml', 'password: a\nauth: {ttl: 5m, on: true}', 'password: a\nauth: {ttl: 9m, on: false}', false],
+  ['yaml', 'url: postgres://u:a@h', 'url: postgres://u:b@h', true],
+  ['yaml', 'url: postgres://u:a@b@h', 'url: postgres://u:a@c@h', true],
+  ['yaml', 'urls: x://u:a@one x://u:b@two', 'urls: x://u:a@two x://u:b@one', true],
+  ['yaml', 'header: Bearer ab', 'header: Bearer ac', true],
+  ['yaml', 'run: redis --requirepass a,b --port 1', 'run: redis --requirepass a,c --port 1', true],
+  ['yaml', 'run: redis --requirepass a\\ --b', 'run: redis --requirepass a\\ --c', true],
+  ['yaml', 'data: |\n  password: a #b', 'data: |\n  password: a #c', true],
+  ['yaml', 'data: |\n  password: a\n    b', 'data: |\n  password: a\n    c', true],
+  ['yaml', 'data: |\n  [a]\n  pwd=x\n  [b]\n  pwd=y', 'data: |\n  [b]\n  pwd=x\n  [a]\n  pwd=y', true],
+  ['yaml', '[{name: a, password: x}, {name: b, password: y}]', '[{name: b, password: x}, {name: a, password: y}]', true],
+  ['text', 'requirepass a\nport 1', 'requirepass a\nport 2', true],
   ['yaml', 'password: a', 'password: b', true],
   ['yaml', 'pool: 5', 'pool: 5\npassword: a', true],
   ['yaml', 'token: b\npassword: a', 'password: a', true],
@@ -94,13 +121,18 @@ test.each([
   expect([changesSecretField(before, after), changesSecretField(after, before)]).toEqual([expected, expected]);
 });
 
+test('any change of a document that is too large to parse counts', () => {
+  const version = (pool: number) => yaml(`password: a\npool: ${pool}\ntext: ${'x '.repeat(140_000)}`);
+  expect(changesSecretField(version(5), version(6))).toBe(true);
+});
+
 type Form<T> = (name: string, value: string) => T;
 type Version = { readonly type: 'json' | 'yaml' | 'text'; readonly value: string };
 
 const shapes: Form<unknown>[] = [
   (name, value) => ({ [name]: value }),
   (name, value) => ({ [name]: [value, value] }),
-  (name, value) => ({ [name]: { prod: { eu: value } } }),
+  (name, value) => ({ [name]: { value } }),
   (name, value) => ({
     env: [
       { name: 'A', value: 'shown' },

@@ -1,10 +1,12 @@
 /** Masks and compares the secret fields of two versions of a document, so that their diff shows everything else. */
 import type { EntryType } from '../contract/model.ts';
 import { hasCredential, secretFinder } from '../contract/secrets.ts';
-import { type Part, type Parts, documentParts, textParts } from './hidden-parts.ts';
+import { type Part, type Parts, documentParts, secretTextOf } from './hidden-parts.ts';
 import { maskedHints } from './masked-hints.ts';
 
 const MASK = '********';
+/** Larger documents are treated like text, because parsing them would stall a page or a node. */
+const PARSED_CHARS_MAX = 256 * 1024;
 
 /** A version of an entry. Without a value, the entry does not exist. */
 export type EntryVersion = { readonly type: EntryType; readonly value?: string | null | undefined } | null;
@@ -16,9 +18,13 @@ export interface MaskedPair {
 
 const valueOf = (version: EntryVersion): string => version?.value ?? '';
 
+const isParsable = (version: EntryVersion): boolean =>
+  valueOf(version) === '' || ((version?.type === 'json' || version?.type === 'yaml') && valueOf(version).length <= PARSED_CHARS_MAX);
+const secretParts = ({ parts }: Parts): readonly Part[] => parts.filter(({ secrecy }) => secrecy !== 'none');
+
 /** Null unless each version is JSON or YAML, or has no value. */
 function parsedParts(before: EntryVersion, after: EntryVersion): readonly [Parts, Parts] | null {
-  if (![before, after].every((version) => valueOf(version) === '' || version?.type === 'json' || version?.type === 'yaml')) return null;
+  if (!isParsable(before) || !isParsable(after)) return null;
   const [oldParts, newParts] = [documentParts(valueOf(before)), documentParts(valueOf(after))];
   return oldParts && newParts && [oldParts, newParts];
 }
@@ -30,15 +36,15 @@ function replaceParts(value: string, parts: readonly Part[], maskOf: (part: Part
 }
 
 /**
- * Returns both versions with their secret fields masked, and a mark on each one that has changed. Returns null for a text of one line, and
- * if a secret might remain, as in a comment or behind an alias: the caller then masks everything.
+ * Returns both versions with their secret fields masked, and a mark on each one that has changed. Returns null for anything but JSON and
+ * YAML, and if a secret might remain, as in a comment or behind an alias: the caller then masks everything.
  */
 export function maskFields(before: EntryVersion, after: EntryVersion): MaskedPair | null {
   const parsed = parsedParts(before, after);
-  if (parsed === null && [before, after].some((version) => valueOf(version) !== '' && !valueOf(version).trim().includes('\n'))) return null;
-  const [old, next] = parsed ?? [textParts(valueOf(before)), textParts(valueOf(after))];
-  const secrets = [...old.parts, ...next.parts].filter(({ isSecret }) => isSecret);
-  if (secrets.length === 0 || old.remains.length + next.remains.length > 0) return null;
+  if (parsed === null) return null;
+  const [old, next] = parsed;
+  const secrets = parsed.flatMap(secretParts);
+  if (old.secrets.length + next.secrets.length === 0 || old.remains.length + next.remains.length > 0) return null;
   const [ids, texts] = [new Set(secrets.map(({ id }) => id)), new Set(secrets.map(({ text }) => text))];
   const containsSecret = secretFinder([...texts, ...old.secrets, ...next.secrets]);
   const isHidden = ({ id, text, kind }: Part): boolean => kind !== 'alias' && (ids.has(id) || texts.has(text) || containsSecret(text));
@@ -62,11 +68,11 @@ export function maskFields(before: EntryVersion, after: EntryVersion): MaskedPai
 export function changesSecretField(before: EntryVersion, after: EntryVersion): boolean {
   const [oldValue, newValue] = [valueOf(before), valueOf(after)];
   if (oldValue === newValue) return false;
-  const [hadSecret, hasSecret] = [hasCredential(oldValue), hasCredential(newValue)];
-  if (!hadSecret || !hasSecret) return hadSecret !== hasSecret;
-  const [oldSecrets, newSecrets] = (parsedParts(before, after) ?? [textParts(oldValue), textParts(newValue)]).map(({ parts, remains }) => {
-    const fields = parts.filter(({ isSecret }) => isSecret);
-    return JSON.stringify([fields.map(({ id, kind, text }) => JSON.stringify([id, kind, text])).toSorted(), remains]);
+  const hadSecret = hasCredential(oldValue);
+  if (!hadSecret || !hasCredential(newValue)) return hadSecret || hasCredential(newValue);
+  const [oldSecrets, newSecrets] = (parsedParts(before, after) ?? []).map((parts) => {
+    const fields = secretParts(parts).map((part) => JSON.stringify([part.id, part.kind, secretTextOf(part)]));
+    return JSON.stringify([fields.toSorted(), parts.remains]);
   });
-  return oldSecrets !== newSecrets;
+  return oldSecrets === undefined || oldSecrets !== newSecrets;
 }

@@ -157,7 +157,7 @@ test.each([
   ['task.json', 'json', '[\n{"value": "Hunter-N", "name": "DB_PASSWORD"},\n{"value": "size-N", "name": "POOL"}\n]\n'],
   ['web.xml', 'text', '<add key="SmtpPassword" value="Hunter-N"/>\n<password>Hunter-N</password>\n<pool>size-N</pool>\n'],
   ['redis.conf', 'text', 'requirepass Hunter-N\npool size-N\n'],
-] as const)('a plan shows the changed lines of %s, but not its password', async (key, type, text) => {
+] as const)('a plan hides the password of %s, and shows the other changed lines only of JSON and YAML', async (key, type, text) => {
   cli.write({
     old: text.replaceAll('-N', '-1'),
     'new.json': JSON.stringify({ confman: 1, entries: [{ key, type, value: text.replaceAll('-N', '-2') }] }),
@@ -165,8 +165,8 @@ test.each([
   expect(await confman(`put files ${key} --file old --type ${type}`)).toMatchObject({ code: 0 });
   for (const output of ['table', 'json']) {
     const { stdout, stderr } = await confman(`plan new.json -n files -o ${output}`);
-    expect(stdout, stderr).toContain('size-2');
-    expect(stdout).toContain('******** (changed)');
+    expect(stdout, stderr).toContain(key);
+    expect([stdout.includes('size-2'), stdout.includes('******** (changed)')]).toEqual([type !== 'text', type !== 'text']);
     expect(stdout + stderr).not.toContain('Hunter');
   }
   expect((await confman('ls files --values')).stdout).not.toContain('Hunter');

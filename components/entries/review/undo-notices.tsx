@@ -57,7 +57,7 @@ export function UndoNotices({ plan, consent }: { readonly plan: UndoPlan; readon
         lines={obstacles.map(({ detail }) => detail)}
         actions={consent}
       />
-      <ListNotice variant="warn" title="These secrets get an earlier value back" lines={returningSecrets(plan)} />
+      <ListNotice variant="warn" title="These keys get an earlier value back, which may change a secret" lines={returningSecrets(plan)} />
       <ListNotice variant="info" title="Changes that are undone" lines={undoneLines(plan)} />
       <ListNotice variant="info" live="polite" title="Left as it is" lines={leftLines(plan)} />
     </>

@@ -80,7 +80,10 @@ const UndoEdit = z.object({
   description: z.string().optional().meta({ description: 'Set if the description has to be restored' }),
   keepResolvedAt: KeepResolvedAt,
   revertsTo: RevertsTo,
-  returnsSecret: z.boolean().optional().meta({ description: 'Set if an earlier value of a secret comes back' }),
+  returnsSecret: z
+    .boolean()
+    .optional()
+    .meta({ description: 'Set if an earlier secret comes back, or a secret field may be added, changed or removed' }),
   wasRestricted: z.boolean().optional().meta({ description: 'Set if that value was restricted, but its key no longer is' }),
   warning: z.string().optional().meta({ description: 'Set if this keeps the key for a consumer. Write it before the others' }),
 });

@@ -92,7 +92,7 @@ function obstacleError(undo: Undo, data: UndoPlan, outcome: string): CommandErro
 function notesOf(data: UndoPlan): readonly string[] {
   return [
     ...undoneLines(data).map((line) => `undoes ${line}`),
-    ...returningSecrets(data).map((name) => `the secret ${name} gets an earlier value back`),
+    ...returningSecrets(data).map((name) => `${name} gets an earlier value back, which may change a secret`),
     ...leftLines({ ...data, notes: data.notes.map((note) => nodeText(note, data.commands)) }),
     ...new Set(data.obstacles.map(({ detail }) => `not undone: ${detail}`)),
     ...returnLines(data),

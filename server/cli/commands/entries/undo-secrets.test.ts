@@ -145,7 +145,7 @@ test.for([{}, { review: { approvals: 1 } }])(
     expect([refused.code, refused.stderr]).toEqual([4, expect.stringContaining(`db in ${n.name} has a secret that would change`)]);
     const { code, stdout, stderr } = await cli(n, `${line} --keep db`);
     expect(code, stderr).toBe(0);
-    expect(refused.stdout + refused.stderr + stdout + stderr).not.toMatch(/leaked|rotated|the secret cache/);
+    expect(refused.stdout + refused.stderr + stdout + stderr).not.toMatch(/leaked|rotated|cache in \S+ gets an earlier/);
     expect(stdout).toContain('"1s" -> "15m"');
     await n.setPolicy({});
     if ('review' in policy) expect(await n.act('root', '1/publish')).toBe('published');
@@ -163,8 +163,17 @@ test('revert returns the secret field of the change that it names, and says so',
   await cli(n, 'put NS db {"password":"a"} --type json');
   const version = /\d+:\d+/.exec((await cli(n, 'set NS db={"password":"b"}')).stdout)?.[0];
   const { stdout, stderr } = await cli(n, `revert NS ${version} --yes`);
-  expect(stdout + stderr).toContain(`the secret db in ${n.name} gets an earlier value back`);
+  expect(stdout + stderr).toContain(`db in ${n.name} gets an earlier value back, which may change a secret`);
   expect(await n.entries()).toEqual(['db={"password":"a"}@3']);
+});
+
+test('removing a secret field blocks restore --to, and revert does not claim that a secret returns', async () => {
+  const n = await make({});
+  const first = /\d+:\d+/.exec((await cli(n, 'put NS db {"pool":5} --type json')).stdout)?.[0];
+  const second = /\d+:\d+/.exec((await cli(n, 'set NS db={"pool":5,"password":"x"}')).stdout)?.[0];
+  expect(await cli(n, `restore NS --to ${first} --yes`)).toMatchObject({ code: 4 });
+  const { stdout, stderr } = await cli(n, `revert NS ${second} --dry-run`);
+  expect(stdout + stderr).toContain('which may change a secret');
 });
 
 test('restore --to uncovers an inherited document only if its secret fields are the same', async () => {
