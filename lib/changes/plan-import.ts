@@ -5,7 +5,7 @@ import { valueOfFile } from '../values/file-type.ts';
 import { CONFLICT, conflictLine } from '../values/whole-file.ts';
 import { lastOfEachKey } from '../values/repeated-keys.ts';
 import { suggestType } from '../values/suggest-type.ts';
-import { YAML_NULL, lossAsYaml } from '../values/yaml-scalars.ts';
+import { YAML_NULL, lossAsYaml, numberAsYaml } from '../values/yaml-scalars.ts';
 import type { Entry, EntryType } from '../contract/model.ts';
 import type { ParsedEntry } from '../values/entry.ts';
 
@@ -73,7 +73,9 @@ export async function planEntry(
 ): Promise<ImportRow> {
   const baseEntry = current ?? replaced;
   const type = typeOf(entry, baseEntry, options);
-  const value = valueOfFile(type, entry.value);
+  // An export to YAML writes the number 1e-05 as 1.0e-05.
+  const isRespelled = type === 'number' && current?.type === type && numberAsYaml(current.value ?? '') === entry.value;
+  const value = (isRespelled ? current.value : undefined) ?? valueOfFile(type, entry.value);
   const description = entry.description === (current?.description ?? '') ? undefined : entry.description;
   const desired = { ...entry, type, value, description };
   const row = { key: entry.key, reason: entry.fault ?? keyError(entry.key), desired, current };

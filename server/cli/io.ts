@@ -47,7 +47,7 @@ export function processIo(programs: string): Io {
         for await (const chunk of process.stdin as AsyncIterable<Uint8Array>) chunks.push(chunk);
         return Buffer.concat(chunks);
       },
-      readLine: readTerminalLine,
+      readLine: async (hidden) => readTerminalLine(controller.signal, hidden),
     },
     ...createOutputs({ stdout: sinkOf(process.stdout), stderr: sinkOf(process.stderr) }, process.env),
     interrupted: controller.signal,
@@ -55,9 +55,9 @@ export function processIo(programs: string): Io {
   };
 }
 
-async function readTerminalLine(hidden?: { prompt(): Promise<void> }): Promise<string | null> {
+async function readTerminalLine(signal: AbortSignal, hidden?: { prompt(): Promise<void> }): Promise<string | null> {
   const { createInterface } = await import('node:readline');
-  const lines = createInterface({ input: process.stdin, terminal: hidden !== undefined });
+  const lines = createInterface({ input: process.stdin, terminal: hidden !== undefined, signal });
   try {
     const next = lines[Symbol.asyncIterator]().next();
     await hidden?.prompt();

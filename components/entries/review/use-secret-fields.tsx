@@ -22,6 +22,7 @@ export function useSecretFields(
   const notice =
     documents.length === 0 ? null : (
       <Notice variant="warn" live="polite" className="wrap-anywhere" title="A document is promoted with its secret fields">
+        <p>They replace those of the target, such as its password. Confirm each document to go on.</p>
         {documents.map((edit) => (
           <CheckField
             key={editId(edit)}

@@ -74,11 +74,11 @@ test('an override has the type that its file gives it, and without one that of t
 
 test.each(['yaml --plain', 'yaml', 'json', 'env', 'properties'])('an export as %s is applied without a change', async (form) => {
   await apply('yaml', 'a: no\nb: "no"\nc: 0644\nd:\ne: ~\nf: {x: off}\ng: "8"\nh: !secret db\ni: 1e3\n');
-  await cli.confman('import - --from json -n app', { stdin: '{"j": {"x": 1}, "k": null, "l": 1.10, "m": "[1]"}' });
+  await cli.confman('import - --from json -n app', { stdin: '{"j": {"x": 1}, "k": null, "l": 1.10, "m": "[1]", "o": 1e-05}' });
   cli.api.put('app', 'n', '"quoted"', 'json');
   const exported = await cli.confman(`export -n app --format ${form}`);
   expect(exported.stderr).toBe('');
-  expect((await run('plan', form.split(' ')[0]!, exported.stdout)).stdout).toBe('No changes: 14 unchanged.\n');
+  expect((await run('plan', form.split(' ')[0]!, exported.stdout)).stdout).toBe('No changes: 15 unchanged.\n');
 });
 
 test('plain JSON cannot state the type of a document, and its export says so', async () => {
