@@ -73,9 +73,7 @@ export async function planEntry(
 ): Promise<ImportRow> {
   const baseEntry = current ?? replaced;
   const type = typeOf(entry, baseEntry, options);
-  // An export to YAML writes the number 1e-05 as 1.0e-05.
-  const isRespelled = type === 'number' && current?.type === type && numberAsYaml(current.value ?? '') === entry.value;
-  const value = (isRespelled ? current.value : undefined) ?? valueOfFile(type, entry.value);
+  const value = valueOf(entry, type, current);
   const description = entry.description === (current?.description ?? '') ? undefined : entry.description;
   const desired = { ...entry, type, value, description };
   const row = { key: entry.key, reason: entry.fault ?? keyError(entry.key), desired, current };
@@ -99,6 +97,12 @@ function typeOf(entry: ParsedEntry, current: TypedValue | null, options: PlanOpt
   if (explicitType === true) return type;
   if (current !== null && !isRetyped(key, options) && !replacesNull(entry, current)) return current.type;
   return options.inferTypes === true && type === 'text' ? suggestType(valueOfFile('number', value)) : type;
+}
+
+/** An export to YAML writes the number `1e-05` as `1.0e-05`, which is no change. */
+function valueOf({ value }: ParsedEntry, type: EntryType, current: Entry | null): string {
+  const stored = type === 'number' && current?.type === type ? current.value : undefined;
+  return stored !== undefined && numberAsYaml(stored) === value ? stored : valueOfFile(type, value);
 }
 
 export function isRetyped(key: string, { retype, retypeKeys }: PlanOptions): boolean {
