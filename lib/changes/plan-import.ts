@@ -8,6 +8,7 @@ import { suggestType } from '../values/suggest-type.ts';
 import { YAML_NULL, lossAsYaml, numberAsYaml } from '../values/yaml-scalars.ts';
 import type { Entry, EntryType } from '../contract/model.ts';
 import type { ParsedEntry } from '../values/entry.ts';
+import type { ValueViolation } from '../values/violation.ts';
 
 export type ImportKind = 'added' | 'changed' | 'equal' | 'refused';
 
@@ -83,13 +84,23 @@ export async function planEntry(
   if (loss !== null) return { ...row, kind: 'refused', reason: `not valid for the entry's type, yaml: ${loss}; ${retypeAdvice(entry)}` };
   const error = type === validType ? null : await checkValue(type, value);
   if (error === null) return { ...row, kind: current === null ? 'added' : 'changed' };
+  return { ...row, kind: 'refused', ...refusalOf(entry, desired, baseEntry?.type === type, error) };
+}
+
+/** @param isKept whether the type is that of the existing or inherited entry */
+function refusalOf(
+  entry: ParsedEntry,
+  { type, value }: ParsedEntry,
+  isKept: boolean,
+  error: ValueViolation,
+): Pick<ImportRow, 'reason' | 'valueLine'> {
   const conflict = conflictLine(value);
-  if (conflict !== null) return { ...row, kind: 'refused', reason: CONFLICT, valueLine: conflict };
-  const remedy = baseEntry?.type === type && entry.explicitType !== true && type !== entry.type ? `; ${retypeAdvice(entry)}` : '';
-  const invalid = baseEntry?.type === type ? `not valid for the entry's type, ${type}` : `not valid ${type}`;
+  if (conflict !== null) return { reason: CONFLICT, valueLine: conflict };
+  const remedy = isKept && entry.explicitType !== true && type !== entry.type ? `; ${retypeAdvice(entry)}` : '';
+  const invalid = isKept ? `not valid for the entry's type, ${type}` : `not valid ${type}`;
   // A parser may quote the value.
   const detail = entry.isSecret === true ? '' : `: ${error.detail}`;
-  return { ...row, kind: 'refused', reason: `${invalid}: line ${error.line}${detail}${remedy}`, valueLine: error.line };
+  return { reason: `${invalid}: line ${error.line}${detail}${remedy}`, valueLine: error.line };
 }
 
 function typeOf(entry: ParsedEntry, current: TypedValue | null, options: PlanOptions): EntryType {
