@@ -81,7 +81,7 @@ export function commandOf(
     flags: { endpoint: endpoints.join(), key: TEST_ADMIN_SECRET },
     kind: 'text',
     options,
-    explicit: () => true,
+    explicit: (name) => options[name] !== undefined,
     connections,
     async connect() {
       const connection = await connect(this);

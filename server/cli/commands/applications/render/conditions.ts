@@ -1,6 +1,6 @@
 /** Makes the text `false`, and a bare `no` or `off` of YAML, false in every condition of a template. For Liquid all text is true. */
 import {
-  CaseTag,
+  type CaseTag,
   type Comparable,
   IfTag,
   type Liquid,
@@ -69,7 +69,8 @@ export function registerConditions(liquid: Liquid): void {
   );
   liquid.registerTag(
     'case',
-    class extends CaseTag {
+    // `registerStrictTags` has replaced this tag already.
+    class extends (liquid.tags['case'] as typeof CaseTag) {
       constructor(...parts: ConstructorParameters<typeof CaseTag>) {
         super(...parts);
         const hasBoolean = this.branches.some(({ values }) => values.some((token) => /^(?:true|false)$/.test(token.getText())));
