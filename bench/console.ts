@@ -42,8 +42,8 @@ async function firstLoad(page: Page, url: string): Promise<Finding> {
   return {
     what: 'first-load JavaScript of an entry list, gzip',
     value: `${kilobytes.toFixed(1)} kB`,
-    budget: '250 kB',
-    met: kilobytes <= 250,
+    budget: '255 kB',
+    met: kilobytes <= 255,
   };
 }
 

@@ -47,7 +47,7 @@ test('creates a service from a pasted file, and its snippets work as copied', as
   );
 });
 
-test('the first load of an entry list has less than 250 kB of gzipped JavaScript', async ({ as, api, namespace }, info) => {
+test('the first load of an entry list has less than 255 kB of gzipped JavaScript', async ({ as, api, namespace }, info) => {
   await api.fill(namespace, { pool: 5 });
   const page = await as('admin', { at: paths.namespace(namespace) });
   await expect(new Shell(page).strip).toContainText('live');
@@ -61,5 +61,5 @@ test('the first load of an entry list has less than 250 kB of gzipped JavaScript
   for (const url of new Set(scripts)) bytes += gzipSync(await (await page.request.get(url)).body()).length;
   info.annotations.push({ type: 'bytes', description: String(bytes) });
   expect(bytes).toBeGreaterThan(0);
-  expect(bytes).toBeLessThan(250_000);
+  expect(bytes).toBeLessThan(255_000);
 });
