@@ -185,7 +185,7 @@ describe('a written text is read by its own parser as the same values', () => {
 
   test.runIf(javaProperties.isInstalled)('properties', () => {
     const pairs = new Map(sample(fc.tuple(string, string), 300).filter(([key]) => key !== ''));
-    const entries = Array.from(pairs, ([key, value]) => ({ ...text(key, value), type: 'json' as const, description: value }));
+    const entries = Array.from(pairs, ([key, value]) => ({ ...text(key, value), type: 'number' as const, description: value }));
     expect(javaProperties.read([writeDocument('properties', 'a', entries)])).toEqual([Object.fromEntries(pairs)]);
   });
 
