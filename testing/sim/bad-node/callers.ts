@@ -94,7 +94,7 @@ export const CALLERS: Readonly<Record<string, Caller>> = {
     else assert.deepEqual([error.code, await scene.published(namespace)], ['invalid-value', '45s']);
   },
   promote: (scene) => async () => {
-    await succeeds(scene, `promote ${scene.namespace} ${scene.namespace}-prod --yes`);
+    await succeeds(scene, `promote ${scene.namespace} ${scene.namespace}-prod v --yes`);
     assert.equal(await scene.published(`${scene.namespace}-prod`), 'new');
   },
   'keys-create': (scene) => async () => {
