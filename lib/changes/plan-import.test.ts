@@ -83,6 +83,8 @@ test.each<[ImportFormat, string, string, string]>([
 test.each([
   ['#ff0000', 'refused'],
   ['closed today #1', 'refused'],
+  ['#Xy: 7', 'refused'],
+  ['closed #1: sorry', 'refused'],
   ['&Xy7', 'refused'],
   ['!Xy7 a', 'refused'],
   ['-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----\n', 'refused'],

@@ -55,7 +55,8 @@ const COLLECTION = /^[ \t]*[[{]|:(?:\s|$)|^[ \t]*-(?:\s|$)/m;
  */
 export function lossAsYaml(value: string): string | null {
   const text = value.trim();
-  if (COLLECTION.test(text)) return null;
-  if (text.includes('\n')) return /^(?:[#|>'"!&]|---\s)/.test(text) ? null : 'YAML would join its lines';
+  if (text.includes('\n')) return COLLECTION.test(text) || /^(?:[#|>'"!&]|---\s)/.test(text) ? null : 'YAML would join its lines';
+  // A colon in a comment makes no map.
+  if (COLLECTION.test(text.replace(/(?:^|[ \t])#.*/, ''))) return null;
   return /^[#&!|>]|^[^'"].*[ \t]#/.test(text) ? 'YAML would read a part of it as a comment, a tag or an anchor' : null;
 }
