@@ -82,7 +82,7 @@ export interface Revision {
   readonly secret?: boolean | undefined;
   /** Whether the value was erased by a purge. */
   readonly purged?: boolean | undefined;
-  /** `file` if files changed the type, `caller` for any other put of a change with an id. Absent otherwise. */
+  /** `file` if the write was sent with that value, `caller` for any other put of a change with an id. Absent otherwise. */
   readonly typeOrigin?: TypeOrigin | undefined;
 }
 

@@ -22,7 +22,7 @@ import { OriginChange } from './inheritance.ts';
 import { TYPE_ORIGINS } from '../model.ts';
 import { BATCH_OPERATIONS_MAX } from '../batch-limits.ts';
 
-const TypeOrigin = z.enum(TYPE_ORIGINS).optional().meta({ description: 'Whether a file or the caller chose the type, if that is known' });
+const TypeOrigin = z.enum(TYPE_ORIGINS).optional().meta({ description: '`file` if the write was sent with that `typeOrigin`' });
 
 export const Namespace = z
   .object({
@@ -216,7 +216,7 @@ const ifNoneMatch = z.literal('*').optional().meta({ description: '"*": the key 
 export const FileTypeOrigin = z
   .literal('file')
   .optional()
-  .meta({ description: '`file`: the type follows from a file, and no user chose it' });
+  .meta({ description: 'Stored with the revision, and has no effect. The CLI of 0.10.0 and earlier sends it when a file changes a type' });
 
 export const putConditions = {
   ifRestricted: z.literal(true).optional().meta({ description: 'The value is a secret: a policy must restrict the key' }),
