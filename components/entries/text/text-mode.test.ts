@@ -25,6 +25,20 @@ test('edits only changed lines, keeps types, and leaves masked secrets and concu
   ]);
 });
 
+test('a yaml entry becomes text if YAML would lose a part of its new value', async () => {
+  const scalars = [entry('colour', '000000', 'yaml'), entry('debug', 'no', 'yaml')];
+  const edits = await editsOfText(
+    'n',
+    toText(scalars, () => false),
+    'colour: "#ff0000"\ndebug: yes\n',
+    scalars,
+  );
+  expect(edits.map(({ after }) => after)).toEqual([
+    { value: '#ff0000', type: 'text' },
+    { value: 'yes', type: 'yaml' },
+  ]);
+});
+
 test.each(['pool: 5O', 'colour: #fff', 'title: No #1', 'a: {"b": 1}', 'a: !x y', 'a: &x', 'old: y', `renamed: ${MASK}`, '/bad: 1'])(
   'refuses %s, and names the line',
   async (line) => {
