@@ -11,7 +11,7 @@ export const COMMAND_LEVEL_MIN = 1;
 /** Lowest level at which a node serves: that of the previous release. */
 export const COMMAND_LEVEL_FLOOR = 13;
 /** Highest level that this program can apply. */
-export const COMMAND_LEVEL_MAX = 13;
+export const COMMAND_LEVEL_MAX = 14;
 /** Level at which a new cluster begins. */
 export const FIRST_LEVEL = 1;
 

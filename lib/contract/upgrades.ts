@@ -9,7 +9,9 @@ export const FINALIZE_COMMAND = cliCommand('finalize-upgrade');
 export const PREVIOUS_RELEASE = '0.10.0';
 
 /** The main features that each level above the floor enables. */
-export const LEVEL_FEATURES: Readonly<Record<number, readonly string[]>> = {};
+export const LEVEL_FEATURES: Readonly<Record<number, readonly string[]>> = {
+  14: ['stops after edits by hand', 'undos for a service that is down', 'first values without a rollout'],
+};
 
 /**
  * Level to which finalizing raises a cluster: the highest that a member is known to support, or this program. A cluster below the floor

@@ -11,7 +11,7 @@ import { StateFormatError } from './errors.ts';
 import { missingDdl } from './tables/create.ts';
 
 /** Format that this program writes. */
-export const FORMAT = 13;
+export const FORMAT = 14;
 
 /** `application_id` that marks a SQLite file as a Confman state ("CfmS"). */
 export const APPLICATION_ID = 0x43_66_6d_53;
@@ -289,6 +289,7 @@ export const MIGRATIONS: Migrations = new Map([
   [10, []],
   [11, []],
   [12, []],
+  [13, []],
 ]);
 
 /**

@@ -14,6 +14,7 @@
  *    11  waiting rollouts, pauses that end with their cause, untested consumers
  *    12  stopped values, undos, final emergencies
  *    13  stopped keys, blocks that pass to the next request, shortcuts of undos; sources in API keys
+ *    14  namespaces that `apply` manages; undos and first values that need no working instance
  */
 import { BATCH_OPERATIONS_MAX, BATCH_OPERATIONS_MAX_V06 } from '../../lib/contract/batch-limits.ts';
 
@@ -67,6 +68,9 @@ export const REVEAL_SOURCES_LEVEL = 13;
 export const SUCCESSION_LEVEL = 13;
 /** The event of a change of routes names them. */
 export const ROUTE_SUBJECT_LEVEL = 13;
+
+/** `apply` marks its namespaces, and every other write there stops its keys. */
+export const MANAGED_LEVEL = 14;
 
 /** Maximum number of operations of a batch in a group at this level. */
 export function batchOperationsMaxAt(level: number): number {

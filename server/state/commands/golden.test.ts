@@ -23,6 +23,7 @@ import { LEVEL_10_SAMPLES } from '../testing/level-10.ts';
 import { LEVEL_11_SAMPLES } from '../testing/level-11.ts';
 import { LEVEL_12_SAMPLES } from '../testing/level-12.ts';
 import { LEVEL_13_SAMPLES } from '../testing/level-13.ts';
+import { LEVEL_14_SAMPLES } from '../testing/level-14.ts';
 import { replayLevel9 } from '../testing/level-9-log.ts';
 import { TABLES } from '../tables/table.ts';
 
@@ -37,7 +38,9 @@ function encode(body: CommandBody, level: number): Buffer {
 
 test('every command has a sample, which decodes to itself', () => {
   const all = [...LEVEL_3_SAMPLES, ...LEVEL_4_SAMPLES, ...LEVEL_5_SAMPLES, ...LEVEL_6_SAMPLES, ...LEVEL_7_SAMPLES];
-  expect(new Set([...all, ...LEVEL_12_SAMPLES, ...LEVEL_13_SAMPLES].map(({ type }) => type))).toEqual(new Set(Object.keys(COMMANDS)));
+  expect(new Set([...all, ...LEVEL_12_SAMPLES, ...LEVEL_13_SAMPLES, ...LEVEL_14_SAMPLES].map(({ type }) => type))).toEqual(
+    new Set(Object.keys(COMMANDS)),
+  );
   for (const body of all) expect(decodeCommand(encode(body, 7)).command.body).toEqual(body);
   for (const body of LEVEL_3_SAMPLES) expect(decodeCommand(encode(body, 3)).command.body).toEqual(body);
 });
@@ -98,6 +101,7 @@ const ADDED = [
   { level: 11, samples: LEVEL_11_SAMPLES },
   { level: 12, samples: LEVEL_12_SAMPLES },
   { level: 13, samples: LEVEL_13_SAMPLES },
+  { level: 14, samples: LEVEL_14_SAMPLES },
 ];
 
 test.each(ADDED)('what level $level adds is refused in a command of the level before', ({ level, samples }) => {
