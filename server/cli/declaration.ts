@@ -4,6 +4,7 @@ import type { Connection, Flags } from './connect.ts';
 import type { CommandKind } from './help/global-options.ts';
 import type { Section } from './help/sections.ts';
 import type { Io } from './io.ts';
+import type { Publishing } from './publishing.ts';
 
 /** Everything that a command gets besides its arguments. */
 export interface Run {
@@ -13,6 +14,8 @@ export interface Run {
   readonly kind: CommandKind;
   /** The command's own options, in camel case. */
   readonly options: Readonly<Record<string, string | boolean | readonly string[] | undefined>>;
+  /** Of a command that has the publishing options. */
+  readonly publishing: Publishing;
   /** Whether an option was given explicitly, not by its default. */
   readonly explicit: (option: string) => boolean;
   /** Connects with the fields of this object, which may be a changed copy. The connection is closed when the command ends or fails. */

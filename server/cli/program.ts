@@ -25,6 +25,7 @@ import { commaSeparated, optionText } from './shared-options.ts';
 import type { CommandDeclaration, Declaration, GroupDeclaration, Run } from './declaration.ts';
 import type { CommandKind } from './help/global-options.ts';
 import type { Io } from './io.ts';
+import { parsePublishing } from './publishing.ts';
 
 /** In the order of the completion scripts, and of each section of the help. */
 const DECLARATIONS: readonly Declaration[] = [
@@ -78,11 +79,13 @@ export function createProgram(io: Io, outcome: Outcome, words?: readonly string[
         throw new UsageError('too many arguments');
       const action = await load(() => program.complete());
       const connections: Connection[] = [];
+      const options = unhideOptions(subcommand.opts());
       const run: Run = {
         io,
         flags: flagsOf(program),
         kind,
-        options: unhideOptions(subcommand.opts()),
+        options,
+        publishing: parsePublishing(options),
         explicit: (option) => subcommand.getOptionValueSource(option) === 'cli',
         async connect() {
           const connection = await connect(this);

@@ -3,8 +3,8 @@ import { batchLimitsFor, inBatches } from '../../../lib/changes/batches.ts';
 import { BATCH_BYTES_MAX } from '../../../lib/contract/batch-limits.ts';
 import type { BatchOperation } from '../../../lib/contract/schemas/entries.ts';
 import type { Connection } from '../connect.ts';
-import type { Run } from '../declaration.ts';
 import { CommandError } from '../exit.ts';
+import type { Io } from '../io.ts';
 import type { Note } from './source.ts';
 
 export type Changes = readonly (readonly [namespace: string, operations: readonly BatchOperation[]])[];
@@ -41,7 +41,7 @@ export async function splitNotes(connection: Connection, changes: Changes): Prom
 }
 
 /** For a command that shows no plan before it writes. */
-export async function warnOfSplits({ io }: Run, connection: Connection, changes: Changes): Promise<void> {
+export async function warnOfSplits(io: Io, connection: Connection, changes: Changes): Promise<void> {
   for (const { path, text } of await splitNotes(connection, changes)) await io.stderr.write(`confman: ${path}: ${text}\n`);
 }
 

@@ -3,9 +3,14 @@ import { findHazards } from '../../../lib/changes/hazards.ts';
 import type { LayerEntry } from '../../../lib/contract/resolution.ts';
 import { shellWord } from '../../../lib/kernel/shell-word.ts';
 import { leavesOf } from '../../../lib/values/leaves.ts';
-import { flagOption, listOption } from '../arguments.ts';
-import type { Run } from '../declaration.ts';
 import type { LinkedNamespaces } from './linked.ts';
+
+export interface AllowedHazards {
+  readonly encrypted: boolean;
+  readonly unrestricted: boolean;
+  /** Keys, or `namespace/key`. */
+  readonly unrestrictedKeys: readonly string[];
+}
 
 /**
  * Finds the hazards of edits, and whether an option allows each.
@@ -14,7 +19,7 @@ import type { LinkedNamespaces } from './linked.ts';
  * @param dropped unreadable entries that the files neither have nor keep
  */
 export async function hazardsOf(
-  run: Run,
+  allowed: AllowedHazards,
   linked: LinkedNamespaces,
   edits: readonly Edit[],
   stored: readonly LayerEntry[] = [],
@@ -28,8 +33,8 @@ export async function hazardsOf(
   return findHazards(edits, { links, policyOf, leavesOf, dropped, entries }).map((hazard) => {
     const { kind, namespace, key, reason } = hazard;
     const path = `${namespace}/${key}`;
-    const allowsAll = flagOption(run, kind === 'encrypted' ? 'allowEncrypted' : 'allowUnrestricted');
-    const isNamed = kind === 'unrestricted' && listOption(run, 'allowUnrestrictedKey').some((one) => one === key || one === path);
+    const allowsAll = kind === 'encrypted' ? allowed.encrypted : allowed.unrestricted;
+    const isNamed = kind === 'unrestricted' && allowed.unrestrictedKeys.some((one) => one === key || one === path);
     const option = allowsAll || kind === 'encrypted' ? `--allow-${kind}` : `--allow-unrestricted-key ${shellWord(path)}`;
     const isAllowed = allowsAll || isNamed;
     return { ...hazard, isAllowed, reason: `${isAllowed ? '' : `${reason}; `}${option} stores it as it is` };

@@ -7,13 +7,12 @@ import { type PlanOptions as TypeOptions, type TypedValue, isRetyped, planEntry 
 import { valueViolation } from '../../../lib/values/value-violation.ts';
 import { pointerReason } from '../../../lib/values/unreadable-file.ts';
 import { CONFLICT, conflictLine } from '../../../lib/values/whole-file.ts';
-import { flagOption, listOption } from '../arguments.ts';
 import { CommandError } from '../exit.ts';
 import { append } from '../../../lib/kernel/append.ts';
 import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
 import { Coverage } from './coverage.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
-import { type PruneOptions, Pruner, outOfScopeNotes, pruneOptions } from './prune.ts';
+import { type PruneOptions, Pruner, outOfScopeNotes } from './prune.ts';
 import { type Note, type Origin, type Refused, type SourceEntry, type SourceReader, locationOf, originOf, readValue } from './source.ts';
 import type { ReadOptions } from '../../../lib/client/types.ts';
 import type { BatchOperation, Entry } from '../../../lib/contract/schemas/entries.ts';
@@ -23,7 +22,6 @@ import { LinkedNamespaces } from './linked.ts';
 import { type ResolvedRow, outcomesOf } from './preview.ts';
 import { operationOf } from '../../../lib/changes/operation.ts';
 import type { Connection } from '../connect.ts';
-import type { Run } from '../declaration.ts';
 import { hint } from '../hints.ts';
 
 export interface Change extends Origin {
@@ -97,16 +95,6 @@ export interface PlanOptions extends TypeOptions, PruneOptions {
 }
 
 export const NAMESPACES_AT_ONCE = 16;
-
-export function valueOptions(run: Run): Omit<PlanOptions, 'deletes' | 'strict' | 'isPreview'> {
-  return {
-    ...pruneOptions(run),
-    inferTypes: flagOption(run, 'inferTypes'),
-    retype: flagOption(run, 'retype'),
-    retypeKeys: listOption(run, 'retypeKey'),
-    trimNewline: flagOption(run, 'trimNewline'),
-  };
-}
 
 /** Plans read linearizably by default: a lagging replica could report as equal what has changed since. */
 export function planReads({ compare }: Connection): ReadOptions & { readonly limit: number } {

@@ -1,13 +1,11 @@
 /** Decides which of the entries that a source lacks are deleted. */
 import { matchesPattern } from '../../../lib/contract/patterns.ts';
-import { flagOption, listOption, warnOfOptions } from '../arguments.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { type KeepRule, type Note, type Refused, type Source, originOf } from './source.ts';
 import type { Entry } from '../../../lib/contract/schemas/entries.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import { covers } from '../../../lib/contract/scope.ts';
 import type { Connection } from '../connect.ts';
-import type { Run } from '../declaration.ts';
 
 export interface PruneOptions {
   /** Patterns of keys, or of `namespace/key`, that are never deleted. */
@@ -28,15 +26,6 @@ export interface PruneResult {
 
 const NAMES_MAX = 10;
 const EMPTY_FILE_REASON = 'the file is empty, as a failed step leaves it: to delete its entries on purpose, put a comment in it';
-
-export function pruneOptions(run: Run): Omit<PruneOptions, 'isPreview'> {
-  return { keep: listOption(run, 'keep'), pruneRestricted: flagOption(run, 'pruneRestricted') };
-}
-
-/** @param flag the option that turns deletions on */
-export async function warnOfPruneOptions(run: Run): Promise<void> {
-  if (!flagOption(run, 'prune')) await warnOfOptions(run, ['keep', 'pruneRestricted'], 'without --prune');
-}
 
 export class Pruner {
   readonly #source: Source;

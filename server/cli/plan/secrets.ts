@@ -8,7 +8,6 @@ import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { shellWord } from '../../../lib/kernel/shell-word.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import { leavesOf } from '../../../lib/values/leaves.ts';
-import type { Run } from '../declaration.ts';
 import type { DesiredEntry, Plan, PlannedNamespace } from './plan.ts';
 import type { Refused } from './source.ts';
 import { hint } from '../hints.ts';
@@ -63,14 +62,14 @@ function withAdvice(
 }
 
 /** Refuses the declared secrets whose keys are not restricted, even those that are already stored there. */
-export function withoutExposedSecrets(run: Run, plan: Plan, policyOf: PolicyOf): Plan {
+export function withoutExposedSecrets(plan: Plan, policyOf: PolicyOf, hasSecretsOption: boolean): Plan {
   const exposed = [...plan.namespaces].flatMap(([namespace, planned]) =>
     secretsIn(planned).flatMap(({ key, secretIn }) =>
       secretIn === undefined && !isRestrictedKey({ origin: { namespace, policyOf } }, key) ? { namespace, key } : [],
     ),
   );
   if (exposed.length === 0) return plan;
-  const declared = run.explicit('secrets') ? 'declared as secret' : 'declared as secret by its export';
+  const declared = hasSecretsOption ? 'declared as secret' : 'declared as secret by its export';
   const refused = withAdvice(exposed, policyOf).map(({ namespace, keys, advice }): Refused => {
     const isStored = keys.some((key) => plan.namespaces.get(namespace)?.current.has(key));
     const stored = isStored ? '; viewers can read what is already stored there, so rotate that' : '';

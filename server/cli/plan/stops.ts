@@ -7,15 +7,15 @@ import type { Stop } from '../../../lib/contract/schemas/stops.ts';
 import { STOPPED_AT_ONCE_MAX, isFailure } from '../../../lib/contract/stops.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
-import { flagOption, textOption } from '../arguments.ts';
 import type { Connection } from '../connect.ts';
-import type { Run } from '../declaration.ts';
 import { CommandError, EXIT } from '../exit.ts';
 import { hint, keyedWords } from '../hints.ts';
 import { printable } from '../text-table.ts';
 import { type CoveringPlan, type Plan, keepsValue } from './plan.ts';
 import { type CoveredStop, type Intent, type Skipped, coveredStops, skippedFor } from './skipped.ts';
 import type { Note } from './source.ts';
+import type { Io } from '../io.ts';
+import type { Publishing } from '../publishing.ts';
 
 const NAMED_MAX = 5;
 
@@ -26,19 +26,20 @@ export interface PlanStops {
 }
 
 /** Whether a command publishes some keys of a namespace through a rollout. */
-export function rollsOut(run: Run, policyOf: PolicyOf, namespace: string, keys: readonly string[]): boolean {
-  if (textOption(run, 'emergency') !== undefined) return false;
-  return flagOption(run, 'rollout') || rolloutInForce(namespace, policyOf, keys).requiredBy !== null;
+export function rollsOut({ kind }: Publishing, policyOf: PolicyOf, namespace: string, keys: readonly string[]): boolean {
+  return kind === 'rollout' || (kind !== 'emergency' && rolloutInForce(namespace, policyOf, keys).requiredBy !== null);
 }
 
-function intentOf(run: Run, { namespaces, changes, after, coverage, linked }: CoveringPlan): Intent {
+function intentOf(publishing: Publishing, { namespaces, changes, after, coverage, linked }: CoveringPlan): Intent {
   const changesIn = new Map(
     Array.from(
       groupBy(changes, ({ namespace }) => namespace),
       ([name, some]) => [name, new Map(some.map((one) => [one.operation.key, one]))],
     ),
   );
-  const rollouts = new Set([...changesIn].flatMap(([name, some]) => (rollsOut(run, linked.policyOf, name, [...some.keys()]) ? name : [])));
+  const rollouts = new Set(
+    [...changesIn].flatMap(([name, some]) => (rollsOut(publishing, linked.policyOf, name, [...some.keys()]) ? name : [])),
+  );
   const outcomeOf: Intent['outcomeOf'] = (namespace, key) => {
     const [change, planned] = [changesIn.get(namespace)?.get(key), namespaces.get(namespace)];
     if (change !== undefined && !keepsValue(change)) return 'changed';
@@ -57,12 +58,12 @@ export async function readStops({ client, compare }: Connection, namespaces: rea
 
 /** @param saved the stops that a saved plan has read. It ends no others */
 export async function stopsOfPlan(
-  run: Run,
+  publishing: Publishing,
   connection: Connection,
   plan: CoveringPlan,
   saved?: readonly CoveredStop[],
 ): Promise<PlanStops> {
-  const intent = intentOf(run, plan);
+  const intent = intentOf(publishing, plan);
   const stops = await readStops(connection, [...plan.namespaces.keys()], intent);
   return saved === undefined
     ? stops
@@ -70,7 +71,7 @@ export async function stopsOfPlan(
 }
 
 /** Ends the stops with which the files agree. Where the caller may not write, they stay. */
-export async function agree({ io }: Run, { client, write }: Connection, { covered }: PlanStops): Promise<void> {
+export async function agree(io: Io, { client, write }: Connection, { covered }: PlanStops): Promise<void> {
   const agreed = covered.flatMap(({ revision, ...stop }) => (revision === undefined ? [] : { ...stop, revision }));
   for (const [namespace, some] of groupBy(agreed, (one) => one.namespace)) {
     const ended = new Set<string>();

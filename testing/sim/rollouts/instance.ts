@@ -81,6 +81,7 @@ export function commandOf(
     flags: { endpoint: endpoints.join(), key: TEST_ADMIN_SECRET },
     kind: 'text',
     options,
+    publishing: { kind: 'direct' },
     explicit: (name) => options[name] !== undefined,
     connections,
     async connect() {

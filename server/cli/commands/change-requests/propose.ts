@@ -28,6 +28,7 @@ import { dryRunPreview } from '../../plan/dry-run.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { type Batches, type Changes, batchesFor, requireOneBatch } from '../../plan/batches.ts';
 import { hint, requestHint } from '../../hints.ts';
+import { type Publishing, emergencyReason, isWhenApproved } from '../../publishing.ts';
 
 interface ProposeOptions {
   /** What `apply` has done with the requests of its earlier runs. */
@@ -44,9 +45,8 @@ const NAMED_MAX = 5;
 const CURABLE: ReadonlySet<string> = new Set(['no-instances', 'health-check-required', 'unhealthy', 'rollout-in-progress']);
 
 /** Whether a request from an earlier run is already being published in the way that this run specifies. */
-function needsNoPublication(run: Run, { whenApproved, rollout }: RequestSummary): boolean {
-  if (textOption(run, 'emergency') !== undefined) return false;
-  return isActive(rollout?.state) || (whenApproved !== null && !flagOption(run, 'rollout'));
+function needsNoPublication({ kind }: Publishing, { whenApproved, rollout }: RequestSummary): boolean {
+  return kind !== 'emergency' && (isActive(rollout?.state) || (whenApproved !== null && kind !== 'rollout'));
 }
 
 /** Opens a request for each batch of each namespace, as the options of the command specify. A refusal stops only what depends on it. */
@@ -57,7 +57,8 @@ async function openRequests(
   { earlier, plan, skipped, title }: ProposeOptions,
 ): Promise<Proposed> {
   const rollout = await rolloutPlanOf(run);
-  const [emergency, whenApproved] = [textOption(run, 'emergency'), flagOption(run, 'whenApproved') || rollout !== undefined];
+  const { publishing } = run;
+  const [emergency, whenApproved] = [emergencyReason(publishing), isWhenApproved(publishing)];
   // A user may stop a key after the plan, also while this run's request waits.
   const unlessStopped = skipped !== undefined || undefined;
   const publication = emergency !== undefined || whenApproved ? { emergency, whenApproved, rollout, unlessStopped } : undefined;
@@ -68,7 +69,7 @@ async function openRequests(
     const kept = keptIn.get(namespace) ?? [];
     const reused = kept.map((one) => ({
       existing: one.receipt,
-      publication: needsNoPublication(run, one.request) ? undefined : publication,
+      publication: needsNoPublication(publishing, one.request) ? undefined : publication,
     }));
     return {
       namespace,
@@ -106,15 +107,15 @@ async function openRequests(
     requests.push(proposedRequest(request, proposal, kept));
     if (request.requiresRollout === true) await warnOfUncompared(run, receipt, operations);
     if (failure === undefined) return;
-    if (!isRefusal(failure.cause)) throw unpublishedError(run, receipt, failure.cause);
+    if (!isRefusal(failure.cause)) throw unpublishedError(publishing, receipt, failure.cause);
     // The next run of `apply` takes up its request. Any other would stay behind, and be out of date soon.
     const isStopped = isConfmanError(failure.cause, 'value-stopped');
     const isOutrun = earlier === undefined && (isStopped || isConfmanError(failure.cause, 'key-queued'));
-    const isClosed = kept === undefined && (await closeRefused(run, connection, receipt, isOutrun));
+    const isClosed = kept === undefined && (await closeRefused(publishing, connection, receipt, isOutrun));
     if (isClosed) requests.pop();
     if (isStopped)
       errors.push(new CommandError(`${namespace} was left alone: ${explain(failure.cause)}`, EXIT.rolledBack, { cause: failure.cause }));
-    else errors.push(isClosed ? failure.cause : unpublishedError(run, receipt, failure.cause));
+    else errors.push(isClosed ? failure.cause : unpublishedError(publishing, receipt, failure.cause));
   };
   try {
     await new ChangeExecutor(connection.client, earlier === undefined ? 'cli' : APPLY_SOURCE, connection.capabilities).run(
@@ -127,7 +128,7 @@ async function openRequests(
           errors.push(changes.length === 1 ? refusal : new CommandError(`${namespace}: ${explain(refusal)}`, exitCodeOf(refusal)));
         },
         // A request that is only refused for now stays open, and those that rely on it wait for it.
-        endsNamespace: ({ request }) => request?.failure !== undefined && !flagOption(run, 'whenApproved'),
+        endsNamespace: ({ request }) => request?.failure !== undefined && publishing.kind !== 'scheduled',
       },
     );
   } catch (error) {
@@ -170,22 +171,31 @@ function proposedRequest(
 }
 
 /** Every attempt opens a request of its own, so those whose rollout or emergency was refused would only pile up. @returns whether it did */
-async function closeRefused(run: Run, { client, write }: Connection, request: RequestName, isUseless = false): Promise<boolean> {
-  if (!isUseless && !flagOption(run, 'rollout') && textOption(run, 'emergency') === undefined) return false;
+async function closeRefused(
+  { kind }: Publishing,
+  { client, write }: Connection,
+  request: RequestName,
+  isUseless = false,
+): Promise<boolean> {
+  if (!isUseless && kind !== 'rollout' && kind !== 'emergency') return false;
   return (await client.changeRequests.close(request, {}, write).catch(() => null)) !== null;
 }
 
-function unpublishedError(run: Run, receipt: RequestReceipt, cause: unknown): CommandError {
+function unpublishedError({ kind }: Publishing, receipt: RequestReceipt, cause: unknown): CommandError {
   const { namespace, number } = receipt;
   const retry = `; to try again: ${requestHint('requests publish', receipt, '--when-approved')}`;
   const next = `change request ${number} was opened: see ${hint('requests show', namespace, number)}`;
-  const isCurable = isConfmanError(cause) && CURABLE.has(cause.code) && !flagOption(run, 'rollout');
+  const isCurable = isConfmanError(cause) && CURABLE.has(cause.code) && kind !== 'rollout';
   return new CommandError(`${explain(cause)}\n${next}${isCurable ? retry : ''}`, exitCodeOf(cause), { cause });
 }
 
 /** Refuses `--emergency` before a request is opened that the caller could not publish. */
-export async function requireEmergencyRole(run: Run, { client, write }: Connection, namespaces: readonly string[]): Promise<void> {
-  const reason = textOption(run, 'emergency');
+export async function requireEmergencyRole(
+  publishing: Publishing,
+  { client, write }: Connection,
+  namespaces: readonly string[],
+): Promise<void> {
+  const reason = emergencyReason(publishing);
   if (reason?.trim() === '') throw new UsageError('--emergency needs a reason');
   if (reason === undefined || namespaces.length === 0) return;
   const { grants } = (await client.signIn.whoAmI({ ...write, consistency: 'linearizable' })).data;
@@ -196,7 +206,7 @@ export async function requireEmergencyRole(run: Run, { client, write }: Connecti
 }
 
 async function rolloutPlanOf(run: Run): Promise<RolloutPlan | undefined> {
-  return flagOption(run, 'rollout') ? (await import('../rollouts/plan.ts')).planOf(run) : undefined;
+  return run.publishing.kind === 'rollout' ? (await import('../rollouts/plan.ts')).planOf(run) : undefined;
 }
 
 /** With `--rollout`, says which readers it would protect. */
@@ -216,7 +226,7 @@ export async function propose(
   // Refuses a cluster that is too old, although the command may be a plain one such as `put`.
   await connection.capabilities();
   await requireOneBatch(connection, namespace, operations);
-  await requireEmergencyRole(run, connection, [namespace]);
+  await requireEmergencyRole(run.publishing, connection, [namespace]);
   if (!flagOption(run, 'dryRun'))
     return reportOne(run, connection, await openRequests(run, connection, [[namespace, operations]], options));
   await awaitDryRun(run, client.config.dryRunBatch(namespace, { operations: [...operations] }, write));
@@ -241,7 +251,7 @@ export async function awaitDryRun(run: Run, dryRun: Promise<unknown>): Promise<v
 /** Divides changes into the batches of their requests. @throws if they cannot be proposed with the given options */
 export async function batchesOf(run: Run, connection: Connection, changes: Changes): Promise<ReadonlyMap<string, Batches>> {
   await requireEmergencyRole(
-    run,
+    run.publishing,
     connection,
     changes.map(([namespace]) => namespace),
   );
@@ -263,6 +273,6 @@ export async function proposeAll(run: Run, connection: Connection, changes: Chan
   const opened = await openRequests(run, connection, rest, options);
   const stopped = skipped && skippedError(skipped);
   const proposed = stopped ? { ...opened, skipped, errors: [stopped, ...opened.errors] } : opened;
-  const isOneRollout = flagOption(run, 'rollout') && proposed.requests.length + proposed.errors.length > 0;
+  const isOneRollout = run.publishing.kind === 'rollout' && proposed.requests.length + proposed.errors.length > 0;
   return isOneRollout ? reportOne(run, connection, proposed) : reportAll(run, connection, proposed, earlier?.superseded);
 }

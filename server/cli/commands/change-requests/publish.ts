@@ -14,6 +14,7 @@ import { iterationOf, readRequest } from '../../read-request.ts';
 import { requestArguments } from './requests.ts';
 import { requestHint } from '../../hints.ts';
 import { connectToSupported } from '../../supported-cluster.ts';
+import { emergencyReason, isWhenApproved } from '../../publishing.ts';
 
 /** The rollout plan that a request has of its own; undefined if it has none, or if a policy prescribes one. */
 function ownPlanOf({ state, requiresRollout, plan, lastPlan, publishMode }: ChangeRequest): RolloutPlan | undefined {
@@ -27,7 +28,7 @@ function ownPlanOf({ state, requiresRollout, plan, lastPlan, publishMode }: Chan
 /** Publishes a request, or starts its rollout if it has a plan or the policy requires one. Only `--when-approved` accepts one that lacks approvals. */
 async function publishByPolicy(run: Run, connection: Connection, request: ChangeRequest): Promise<ProposedRequest> {
   const { client, write } = connection;
-  const [emergency, whenApproved] = [textOption(run, 'emergency'), flagOption(run, 'whenApproved')];
+  const [emergency, whenApproved] = [emergencyReason(run.publishing), isWhenApproved(run.publishing)];
   const iteration = iterationOf(run, request, emergency !== undefined);
   const followed = { attempt: nextAttempt(request), change: request.change };
   // A new publication would replace the plan of a rollout, or skip it.
@@ -63,6 +64,6 @@ export async function publish(run: Run, args: readonly string[]): Promise<void> 
   });
   if (absent.size > 0) await reportNewInRequest(run, published.receipt);
   // Scripts take the exit code 0 of a plain publication for "published".
-  const isFollowing = textOption(run, 'wait') !== undefined || !(flagOption(run, 'whenApproved') || flagOption(run, 'detach'));
+  const isFollowing = textOption(run, 'wait') !== undefined || !(isWhenApproved(run.publishing) || flagOption(run, 'detach'));
   return reportOne(run, connection, { requests: [published], errors: [] }, isFollowing);
 }

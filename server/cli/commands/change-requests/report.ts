@@ -18,6 +18,7 @@ import { watchOrDetach } from '../rollouts/wait.ts';
 import { type Attempt, type Ending, isUnchanged, nameOf } from '../rollouts/attempt.ts';
 import { type Followed, failureOf, followRequests } from '../rollouts/follow.ts';
 import { hint } from '../../hints.ts';
+import { isWhenApproved } from '../../publishing.ts';
 
 const NAMED_MAX = 5;
 
@@ -83,7 +84,7 @@ function receiptText(run: Run, receipt: Receipt, request: ChangeRequest | undefi
   const order = waitsFor === undefined ? '' : `; it waits for ${joinTruncated(waitsFor.map(nameOf), NAMED_MAX)}`;
   const open = `${labelOf(receipt)}: change request ${kept === true ? 'is still open, with the same changes and its reviews' : 'is open'}`;
   if (requiresRollout !== true && !hasOwnPlan)
-    return `${open}${flagOption(run, 'whenApproved') ? ', and will be published when approved' : ''}${order}\n`;
+    return `${open}${isWhenApproved(run.publishing) ? ', and will be published when approved' : ''}${order}\n`;
   return `${printable(`${open}, and ${rolloutText(request)}`)}${order}; see ${hint('rollout status', namespace, number)}\n`;
 }
 
@@ -161,7 +162,7 @@ export async function reportOne(
 ): Promise<void> {
   throwIfAny(proposed.errors);
   const [only] = proposed.requests;
-  const isRollout = flagOption(run, 'rollout');
+  const isRollout = run.publishing.kind === 'rollout';
   if (isRollout && only !== undefined) return watchOrDetach(run, connection, only);
   const { receipts, change, text, errors } = await resultOf(
     run,

@@ -53,7 +53,7 @@ export async function restore(run: Run, [namespaceText, keyText, revisionText]: 
     const operation = { op: 'put', key, value, type, revertsTo: revision, ifMatch: versionOption(run, 'ifMatch') } as const;
     await propose(run, connection, namespace, [operation], { title: `Restore revision ${revision} of ${key}` });
     // An emergency names its own stops.
-    return textOption(run, 'emergency') === undefined ? sayStopped(run, connection, { proposed: [{ namespace, key }] }) : undefined;
+    return run.publishing.kind === 'emergency' ? undefined : sayStopped(run, connection, { proposed: [{ namespace, key }] });
   }
   const { data, meta } = await client.config.restore(
     namespace,

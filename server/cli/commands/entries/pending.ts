@@ -5,10 +5,10 @@ import { awaitsRollout } from '../../../../lib/contract/queue.ts';
 import { isActive } from '../../../../lib/contract/rollouts.ts';
 import type { RequestSummary } from '../../../../lib/contract/schemas/change-requests.ts';
 import { joinTruncated } from '../../../../lib/kernel/truncate.ts';
-import { flagOption, textOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
 import { requestHint } from '../../hints.ts';
+import { isWhenApproved } from '../../publishing.ts';
 
 const NAMED_MAX = 5;
 
@@ -32,11 +32,10 @@ async function pendingFor({ client, write }: Connection, namespace: string, keys
  * emergency has to end those instead, and to stop its keys. A value for the queue has to be compared with theirs.
  */
 export async function mayStayUnchanged(run: Run, connection: Connection, namespace: string, names: readonly string[]): Promise<boolean> {
-  if (textOption(run, 'emergency') !== undefined) return false;
+  if (run.publishing.kind === 'emergency') return false;
   const keys = new Set(names);
   const pending = await pendingFor(connection, namespace, keys);
-  const isScheduling = flagOption(run, 'whenApproved') || flagOption(run, 'rollout');
-  if (isScheduling && pending.some(rollsOut)) return false;
+  if (isWhenApproved(run.publishing) && pending.some(rollsOut)) return false;
   for (const request of pending) {
     const { number } = request;
     const shared = joinTruncated(request.keys?.filter((key) => keys.has(key)) ?? [], NAMED_MAX);

@@ -31,6 +31,7 @@ import {
 } from './promote-choice.ts';
 import { type Comparison, readComparison } from './read-comparison.ts';
 import { printComparison, rowsText } from './show-comparison.ts';
+import { allowedHazards } from '../../plan-options.ts';
 
 const READS_AT_ONCE = 16;
 
@@ -80,7 +81,7 @@ async function stopsOf(run: Run, { connection, to, rows, policyOf }: Comparison,
     const row = equal.get(key);
     return row !== undefined && skipReason({ ...row, state: 'value' }) === null ? row.right?.revision : undefined;
   };
-  const hasRollout = rollsOut(run, policyOf, to, [...changed]);
+  const hasRollout = rollsOut(run.publishing, policyOf, to, [...changed]);
   return readStops(connection, [to], { outcomeOf, hasRollout: () => hasRollout });
 }
 
@@ -111,7 +112,9 @@ async function prepareBatch(run: Run, { connection, from, to }: Comparison, rows
   const secrets = new Set(rows.flatMap((row) => (secrecyOfRow(row) === 'none' ? [] : row.key)));
   const written = operations.map((one) => ({ ...one, secret: secrets.has(one.key) || undefined }));
   const resolved = await readPreview(client, read, await readPolicies(client, read), { namespace: to, operations: written });
-  const refusals = (await hazardsOf(run, resolved.linked, edits)).flatMap(({ isAllowed, reason }) => (isAllowed ? [] : reason));
+  const refusals = (await hazardsOf(allowedHazards(run), resolved.linked, edits)).flatMap(({ isAllowed, reason }) =>
+    isAllowed ? [] : reason,
+  );
   if (refusals.length > 0) throw new CommandError(['nothing was changed', ...refusals].join('\n'));
   const hints = edits.flatMap(({ key, after }, at) => {
     const found = after === null || rows[at]?.left?.restricted !== true ? [] : maskedHints(after);
@@ -159,5 +162,5 @@ async function promoteRows(run: Run, comparison: Comparison, { rows, stops, wasA
     },
   );
   // Only now, so that a promotion that writes nothing ends no stop.
-  if (stops !== null) await agree(run, connection, stops);
+  if (stops !== null) await agree(run.io, connection, stops);
 }

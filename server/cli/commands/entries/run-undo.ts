@@ -182,7 +182,7 @@ function commandLine(run: Run, { command, path, message }: Undo): string {
   return hint([command ?? `revert ${path} VERSION`, ...options].join(' '));
 }
 
-const isEmergency = (run: Run): boolean => textOption(run, 'emergency') !== undefined;
+const isEmergency = (run: Run): boolean => run.publishing.kind === 'emergency';
 
 const isAsked = (run: Run): boolean =>
   run.io.stdin.isTerminal && run.io.stderr.isTerminal && !flagOption(run, 'yes') && !flagOption(run, 'dryRun');
@@ -225,7 +225,7 @@ async function checkedPlan(run: Run, connection: Connection, undo: Undo, data: U
   const linked = await readLinked(connection, draft);
   const plan = await checkPlan(run, connection, { ...draft, linked }, validation);
   const withEmergencyAdvice = async (text: string): Promise<string> =>
-    isEmergency(run) || !(await mayUseEmergency(run, connection, draft, linked))
+    isEmergency(run) || !(await mayUseEmergency(connection, draft, linked))
       ? text
       : `${text}\nin an emergency, skip both approvals and rollout: ${commandLine(run, undo)} --emergency ${SUGGESTED_REASON}`;
   const isRequired = plan.refused.some(({ code }) => code !== undefined && needsRequest({ error: { code } }));

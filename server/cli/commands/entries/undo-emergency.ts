@@ -18,13 +18,12 @@ import { hint } from '../../hints.ts';
 export const SUGGESTED_REASON = 'incident';
 
 /** Whether the caller's role and the policies allow an emergency publication of a whole plan. */
-export async function mayUseEmergency(run: Run, connection: Connection, plan: Plan, { policyOf }: LinkedNamespaces): Promise<boolean> {
+export async function mayUseEmergency(connection: Connection, plan: Plan, { policyOf }: LinkedNamespaces): Promise<boolean> {
   const changes = operationsOf(plan).map(([namespace, operations]) => ({ namespace, keys: operations.map(({ key }) => key) }));
   if (!changes.every(({ namespace, keys }) => reviewInForce(namespace, policyOf, keys).emergency)) return false;
-  const suggested = { ...run, options: { ...run.options, emergency: SUGGESTED_REASON } };
   try {
     await requireEmergencyRole(
-      suggested,
+      { kind: 'emergency', reason: SUGGESTED_REASON },
       connection,
       changes.map(({ namespace }) => namespace),
     );

@@ -7,6 +7,7 @@ import type { Run } from '../../declaration.ts';
 import { explain } from '../../exit.ts';
 import { printable } from '../../text-table.ts';
 import { hint } from '../../hints.ts';
+import { emergencyReason } from '../../publishing.ts';
 
 export async function say(run: Run, lines: readonly string[]): Promise<void> {
   await run.io.stderr.write(lines.map((line) => `${printable(line)}\n`).join(''));
@@ -59,7 +60,7 @@ export class UndoRequests {
   async #stop(): Promise<void> {
     if (this.#hasStopped || this.#stops.length === 0) return;
     const { client, write } = this.#connection;
-    const options = { ...write, idempotencyKey: undefined, immediate: textOption(this.#run, 'emergency') !== undefined };
+    const options = { ...write, idempotencyKey: undefined, immediate: this.#run.publishing.kind === 'emergency' };
     await recordStops(client, this.#stops, async (text) => say(this.#run, [text]), options);
     this.#hasStopped = true;
   }
@@ -68,7 +69,7 @@ export class UndoRequests {
   async end(requests = this.left): Promise<void> {
     const { client, write } = this.#connection;
     const options = { ...write, idempotencyKey: undefined };
-    const emergency = textOption(this.#run, 'emergency');
+    const emergency = emergencyReason(this.#run.publishing);
     const report = async (text: string, request: UndoRequest): Promise<void> => {
       this.#ended.add(request);
       await say(this.#run, [text]);

@@ -5,7 +5,7 @@ import { type Refusal, errorsByKey, needsRequest, validateOperations } from '../
 import { inWaves } from '../../../../lib/changes/write-order.ts';
 import { versionOf } from '../../../../lib/client/token-check.ts';
 import { EMPTY_TOKEN, REGISTRY_GROUP, type Token, formatToken, mergeTokens } from '../../../../lib/contract/token.ts';
-import { confirmOption, flagOption, textOption } from '../../arguments.ts';
+import { confirmOption, textOption } from '../../arguments.ts';
 import { mapConcurrently } from '../../../../lib/kernel/concurrently.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { type Change, NAMESPACES_AT_ONCE, type Plan, isUncompared } from '../../plan/plan.ts';
@@ -79,8 +79,7 @@ export async function validatePlan(
       .filter((one) => !mayPropose || !needsRequest(one))
       .map(({ error, keys }) => ({ error, keys: keys.filter((key) => !isResolved(namespace, key, error)) }));
     const need = found.some(({ error }) => error.code === 'rollout-required') ? 'rollout' : 'review';
-    const meetsRollout = flagOption(run, 'rollout') || flagOption(run, 'whenApproved') || textOption(run, 'emergency') !== undefined;
-    const isMet = need === 'rollout' ? meetsRollout : isProposing(run);
+    const isMet = isProposing(run) && (need === 'review' || run.publishing.kind !== 'proposal');
     if (errors.length < found.length && !isMet) notes.push({ path: namespace, text: REQUIREMENT_NOTES[need] });
     refusals.set(namespace, errors);
   });

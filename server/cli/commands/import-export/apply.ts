@@ -18,7 +18,7 @@ import { append } from '../../../../lib/kernel/append.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { openSource } from './open-source.ts';
 import type { SourceReader } from '../../plan/source.ts';
-import { type CoveringPlan, type Plan, makePlan, namespaceLister, valueOptions } from '../../plan/plan.ts';
+import { type CoveringPlan, type Plan, makePlan, namespaceLister } from '../../plan/plan.ts';
 import {
   type SavedPlan,
   newerRunConflicts,
@@ -30,7 +30,7 @@ import {
 } from './saved-plan.ts';
 import { type SavedSource, type Secrets, readSecrets } from './saved-secrets.ts';
 import { countsOf, errorLines, failureCode, planData, planText, readSecrecy } from '../../plan/show-plan.ts';
-import { warnOfPruneOptions } from '../../plan/prune.ts';
+import { valueOptions, warnOfPruneOptions } from '../../plan-options.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
 import { nameOf } from '../rollouts/attempt.ts';
@@ -103,7 +103,7 @@ async function makeValidatedPlan(
   const published = requests.filter(({ request, isReplaced }) => isReplaced && request.state === 'published');
   if (saved !== null)
     append(plan.refused, [...requests.flatMap((one) => newerRunConflicts(saved, one)), ...resolutionConflicts(saved, draft)]);
-  const stops = await stopsOfPlan(run, connection, { ...draft, ...plan }, saved === null ? undefined : (saved.stops ?? []));
+  const stops = await stopsOfPlan(run.publishing, connection, { ...draft, ...plan }, saved === null ? undefined : (saved.stops ?? []));
   const notes = [
     ...plan.notes,
     ...(await overwriteNotes(connection, plan)),
@@ -209,7 +209,7 @@ async function prepare(
       ({ overtaken } = result);
       if (overtaken === undefined) {
         // Until the requests of earlier commits are closed, the stops hold them back.
-        await agree(run, connection, stops);
+        await agree(run.io, connection, stops);
         return { plan, skipped, superseded, kept: result.kept };
       }
       if (saved !== null)
@@ -239,7 +239,7 @@ export async function confirmPlan(
     mayPrompt && (plan.changes.length > 0 || (stdin.isTerminal && stderr.isTerminal && open.some(({ isReplaced }) => isReplaced)));
   if ((output ?? 'table') === 'table') await stdout.write(planText(plan, secrecy));
   else if (shouldPrompt) await stderr.write(planText(plan, secrecy));
-  else await warnOfSplits(run, connection, operationsOf(plan));
+  else await warnOfSplits(run.io, connection, operationsOf(plan));
   if (shouldPrompt && !stdin.isTerminal) {
     const refusal = `without a terminal, ${scriptAdvice ?? 'apply needs --yes or a saved plan'}; nothing was applied`;
     throw scriptAdvice === undefined ? new ConsentError(refusal, EXIT.usage) : new UsageError(refusal);

@@ -23,6 +23,7 @@ import { operationsOf, validatePlan } from './apply-plan.ts';
 import { checkFiles } from './check-files.ts';
 import { importShape } from './shape-options.ts';
 import { validateLocally } from './validate-locally.ts';
+import { allowedHazards } from '../../plan-options.ts';
 
 const NAMES_SHOWN_MAX = 5;
 
@@ -69,7 +70,7 @@ async function withoutHazards(run: Run, plan: Plan, linked: LinkedNamespaces, co
   const dropped = stored.filter(
     ({ namespace, key, value }) => value === undefined && coverage?.covers(namespace, key) === true && !coverage.has(namespace, key),
   );
-  const hazards = groupBy(await hazardsOf(run, linked, edits, stored, dropped), editId);
+  const hazards = groupBy(await hazardsOf(allowedHazards(run), linked, edits, stored, dropped), editId);
   const exposed = edits.filter(
     (edit) => edit.after?.secretIn !== undefined && hazards.get(editId(edit))?.some((one) => one.kind === 'unrestricted' && !one.isAllowed),
   );
@@ -107,7 +108,7 @@ export async function checkPlan(
   const { policyOf } = linked;
   await linked.readReach(new Set(draft.changes.map(({ namespace }) => namespace)));
   const outcomes = outcomesOf(linked, draft.changes);
-  const safeDraft = await withoutHazards(run, withoutExposedSecrets(run, draft, policyOf), linked, draft.coverage);
+  const safeDraft = await withoutHazards(run, withoutExposedSecrets(draft, policyOf, run.explicit('secrets')), linked, draft.coverage);
   const checkedDraft = checkFiles(run, safeDraft, policyOf, outcomes);
   const putKeys = new Set(checkedDraft.changes.flatMap(({ operation }) => (operation.op === 'put' ? operation.key : [])));
   // The server validates each namespace alone, before a key that moves has arrived in another.

@@ -8,12 +8,12 @@ import { printable } from '../../text-table.ts';
 import { type AppliedPlan, applyPlan, operationsOf, warnOfNewNamespaces } from './apply-plan.ts';
 import { checkPlan } from './check-plan.ts';
 import { openSource } from './open-source.ts';
-import { type Change, type Plan, actionOf, keepsValue, makePlan, valueOptions } from '../../plan/plan.ts';
+import { type Change, type Plan, actionOf, keepsValue, makePlan } from '../../plan/plan.ts';
 import { countsOf, errorLines, failureCode, typeText } from '../../plan/show-plan.ts';
 import { resolvedBlocks, resolvedData } from '../../plan/show-preview.ts';
 import { hasSecrets } from '../../plan/secrets.ts';
 import { warnOfSplits } from '../../plan/batches.ts';
-import { warnOfPruneOptions } from '../../plan/prune.ts';
+import { valueOptions, warnOfPruneOptions } from '../../plan-options.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
 import type { Origin } from '../../plan/source.ts';
@@ -45,7 +45,7 @@ export async function importPath(run: Run, [path = '']: readonly string[]): Prom
     deletes: shouldDelete ? 'namespaces' : 'none',
   });
   await warnOfNewNamespaces(run, connection, draft);
-  const stops = await stopsOfPlan(run, connection, draft);
+  const stops = await stopsOfPlan(run.publishing, connection, draft);
   if (dryRun) append(draft.notes, stopNotes(stops.skipped));
   if (dryRun && (await connection.client.signIn.whoAmI({ ...connection.read, session: false })).data.role === 'viewer') {
     draft.notes.push({ path, text: 'you may not write, so the changes were validated only against the policies' });
@@ -61,11 +61,11 @@ export async function importPath(run: Run, [path = '']: readonly string[]): Prom
   );
   if (dryRun) return report(run, connection, plan);
   if (plan.refused.some(({ isHazard }) => !allowsPartial || isHazard === true)) throw refusalError(plan, shouldDelete);
-  await warnOfSplits(run, connection, operationsOf(plan));
+  await warnOfSplits(run.io, connection, operationsOf(plan));
   // Only the validation finds the order of the namespaces.
   const skipped = withDependents(stops.skipped.stops, plan.after);
   await confirmImport(run, withoutSkipped(plan, skipped));
-  await agree(run, connection, stops);
+  await agree(run.io, connection, stops);
   if (isProposing(run)) {
     await proposeAll(run, connection, operationsOf(plan), { plan, skipped });
     if (plan.refused.length > 0)

@@ -58,6 +58,7 @@ async function supervised(fallback: boolean): Promise<Instance> {
     flags: { endpoint: 'http://node.test' },
     kind: 'read',
     options,
+    publishing: { kind: 'direct' },
     explicit: () => false,
     connect: () => connect(run),
   };
