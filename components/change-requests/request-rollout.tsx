@@ -107,9 +107,7 @@ export function PacedRollback({
         title={`Still on the candidate: ${countOf(returning, 'instance')}`}
         actions={mayForce && immediate !== true ? button : undefined}
       >
-        {data?.data.holds.some(({ kind }) => kind === 'write') === true
-          ? 'A direct write has failed. Instances that would return to it keep the candidate until you write a fix or release the hold.'
-          : 'Healthy instances return in batches. Restarting all at once can interrupt the service.'}
+        Healthy instances return in batches. Restarting all at once can interrupt the service.
       </Notice>
       <StepError error={error} />
     </>

@@ -12,7 +12,7 @@ const RestartNotices = optionalPart(async () => (await import('./restart-notices
 /** Each query asks all nodes. */
 const NAMESPACES_MAX = 12;
 
-/** Holds and delayed instances of these namespaces; nothing if there are none. */
+/** Failing and delayed instances of these namespaces; nothing if there are none. */
 export function RestartsBar({
   namespaces,
   className,

@@ -11,8 +11,8 @@ const IDLE_POLL_MS = 10_000;
 
 export function isNotable(restarts: Restarts | undefined): restarts is Restarts {
   if (restarts === undefined) return false;
-  const { holds, instances, sources = [], unavailable = [] } = restarts;
-  return holds.length + instances.length + sources.length + unavailable.length > 0;
+  const { instances, sources = [], unavailable = [] } = restarts;
+  return instances.length + sources.length + unavailable.length > 0;
 }
 
 /**

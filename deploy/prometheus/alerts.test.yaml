@@ -28,20 +28,6 @@ tests:
             exp_annotations:
               summary: No backup has completed for 13 hours.
               runbook_url: docs/operating/troubleshooting.md#backups-fail
-  # Both nodes report the same hold, from minute 5 on.
-  - interval: 1m
-    input_series:
-      - { series: 'confman_restart_holds{job="confman",instance="a"}', values: 0+0x4 1+0x5 }
-      - { series: 'confman_restart_holds{job="confman",instance="b"}', values: 0+0x4 1+0x5 }
-    alert_rule_test:
-      - { eval_time: 4m, alertname: ConfmanRestartsHeld }
-      - eval_time: 7m
-        alertname: ConfmanRestartsHeld
-        exp_alerts:
-          - exp_labels: { job: confman, severity: warning }
-            exp_annotations:
-              summary: An instance has failed with new values, and the rest of its service is held back.
-              runbook_url: docs/operating/troubleshooting.md#restarts-are-held-back
   # Other writes have taken the places of the lost ones, so the store no longer looks short.
   - interval: 1m
     input_series:

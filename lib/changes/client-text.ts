@@ -12,9 +12,7 @@ export const STATUS_LABELS: Readonly<Record<ClientStatus, string>> = {
   ...UNAVAILABLE_LABELS,
   exited: 'exited',
   recovering: 'recovering',
-  blamed: 'caused a hold',
   'locked-out': 'locked out',
-  'failed-in-source': 'failed with inherited values',
   rejected: 'rejected a change',
   stalled: 'stopped confirming',
   disconnected: 'disconnected',
@@ -46,11 +44,10 @@ export function rolloutText(rollout: ActiveRollout, namespace: string): string {
   return `the rollout of ${requestText(rollout, namespace)} is ${rollout.state}`;
 }
 
-/** Such as "failing for 15 s", or "held back in shared/prod". */
+/** Such as "failing for 15 s", or "waiting to restart in shared/prod". */
 export function statusText(row: ReaderRow, namespace: string): string {
   const { status, source, forMs, rejected } = row;
   if (status === 'locked-out') return `${STATUS_LABELS[status]}: lacks the reveal permission`;
-  if (status === 'failed-in-source') return `failed with the values of ${source}`;
   if (status === 'rejected' && rejected !== undefined) return rejectionText(rejected);
   if (status === 'candidate' && row.running !== null) return `running the candidate of ${candidatesText(row, namespace)}`;
   // Nodes of another release may send a status that this one lacks, or none.

@@ -41,13 +41,10 @@ export function gapLines({ coverage, otherReaders }: RolloutPreview): readonly s
   );
 }
 
-/** A line for each kind of instance that can stop a rollout. */
+/** A line for the instances that can stop a rollout, if there are any. */
 export function obstacleLines({ coverage }: RolloutPreview): readonly string[] {
-  const { down = [], held = 0 } = coverage;
-  return nonZero(
-    [down.length, `${unavailableLine(down)}; these count against maxUnavailable`],
-    [held, `on hold after a failed restart: ${countOf(held, 'instance')}; the rollout pauses unless it replaces the held values`],
-  );
+  const { down = [] } = coverage;
+  return nonZero([down.length, `${unavailableLine(down)}; these count against maxUnavailable`]);
 }
 
 /**

@@ -126,7 +126,7 @@ export type Notice =
   | { readonly type: 'version-conflict'; readonly message: string }
   /** A stale node has responded, and no current one was found. */
   | { readonly type: 'stale-replica'; readonly message: string }
-  /** A write has succeeded, but a hold, or instances that are down, keep it from a service. */
+  /** A write has succeeded, but instances that are down keep it from a service. */
   | { readonly type: 'warning'; readonly message: string; readonly commands?: readonly string[] }
   /** An attempt failed and will be repeated. */
   | {
@@ -143,11 +143,11 @@ export type Notice =
   | { readonly type: 'callback-failed'; readonly namespace: string; readonly message: string; readonly error: unknown }
   /** A view has returned to the last known good values, because the published ones have failed. */
   | { readonly type: 'fallback'; readonly namespace: string; readonly failure: Failure; readonly message: string }
-  /** `apply` waits for other instances of the service, for the end of a hold after a failure, or for the cluster. */
+  /** `apply` waits for other instances of the service or for the cluster. */
   | {
       readonly type: 'apply-delayed';
       readonly namespace: string;
-      readonly reason: 'waiting' | 'held' | 'unreachable';
+      readonly reason: 'waiting' | 'unreachable';
       readonly message: string;
     }
   /**

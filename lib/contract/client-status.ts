@@ -17,11 +17,8 @@ export const CLIENT_STATUSES = [
   'fallback',
   'failing',
   'recovering',
-  'blamed',
   'locked-out',
-  'failed-in-source',
   'rejected',
-  'held',
   'waiting',
   'unready',
   'switching',
@@ -37,7 +34,7 @@ export type ClientStatus = (typeof CLIENT_STATUSES)[number];
 
 export type StatusCounts = Readonly<Partial<Record<ClientStatus, number>>>;
 
-export const FAILING_STATUSES: readonly ClientStatus[] = ['exited', 'fallback', 'failing', 'recovering', 'blamed'];
+export const FAILING_STATUSES: readonly ClientStatus[] = ['exited', 'fallback', 'failing', 'recovering'];
 
 export function countIn(counts: StatusCounts, statuses: readonly ClientStatus[] = CLIENT_STATUSES): number {
   return statuses.reduce((sum, status) => sum + (counts[status] ?? 0), 0);
@@ -52,24 +49,21 @@ export interface Trouble {
   readonly forMs?: number | undefined;
 }
 
-type RestartLists = Pick<Restarts, 'instances' | 'unavailable' | 'exits'> & {
-  readonly holds: readonly Pick<Restarts['holds'][number], 'namespace' | 'instance' | 'failure'>[];
-};
+type RestartLists = Pick<Restarts, 'instances' | 'unavailable' | 'exits'>;
 
 /** The lists of restarts end after this many rows. */
 const LISTED_MAX = 1000;
 
 /** An instance can have several. */
-export function troublesOf({ holds, instances, unavailable = [], exits = [] }: RestartLists): readonly Trouble[] {
+export function troublesOf({ instances, unavailable = [], exits = [] }: RestartLists): readonly Trouble[] {
   return [
     ...exits.map((one): Trouble => ({ ...one, status: 'exited' })),
-    ...holds.map(({ namespace, instance, failure }): Trouble => ({ namespace, name: instance, status: 'blamed', failure })),
     ...instances.map(({ namespace, name, condition, failure }): Trouble => ({ namespace, name, status: condition, failure })),
     ...unavailable.map(({ namespace, name, state, failure, forMs }): Trouble => ({ namespace, name, status: state, failure, forMs })),
   ];
 }
 
 /** Whether failing instances may lie beyond the end of a list. */
-export function lacksFailures({ holds, counts, unavailable = [], exits = [] }: RestartLists & Pick<Restarts, 'counts'>): boolean {
-  return Math.max(holds.length, unavailable.length, exits.length, counts.fallback) >= LISTED_MAX;
+export function lacksFailures({ counts, unavailable = [], exits = [] }: RestartLists & Pick<Restarts, 'counts'>): boolean {
+  return Math.max(unavailable.length, exits.length, counts.fallback) >= LISTED_MAX;
 }

@@ -21,7 +21,7 @@ import type { RolloutQueries } from './rollouts/types.ts';
 import type { AuditReadsBody } from './restricted/types.ts';
 import type { EncryptionCommandBody, EncryptionQueries, EncryptionState } from './encryption/types.ts';
 import type { DescriptionQueries } from './descriptions/history.ts';
-import type { HoldCommandBody, HoldQueries, HoldResult } from './holds/types.ts';
+import type { HoldCommandBody, HoldResult } from './holds/types.ts';
 import type { AgreeBody, LiftBody, LiftResult, StopBody, StopQueries, StopResult } from './stops/types.ts';
 import type { PurgeCommandBody, PurgeQueries } from './purge/types.ts';
 import type { EntryCommandBody, EntryQueries, EntryResult } from './entries/types.ts';
@@ -271,7 +271,6 @@ export interface Queries
     WebhookQueries,
     RequestQueries,
     RolloutQueries,
-    HoldQueries,
     StopQueries,
     DescriptionQueries,
     ShardQueries,

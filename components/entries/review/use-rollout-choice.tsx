@@ -99,8 +99,8 @@ export function useRolloutChoice(rollouts: RolloutPreviews, state: ReviewState):
 }
 
 function isFailing(preview: RolloutPreview | null | undefined): boolean {
-  const { down = [], held = 0 } = preview?.coverage ?? {};
-  return held > 0 || down.some(({ state, failure }) => state === 'failing' || failure !== undefined);
+  const { down = [] } = preview?.coverage ?? {};
+  return down.some(({ state, failure }) => state === 'failing' || failure !== undefined);
 }
 
 /** An undo is urgent once instances have been seen to fail. It stays so, because they drop out of the list while they restart. */

@@ -24,8 +24,7 @@ export interface Health {
 /** The statuses that a tile sums up in one word, the worst first. */
 const UNWELL: readonly (readonly [word: string, tone: Tone, verdict: Verdict, statuses: readonly ClientStatus[]])[] = [
   ['failing', 'bad', 'failing', FAILING_STATUSES],
-  ['stuck', 'bad', 'stuck', ['locked-out', 'failed-in-source', 'rejected', 'stalled']],
-  ['held back', 'warn', 'doubtful', ['held']],
+  ['stuck', 'bad', 'stuck', ['locked-out', 'rejected', 'stalled']],
   ['restarting', 'accent', 'doubtful', ['waiting', 'unready', 'switching']],
   ['behind', 'warn', 'doubtful', ['behind']],
   ['disconnected', 'neutral', 'doubtful', ['disconnected']],

@@ -227,14 +227,6 @@ groups:
           runbook_url: docs/operating/proxies.md#outbound-proxy
   - name: confman-instances
     rules:
-      # Every node reports the holds of the whole cluster.
-      - alert: ConfmanRestartsHeld
-        expr: max by (job) (confman_restart_holds) > 0
-        for: 1m
-        labels: { severity: warning }
-        annotations:
-          summary: An instance has failed with new values, and the rest of its service is held back.
-          runbook_url: docs/operating/troubleshooting.md#restarts-are-held-back
       - alert: ConfmanInstancesOnFallback
         expr: sum by (job) (confman_instances_behind{condition="fallback"}) > 0
         for: 5m

@@ -294,10 +294,7 @@ describe('fallback', () => {
 });
 
 test('whatever fails when, one program ends up with the last values, accepted, and without a permit', () => {
-  const action = fc.tuple(
-    fc.constantFrom('write', 'offer', 'pass', 'fail', 'exit', 'grant', 'hold', 'queue', 'all-exited', 'wait'),
-    fc.nat(3),
-  );
+  const action = fc.tuple(fc.constantFrom('write', 'offer', 'pass', 'fail', 'exit', 'grant', 'all-exited', 'wait'), fc.nat(3));
   const setup = fc.record({ checked: fc.boolean(), reloads: fc.boolean(), fallback: fc.boolean() });
   fc.assert(
     fc.property(setup, fc.array(action, { maxLength: 40, size: 'max' }), (given, actions) => {
@@ -311,8 +308,6 @@ test('whatever fails when, one program ends up with the last values, accepted, a
         if (type === 'exit' && isRunning) world.exit(1);
         if (type === 'grant') world.event({ type: 'permitted' });
         if (type === 'all-exited' && world.state.program.phase === 'stopping') world.allExited();
-        if ((type === 'hold' || type === 'queue') && world.state.permit?.state === 'asked')
-          world.event({ type: 'delayed', isHeld: type === 'hold' });
         if (type === 'wait') world.passTo(world.now + number * 4000);
         expect(world.running).toBe(1);
       };

@@ -16,7 +16,7 @@
  * Invariants, which `step` asserts:
  *
  * 1. There is at most one program: after the first, one starts only when no process of the old one is left.
- * 2. A paced program is switched to other values only with a permit, or if it is failing and not held.
+ * 2. A paced program is switched to other values only with a permit, or if it is failing.
  * 3. With `awaitsLoads`, no load begins during another, and the permit is kept until it has ended.
  * 4. A program that is leaving is not switched, and asks for no permit.
  * 5. Values are accepted only if they are proven, or the program itself says that they have worked.
@@ -26,7 +26,7 @@
 import { assert } from '../../kernel/assert.ts';
 import { debounce, settledAtMs } from './debounce.ts';
 import type { Failure } from '../../contract/instances.ts';
-import { onDelayed, originAfter, retreat, retreatBeforeStart } from './origin.ts';
+import { originAfter, retreat, retreatBeforeStart } from './origin.ts';
 import { type Program, type StoppingProgram, isLoaded, isProven, loadingProgram, provenAt, reopened, unaccepted } from './program.ts';
 import { end, leave, onEnded, onKeepsRunning, onShutdown, stopping } from './shutdown.ts';
 import type { Context, Instance, InstanceEvent, InstanceOptions, Running, RunningStep, Step, Values } from './types.ts';
@@ -38,7 +38,6 @@ import {
   isFailing,
   isRunning,
   hasNewValues,
-  mustWait,
   needsStart,
   needsSwitch,
   outageWith,
@@ -70,7 +69,6 @@ export function begin<V extends Values>(offered: V, lastKnownGood: V | null, fai
     downSinceMs: null,
     hasWorked: false,
     permit: null,
-    isHeld: false,
     leaving: false,
   };
 }
@@ -101,9 +99,7 @@ function assertInvariants(
     assert(holds, () => `instance: invariant ${number} is broken by ${event}, with the effects ${effects.map(({ type }) => type).join()}`);
   const needsNoPermit = isPlaceholder(before.current) || ['all-exited', 'outdated', 'overwritten'].includes(event);
   const hasPermit = before.permit !== null && (!awaitsPermit(before) || event === 'permitted');
-  const isHeld =
-    before.isHeld && before.current.candidate === undefined && after.origin?.isReturning !== true && !['delayed', 'ended'].includes(event);
-  const maySwitch = context.unpaced === true || needsNoPermit || hasPermit || (after.outage?.failure !== undefined && !isHeld);
+  const maySwitch = context.unpaced === true || needsNoPermit || hasPermit || after.outage?.failure !== undefined;
   effects.forEach((effect) => {
     const { type } = effect;
     if (type === 'start') check(1, before.started === null || event === 'all-exited');
@@ -131,8 +127,7 @@ export function dueAtMs({ program, leaving, permit }: Instance, options: Instanc
 function react<V extends Values>(state: Instance<V>, event: InstanceEvent<V>, context: Context): Step<V> {
   const { program, permit } = state;
   if (event.type === 'permitted' && permit !== null && awaitsPermit(state))
-    return [{ ...state, permit: { ...permit, state: 'granted' }, isHeld: false }, []];
-  if (event.type === 'delayed') return [onDelayed(state, event.isHeld), []];
+    return [{ ...state, permit: { ...permit, state: 'granted' } }, []];
   if (program.phase === 'stopping') return whileStopping({ ...state, program }, event, context);
   return isRunning(state) ? whileRunning(state, event, context) : [state, []];
 }
@@ -232,9 +227,8 @@ function adoptTarget<V extends Values>(state: Running<V>, context: Context): Run
   const next: Running<V> = {
     ...withProgram(state, { trial, settling: null }),
     current: target,
-    // Values that are on trial keep their permit, or their failure would cause no hold.
+    // Values that are on trial keep their permit, or another instance would try them meanwhile.
     permit: isWithdrawn ? null : permit?.state === 'extending' ? { values: target, state: 'used' } : permit,
-    isHeld: state.isHeld && (target.candidate !== undefined || target === state.origin?.ran),
     isEnvironmentOnTrial: state.isEnvironmentOnTrial && target.candidate !== undefined,
     // A return that changes nothing cures nothing, so it must not keep a fix away.
     origin: trial.status === 'failed' && target.candidate === undefined ? null : originAfter(state, target, context),
@@ -255,7 +249,7 @@ function switchToTarget<V extends Values>(state: Running<V>, context: Context): 
   // A start may be cut short once, for a fix. Otherwise frequent writes would never let it end.
   const finishesStart =
     permit?.isReused === true && state.outage?.status !== 'failing' && (current.candidate ?? newest.candidate) === undefined;
-  const shouldWait = isPaced && (mustWait(state) || finishesStart);
+  const shouldWait = isPaced && (!isFailing(state) || finishesStart);
   const target = shouldWait && permit?.keptUntilMs !== undefined && haveSameCandidate(permit.values, newest) ? permit.values : newest;
   if (shouldWait && permit?.values !== target) {
     const keptUntilMs = awaitsPermit(state) ? context.nowMs + requestAgainMs : undefined;
@@ -292,7 +286,6 @@ function load<V extends Values>(state: Instance<V>, values: V, isStart: boolean,
     current: values,
     started: isStart ? (values.mix?.started ?? values) : state.started,
     isEnvironmentOnTrial: isStart ? values.candidate !== undefined : state.isEnvironmentOnTrial,
-    isHeld: state.isHeld && (values === current || values === state.origin?.ran),
     origin: originAfter(state, values, context),
     outage: outageWith(state, values, context.nowMs),
   };

@@ -1,4 +1,4 @@
-/** The transitions of the machine in `machine.ts` that keep the end of a candidate from uncovering values that may be held back. */
+/** The transitions of the machine in `machine.ts` that keep the end of a candidate from uncovering values that the program has skipped. */
 import { ID_SEPARATOR } from '../view/merge.ts';
 import type { Instance, InstanceOptions, Values } from './types.ts';
 import { type Program, isLoaded } from './program.ts';
@@ -18,7 +18,7 @@ const rolloutsOf = ({ candidate }: Values): readonly string[] => candidate?.ids.
 
 /** The value of `origin` once the program has `next`. */
 export function originAfter<V extends Values>(state: Instance<V>, next: V, options: InstanceOptions): Instance<V>['origin'] {
-  const { current, origin, program, isHeld } = state;
+  const { current, origin, program } = state;
   if (next.candidate === undefined) {
     // A return to what the program would get anyway must not delay later values.
     const { files, environment } = targetOf({ ...state, origin: null }, options);
@@ -34,7 +34,7 @@ export function originAfter<V extends Values>(state: Instance<V>, next: V, optio
   }
   // A program that is reloaded skips every write to its variables, also one that is still to come.
   const skipsValues = (options.starts && options.reloads) || needsSwitch(state, published, options);
-  if (hasServed(state, options) || isHeld) return skipsValues ? { ran: effectiveValues(state), isReturning: false } : null;
+  if (hasServed(state, options)) return skipsValues ? { ran: effectiveValues(state), isReturning: false } : null;
   // The candidate interrupts a switch, so the program may never have run `current`.
   const runsFallback = current === state.lastKnownGood || (state.knownBad !== null && program.phase === 'running' && !isLoaded(program));
   return isFailing(state) && !runsFallback ? origin : lastWorkingOrigin(state, published);
@@ -46,13 +46,6 @@ function originAfterWrite<V extends Values>(state: Instance<V>, next: V, publish
   const skipsOnlyVariables = options.starts && options.reloads && origin?.ran.files === current.candidate?.published.files;
   if (origin === null || !skipsOnlyVariables || current.files === next.files) return origin;
   return { ...origin, ran: effectiveValues({ ...state, current: published, started: origin.ran.mix?.started ?? origin.ran }) };
-}
-
-/** A program that is held back while it has a candidate needs other values than the published ones to return to. */
-export function onDelayed<V extends Values>(state: Instance<V>, isHeld: boolean): Instance<V> {
-  const { current, offered, origin } = state;
-  const needsOrigin = isHeld && origin === null && current.candidate !== undefined;
-  return { ...state, isHeld, origin: needsOrigin ? lastWorkingOrigin(state, offered.candidate?.published ?? offered) : origin };
 }
 
 function lastWorkingOrigin<V extends Values>({ lastKnownGood, hasWorked }: Instance<V>, published: V): Instance<V>['origin'] {

@@ -107,7 +107,6 @@ describe('permits', () => {
   test('a rollback while the program is being stopped for its candidate starts no values that it has skipped', () => {
     const world = healthy({ paced: true });
     world.change(input(2));
-    world.event({ type: 'delayed', isHeld: true });
     world.change(candidate(input(3), input(2)));
     world.event({ type: 'permitted' });
     world.take();
@@ -139,7 +138,7 @@ describe('permits', () => {
     expect(world.state.current).toEqual(input(3));
   });
 
-  test('a program that fails with what ran before a candidate asks for the values that it has skipped, which may be held', () => {
+  test('a program that fails with what ran before a candidate takes the values that it has skipped', () => {
     const world = healthy({ paced: true });
     world.change(input(2));
     world.change(candidate(input(3), input(2)));
@@ -150,16 +149,7 @@ describe('permits', () => {
     expect(world.take().at(-1)).toBe('start 1');
     world.check(null, status500, status500, status500);
     world.change();
-    expect([world.state.current, world.take().at(-1)]).toEqual([input(1), 'ask 2']);
-  });
-
-  test('a failing program stays held through a candidate that it has already', () => {
-    const world = healthy({ paced: true });
-    world.change(input(2));
-    world.event({ type: 'delayed', isHeld: true });
-    world.check(status500, status500, status500);
-    world.change(candidate(input(1), input(2)));
-    expect([world.state.current, world.take().at(-1)]).toEqual([input(1), 'ask 2']);
+    expect([world.state.current, world.take().at(-1)]).toEqual([input(2), 'start 2']);
   });
 
   test('a shutdown while last known good values start is no failure', () => {
@@ -195,7 +185,7 @@ describe('permits', () => {
     expect(world.take().filter((line) => line.startsWith('reject'))).toEqual(verdict);
   });
 
-  test('a return to a fallback that fails ends its permit, and a recovery withdraws only that failure', () => {
+  test('a return to a fallback that fails ends its permit', () => {
     const world = healthy({ paced: true, fallback: true, keepsFallback: true });
     const switchTo = (values: Values): void => {
       world.change(values);
@@ -216,7 +206,7 @@ describe('permits', () => {
     world.check(...Array.from({ length: 12 }, () => status500));
     expect([world.take(), world.state.permit]).toEqual([['failed http-probe'], null]);
     world.check(null);
-    expect(world.take()).toEqual(['recovered', 'accept 1 as fallback']);
+    expect(world.take()).toEqual(['accept 1 as fallback']);
   });
 
   test.for([false, true])('a program that never reads is excused, unless it has passed a check: %s', (hasPassed) => {
@@ -227,7 +217,7 @@ describe('permits', () => {
     expect(world.take().includes('reject 2 fetch')).toBe(hasPassed);
   });
 
-  test('a program that recovers says so, unless it has fallen back', () => {
+  test('a program that recovers has its values accepted, unless it has fallen back', () => {
     for (const fallback of [false, true]) {
       const world = healthy({ paced: true, fallback });
       world.change(input(2));
@@ -237,9 +227,7 @@ describe('permits', () => {
       world.change();
       world.check(null, null);
       expect(world.take().slice(3)).toEqual(
-        fallback
-          ? ['failed http-probe', 'stop', 'start 1 as fallback', 'accept 1 as fallback']
-          : ['failed http-probe', 'recovered', 'accept 2'],
+        fallback ? ['failed http-probe', 'stop', 'start 1 as fallback', 'accept 1 as fallback'] : ['failed http-probe', 'accept 2'],
       );
     }
   });

@@ -1,8 +1,8 @@
 /** The restart permit of one instance: it asks before the program switches to other values, and reports how the switch has ended. */
 import type { Failure } from '../../contract/instances.ts';
-import { type Availability, BLAME_MS, SWITCH_NAMESPACES_MAX, type SwitchStatus } from '../../contract/restarts.ts';
+import { type Availability, type PermitState, SWITCH_NAMESPACES_MAX, type SwitchStatus } from '../../contract/restarts.ts';
 import { REPORT_MS, SILENT_MS } from '../../contract/rollouts.ts';
-import type { KeyRevision, NamespaceSwitch, Permit, PermitRequest } from '../../contract/schemas/restarts.ts';
+import type { NamespaceSwitch, Permit, PermitRequest } from '../../contract/schemas/restarts.ts';
 import { type LinkedSignal, linkedSignal } from '../../kernel/on-abort.ts';
 import { pauseBefore } from '../transport/backoff.ts';
 import { pause } from '../environment.ts';
@@ -10,11 +10,9 @@ import { ConfmanError } from '../errors.ts';
 import type { Exchange } from '../transport/exchange.ts';
 import type { Outage } from './types.ts';
 import { requestMs, requestPermit } from './request-permit.ts';
-import { type Switch, changedSince, digestOf, namespacesOf, pacedParts, provableIn, withHeldKeys } from './switch.ts';
+import { type Switch, digestOf, namespacesOf, pacedParts } from './switch.ts';
 
-export type WaitReason = 'waiting' | 'held' | 'unreachable';
-
-type OnDelay = (state: 'waiting' | 'held') => void;
+export type WaitReason = 'waiting' | 'unreachable';
 
 export interface PermitOptions {
   /** By default `unnamed`. */
@@ -25,20 +23,13 @@ export interface PermitOptions {
 
 type Values = Omit<Switch, 'from'>;
 
-type Target = Pick<PermitRequest, 'values' | 'namespaces' | 'condition' | 'healthyMs'> & {
-  /** The values whose revisions a request names. */
-  readonly subject?: Values | undefined;
-  readonly changed?: readonly KeyRevision[];
-  /** See `WAS_HELD_HEADER`. */
-  wasHeld?: boolean;
-};
+type Target = Pick<PermitRequest, 'values' | 'namespaces'>;
 
 /** What a wait for a permit has learned. A wait that replaces another one takes this over, or frequent writes would prolong an outage. */
 interface Delay {
   readonly patienceMs: number;
   reason: WaitReason | null;
   giveUpMs: number;
-  wasHeld?: boolean;
 }
 
 /** Without a response, an instance goes ahead at a random time in this range, so that a fleet does not do so at once. */
@@ -48,6 +39,8 @@ const retry = { attemptsMax: Infinity, pauseMsBase: 100, pauseMsMax: 2000 };
 const waitingPauseMsMax = 10_000;
 /** Interval at which a holder checks whether it may switch again. */
 const recheckMs = 1000;
+/** Time for which the result of a switch is sent again. */
+const reportMs = 300_000;
 
 export class Permits {
   /** Views name it as their `processId`. */
@@ -57,19 +50,9 @@ export class Permits {
   readonly #closed: LinkedSignal;
   readonly #reports = new Set<Promise<void>>();
   #sequence = 0;
-  /** The sequence number of the latest failure. The retry of an earlier `healthy` would withdraw it. */
-  #failedSequence = 0;
   /** `origin` is what the program ran before it began to switch. */
   #permit: { readonly target: Target; readonly origin: Switch['from']; readonly stop: () => void } | null = null;
-  #lastRelease: { readonly target: Target; readonly atMs: number } | null = null;
-  /** The switch that `fail` has reported, until the next one. */
-  #failedTarget: Target | null = null;
   #delay: Delay | null = null;
-  /** The keys whose revisions the cluster has last asked for. */
-  #heldKeys: Permit['heldKeys'];
-  /** The values that work, and since when without a failed check. */
-  #working: { readonly subject: Values; sinceMs: number; isProving: boolean } | null = null;
-  #outage: Outage | null = null;
   /** The reports of the latest availability. `isKnown` once the cluster may count the instance as down. */
   #availability: { readonly status: Availability; readonly stop: () => void; isKnown: boolean } | null = null;
 
@@ -88,33 +71,22 @@ export class Permits {
    * Resolves when the program may switch. A program that is failing may do so at once, and so may one that still has its permit,
    * unless it may be serving again. The permit is renewed until `release`, `fail` or `close`.
    *
-   * @param onDelay called with each response that delays the switch
    * @throws ConfmanError `aborted`
    */
-  async acquire(change: Switch, signal?: AbortSignal, onDelay?: OnDelay): Promise<void> {
+  async acquire(change: Switch, signal?: AbortSignal): Promise<void> {
     if (this.#isObsolete(change)) this.cancel();
     const permit = this.#permit;
-    this.#failedTarget = null;
     const earlierParts = permit === null ? [] : pacedParts({ ...change, from: permit.origin });
     const parts = new Map(earlierParts.map((part) => [part.namespace, part]));
     for (const part of pacedParts(change)) parts.set(part.namespace, { ...part, ...parts.get(part.namespace) });
-    if (parts.size === 0) {
-      if (this.#lastRelease !== null && this.#lastRelease.target.values !== digestOf(change)) this.#lastRelease = null;
-      return;
-    }
+    if (parts.size === 0) return;
     const target = this.#targetOf(change, parts);
     if (permit !== null && change.mayServe === true) await this.#recheck({ ...target, values: permit.target.values }, signal);
     if (permit !== null || change.failing === true) return void this.#startRenewing(target, permit?.origin ?? change.from);
     const waiting = linkedSignal(this.#closed.signal, ...(signal === undefined ? [] : [signal]));
     const delay = (this.#delay = this.#nextDelay());
     try {
-      const state = await this.#wait(target, delay, waiting.signal, (reason) => {
-        if (reason === 'held') target.wasHeld = delay.wasHeld = true;
-        onDelay?.(reason);
-      });
-      this.#lastRelease = null;
-      // After a hold, the outcome matters even if the switch is no longer paced.
-      if (state === 'none' && target.wasHeld !== true) return;
+      if ((await this.#wait(target, delay, waiting.signal)) === 'none') return;
       // The coordinator has to know that the switch has begun, in case the values kill this process.
       await this.#startRenewing(target, change.from);
       waiting.signal.throwIfAborted();
@@ -129,48 +101,27 @@ export class Permits {
 
   /** Returns the permit, because the program works with its new values. */
   release(): void {
-    if (this.#permit !== null) this.#noteHealthy(this.#permit.target);
     this.#endPermit('healthy');
   }
 
-  /** Reports that the program has failed during its switch, or soon after. Resolves when that is stored, or after a few seconds. */
+  /** Returns the permit, because the program has failed. Resolves when the cluster knows that, or after a few seconds. */
   async fail(failure?: Failure): Promise<void> {
-    const released = this.#lastRelease;
-    const healthyMs = Math.max(0, Math.round(this.#exchange.environment.now() - (released?.atMs ?? 0)));
-    const recentTarget = released !== null && healthyMs < BLAME_MS ? { ...released.target, healthyMs } : null;
-    this.#lastRelease = null;
-    this.#failedTarget = this.#permit?.target ?? recentTarget ?? this.#failedTarget;
-    this.#working = null;
-    if (this.#permit !== null) this.#endPermit('failed', failure);
-    else if (recentTarget !== null) this.#report(recentTarget, 'failed', failure);
+    this.#endPermit('failed', failure);
     await this.#awaitReports();
-  }
-
-  /** Reports that the program works after all with the values that it has failed with. If that lasts, it ends their hold. */
-  recover(): void {
-    const target = this.#failedTarget;
-    if (target === null) return;
-    this.#failedTarget = null;
-    this.#noteHealthy(target);
-    this.#report(target, 'healthy', undefined);
   }
 
   /** Reports that the program does not serve, so that no other instance of its service is stopped in its place; null when it does again. */
   setOutage(running: Switch['to'], outage: Outage | null): void {
-    this.#outage = outage;
-    if (this.#working !== null) this.#working.sinceMs = this.#exchange.environment.now();
     this.#announce(running, outage?.status ?? 'ready', outage?.failure);
   }
 
-  /** Reports that the values of the program's start work. If that lasts, it ends a hold on them. */
-  prove(running: Omit<Switch, 'from'>): void {
-    this.#noteWorking(running);
+  /** Reports that the values of the program's start work. */
+  prove(running: Values): void {
     this.#announce(running.to, 'proven', undefined, running);
   }
 
   /** Reports a shutdown. @param failure null if it is a clean one */
   stop(running: Values, failure: Failure | null): void {
-    this.#working = null;
     this.#announce(running.to, 'stopped', failure ?? undefined, failure === null ? undefined : running);
   }
 
@@ -196,7 +147,7 @@ export class Permits {
     const current = { status, stop: () => reporting.abort(), isKnown: before?.isKnown ?? false };
     const isDown = status === 'unready' || status === 'failing';
     const values = subject === undefined ? '-' : digestOf(subject);
-    const target = { values, namespaces: namespacesOf(running), subject: status === 'proven' ? subject : undefined };
+    const target = { values, namespaces: namespacesOf(running) };
     const endMs = isDown ? Infinity : environment.now() + SILENT_MS;
     const report = async (): Promise<void> => {
       if (status === 'ready' && !current.isKnown) return;
@@ -222,47 +173,10 @@ export class Permits {
   #targetOf(change: Switch, parts: Map<string, NamespaceSwitch>): Target {
     // A restart for one namespace counts against the limits of the others too.
     for (const { namespace } of change.to) if (!parts.has(namespace)) parts.set(namespace, { namespace });
-    const permit = this.#permit;
-    // After a rejection, the failed checks are those of the candidate.
-    const hasFailedCheck = this.#outage?.failure !== undefined && change.from.every(({ rollout }) => rollout === undefined);
-    const isFailing = permit === null ? this.#outage?.status === 'failing' || hasFailedCheck : permit.target.condition === 'failing';
-    return {
-      values: digestOf(change),
-      namespaces: [...parts.values()].slice(0, SWITCH_NAMESPACES_MAX),
-      condition: isFailing ? 'failing' : change.onFallback === true ? 'fallback' : undefined,
-      subject: { to: change.to, uses: change.uses, lacks: change.lacks },
-      changed: changedSince(permit?.origin ?? change.from, change, permit?.target.wasHeld === true),
-      wasHeld: (this.#delay ?? permit?.target)?.wasHeld === true,
-    };
+    return { values: digestOf(change), namespaces: [...parts.values()].slice(0, SWITCH_NAMESPACES_MAX) };
   }
 
-  #noteHealthy(target: Target): void {
-    this.#lastRelease = { target: { ...target, condition: undefined }, atMs: this.#exchange.environment.now() };
-    if (target.subject !== undefined) this.#noteWorking(target.subject);
-  }
-
-  #noteWorking(values: Values): void {
-    const subject = provableIn(values);
-    this.#working = subject && { subject, sinceMs: this.#exchange.environment.now(), isProving: false };
-  }
-
-  /** Reports for how long the program has worked, as long as the cluster has a hold on its values. */
-  async #keepProving(): Promise<void> {
-    const { environment } = this.#exchange;
-    const { signal } = this.#closed;
-    const working = this.#working;
-    if (working === null || working.isProving) return;
-    working.isProving = true;
-    const report = { status: 'proven', values: '-', namespaces: namespacesOf(working.subject.to), subject: working.subject } as const;
-    for (; this.#working === working; await pause(environment, REPORT_MS, signal)) {
-      const healthyMs = Math.max(0, Math.round(environment.now() - working.sinceMs));
-      const response = this.#outage === null ? await this.#request({ ...report, healthyMs, sequence: ++this.#sequence }, signal) : null;
-      if (response !== null && response.heldKeys === undefined) break;
-    }
-    working.isProving = false;
-  }
-
-  /** Whether a candidate was withdrawn between the permit and the switch. The permit must not cover other values, which may be held. */
+  /** Whether a candidate was withdrawn between the permit and the switch. The permit must not cover other values. */
   #isObsolete({ from, to, uses, failing }: Switch): boolean {
     if (this.#permit === null || failing === true) return false;
     const { origin, target } = this.#permit;
@@ -285,39 +199,32 @@ export class Permits {
       const patienceMs = unreachableMs.min + environment.random() * (unreachableMs.max - unreachableMs.min);
       return { patienceMs, reason: null, giveUpMs: Infinity };
     }
-    const giveUpMs = before.reason === 'held' ? Infinity : Math.min(before.giveUpMs, environment.now() + before.patienceMs);
+    const giveUpMs = Math.min(before.giveUpMs, environment.now() + before.patienceMs);
     return { ...before, giveUpMs };
   }
 
   /** @returns null if the cluster has not responded for too long */
-  async #wait(target: Target, delay: Delay, signal: AbortSignal, onDelay?: OnDelay): Promise<'granted' | 'none' | null> {
+  async #wait(target: Target, delay: Delay, signal: AbortSignal): Promise<'granted' | 'none' | null> {
     const { environment } = this.#exchange;
     let status: SwitchStatus = 'requested';
     for (let failures = 0; environment.now() < delay.giveUpMs;) {
       const sequence = ++this.#sequence;
-      const response = await this.#request({ ...target, status, sequence }, signal);
-      const state = response?.state ?? null;
-      if (target.condition === 'failing' && this.#outage === null) target.condition = undefined;
+      const state: PermitState | null = (await this.#request({ ...target, status, sequence }, signal))?.state ?? null;
       // The permit may have been on its way. With the same number, this does not cancel a later request.
       if (signal.aborted) void this.#request({ ...target, status: 'cancelled', sequence }, this.#closed.signal);
       signal.throwIfAborted();
       if (state === 'granted' || state === 'none') return state;
-      status = 'requested';
-      if (response?.heldKeys !== undefined) continue;
-      // An outage does not end a hold: the values are known to fail.
-      const next: WaitReason = state ?? (delay.reason === 'held' ? 'held' : 'unreachable');
+      const next: WaitReason = state === null ? 'unreachable' : 'waiting';
       // A single failed request is no delay worth mentioning.
       if (next !== delay.reason && (state !== null || failures > 0)) {
         delay.reason = next;
         this.#options.onWait?.(next);
       }
-      if (state !== null) onDelay?.(state);
-      // The caller may have gone ahead, and a further request would cancel that switch.
-      signal.throwIfAborted();
-      status = state ?? status;
+      // A node keeps the request open only if it repeats the last response, which for one of 0.10.0 may be `held`.
+      status = state ?? 'requested';
       if (state !== null) [failures, delay.giveUpMs] = [0, Infinity];
       else {
-        if (next !== 'held') delay.giveUpMs = Math.min(delay.giveUpMs, environment.now() + delay.patienceMs);
+        delay.giveUpMs = Math.min(delay.giveUpMs, environment.now() + delay.patienceMs);
         const leftMs = Math.max(0, delay.giveUpMs - environment.now());
         await pause(environment, Math.min(this.#backoffMs(failures++, waitingPauseMsMax), leftMs), signal);
       }
@@ -339,8 +246,6 @@ export class Permits {
     const { signal } = renewing;
     this.#permit?.stop();
     this.#permit = { target, origin, stop: () => renewing.abort() };
-    this.#working = null;
-    this.#lastRelease = null;
     const renew = async (failures: number): Promise<void> => {
       const response = await this.#request({ ...target, status: 'switching', sequence: ++this.#sequence }, signal);
       pause(environment, response === null ? this.#backoffMs(failures) : REPORT_MS, signal).then(
@@ -362,13 +267,10 @@ export class Permits {
   #report(target: Target, status: SwitchStatus, failure: Failure | undefined): void {
     const { environment } = this.#exchange;
     const { signal } = this.#closed;
-    const healthyMs = status === 'failed' ? (target.healthyMs ?? 0) : undefined;
-    const request = { ...target, status, failure, healthyMs, sequence: ++this.#sequence };
-    const endMs = environment.now() + BLAME_MS;
-    if (status === 'failed') this.#failedSequence = request.sequence;
-    const isStillValid = (): boolean => status !== 'healthy' || request.sequence > this.#failedSequence;
+    const request = { ...target, status, failure, sequence: ++this.#sequence };
+    const endMs = environment.now() + reportMs;
     const deliver = async (): Promise<void> => {
-      for (let failures = 0; isStillValid() && (await this.#request(request, signal)) === null && environment.now() < endMs; failures++)
+      for (let failures = 0; (await this.#request(request, signal)) === null && environment.now() < endMs; failures++)
         await pause(environment, this.#backoffMs(failures), signal);
     };
     this.#track(deliver());
@@ -386,13 +288,7 @@ export class Permits {
   }
 
   /** @returns null if the request has failed */
-  async #request(request: PermitRequest & Target, signal: AbortSignal): Promise<Permit | null> {
-    const { subject, changed = [], wasHeld = false, ...body } = request;
-    const revisions = subject && withHeldKeys(changed, this.#heldKeys, subject);
-    const sender = { id: this.id, service: this.#options.service, wasHeld };
-    const response = await requestPermit(this.#exchange, sender, { ...body, revisions }, signal);
-    this.#heldKeys = response?.heldKeys ?? this.#heldKeys;
-    if (response?.heldKeys !== undefined) this.#keepProving().catch(() => undefined);
-    return response;
+  async #request(request: PermitRequest, signal: AbortSignal): Promise<Permit | null> {
+    return requestPermit(this.#exchange, { id: this.id, service: this.#options.service }, request, signal);
   }
 }

@@ -24,8 +24,6 @@ export interface RunningProgram {
   readonly flaps: readonly boolean[];
   /** The failed checks of published values that have never passed, if they count for the next ones. */
   readonly unproven: Health<Failure> | null;
-  /** Whether its values were reported as failed, and have not worked since. */
-  readonly isBlamed: boolean;
   readonly settling: Debounce | null;
 }
 
@@ -46,7 +44,7 @@ export type Progress = { readonly status: 'loading' | 'proven' | 'accepted' } | 
 export type Trial = Progress | { readonly status: 'failed'; readonly failure: Failure; readonly from: Progress };
 
 export function loadingProgram(sinceMs: number, mayReachOldProcess: boolean): RunningProgram {
-  const unchecked = { overdue: null, hasPassed: false, failing: null, flaps: [], unproven: null, isBlamed: false };
+  const unchecked = { overdue: null, hasPassed: false, failing: null, flaps: [], unproven: null };
   return { phase: 'running', trial: { status: 'loading' }, sinceMs, mayReachOldProcess, awaitsLoad: false, settling: null, ...unchecked };
 }
 

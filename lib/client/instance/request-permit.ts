@@ -1,11 +1,11 @@
 /** One request about a restart permit. */
 import { SERVICE_HEADER } from '../../contract/instances.ts';
-import { PERMIT_POLL_MS, WAS_HELD_HEADER } from '../../contract/restarts.ts';
+import { PERMIT_POLL_MS } from '../../contract/restarts.ts';
 import { INSTANCE_HEADER } from '../../contract/rollouts.ts';
 import type { Permit, PermitRequest } from '../../contract/schemas/restarts.ts';
 import type { Exchange } from '../transport/exchange.ts';
 
-type Sender = Readonly<{ id: string; service: string | undefined; wasHeld: boolean }>;
+type Sender = Readonly<{ id: string; service: string | undefined }>;
 
 /** Time for a renewal, and for final reports before the caller goes on. */
 export const requestMs = 3000;
@@ -16,11 +16,10 @@ const acquireMs = 10_000;
 
 /** @returns null if the request has failed */
 export async function requestPermit(exchange: Exchange, sender: Sender, body: PermitRequest, signal: AbortSignal): Promise<Permit | null> {
-  const { id, service, wasHeld } = sender;
+  const { id, service } = sender;
   const headers = {
     [INSTANCE_HEADER]: id,
     ...(service === undefined ? {} : { [SERVICE_HEADER]: service }),
-    ...(wasHeld ? { [WAS_HELD_HEADER]: 'true' } : {}),
   };
   const lasting = body.status === 'waiting' || body.status === 'held';
   const timeoutMs = body.status === 'requested' ? acquireMs : body.status === 'stopped' ? stopMs : requestMs;

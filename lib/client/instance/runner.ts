@@ -6,7 +6,6 @@ import type { Snapshot } from '../view/state.ts';
 import { dueAtMs, step } from './machine.ts';
 import { verdictOf } from './program.ts';
 import type { PermitEffect, ProgramEffect, Instance, InstanceEvent, InstanceOptions, Values } from './types.ts';
-import { fallbackCause } from './values.ts';
 
 export interface RunnerDependencies<V extends Values> {
   readonly environment: Environment;
@@ -17,8 +16,6 @@ export interface RunnerDependencies<V extends Values> {
   readonly snapshots: (values: V) => readonly Snapshot[];
   /** Whether a key has a part in values; by default every key has. */
   readonly uses?: (values: V, key: string) => boolean;
-  /** The keys of values that have not reached the running program. */
-  readonly lacks?: (values: V) => readonly string[];
   /** Called after each step, before its effects. */
   readonly onStep: (before: Instance<V>) => void;
   readonly perform: (effect: ProgramEffect<V>) => void;
@@ -83,18 +80,16 @@ export class Runner<V extends Values> {
   }
 
   #perform(effect: PermitEffect<V> | ProgramEffect<V>): void {
-    const { snapshots, uses, lacks, perform } = this.#dependencies;
+    const { snapshots, uses, perform } = this.#dependencies;
     const permits = this.#permits;
     if (['ask', 'cancel', 'release', 'failed'].includes(effect.type)) this.#permitRequest?.abort();
     if (effect.type === 'ask') this.#requestPermit(effect);
     else if (effect.type === 'release' || effect.type === 'cancel') permits?.[effect.type]();
-    else if (effect.type === 'recovered') permits?.recover();
     else if (effect.type === 'availability') permits?.setOutage(snapshots(effect.values), effect.outage);
     else if (effect.type === 'proven')
       permits?.prove({
         to: snapshots(effect.values),
         uses: uses && ((_, key) => uses(effect.values, key)),
-        lacks: lacks?.bind(null, effect.values),
       });
     else {
       if (effect.type === 'failed') void permits?.fail(effect.failure);
@@ -103,15 +98,13 @@ export class Runner<V extends Values> {
   }
 
   #requestPermit({ from, to, failing }: Extract<PermitEffect<V>, { type: 'ask' }>): void {
-    const { snapshots, uses, lacks } = this.#dependencies;
+    const { snapshots, uses } = this.#dependencies;
     if (this.#permits === null) return this.dispatch({ type: 'permitted' });
     const change = {
       from: snapshots(from),
       to: snapshots(to),
       uses: uses && ((_: string, key: string) => uses(to, key) || uses(from, key)),
-      lacks: lacks?.bind(null, to),
       failing,
-      onFallback: fallbackCause(this.#state) !== null,
     };
     const parts = failing ? [] : pacedParts(change);
     // A switch that is not paced happens in this turn of the event loop, before anybody sees the token of its write.
@@ -122,9 +115,7 @@ export class Runner<V extends Values> {
     // A holder finishes its trial first, and then asks anew. Otherwise frequent writes would keep the permit with it.
     const isWrite = to.candidate === undefined && parts.every(({ candidate, leaves }) => (candidate ?? leaves) === undefined);
     if (mayServe && isWrite && this.#permits.hasPermit) return;
-    const acquired = this.#permits
-      .acquire({ ...change, mayServe }, signal, (state) => this.dispatch({ type: 'delayed', isHeld: state === 'held' }))
-      .catch(() => undefined);
+    const acquired = this.#permits.acquire({ ...change, mayServe }, signal).catch(() => undefined);
     if (signal === undefined) this.dispatch({ type: 'permitted' });
     else void acquired.then(() => signal.aborted || this.dispatch({ type: 'permitted' }));
   }

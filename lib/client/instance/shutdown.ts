@@ -34,7 +34,7 @@ export function leave<V extends Values>(state: Running<V>, failure: Failure | nu
   if (current.candidate !== undefined && (isStarting || isExcused(state)))
     return [state, [{ type: 'abandon', values: current, failure }, leaveEffect]];
   if (isStarting && lastKnownGood !== null && !hasNewValues(state)) return [state, [leaveEffect]];
-  // Without its permit, the failure lets the next process fall back, but holds nobody back.
+  // Without its permit, the failure lets the next process fall back, but is not reported as that of the switch.
   return andThen([state, isStarting && state.permit !== null ? [{ type: 'cancel' }] : []], (next) => blameAndLeave(next, failure));
 }
 
@@ -50,7 +50,7 @@ function blameAndLeave<V extends Values>(state: Running<V>, failure: Failure): S
   return [{ ...failed, outage: unreadyOutage(state, failure) }, [verdict, leaveEffect]];
 }
 
-/** The program keeps running after it has left rollouts. A failure at that time must not let it bypass a hold, so it is on trial again. */
+/** The program keeps running after it has left rollouts. A failure at that time must not let it switch without a permit, so it is on trial again. */
 export function onKeepsRunning<V extends Values>(state: Running<V>, { checked }: Context): Running<V> {
   if (state.program.trial.status !== 'failed') return { ...state, leaving: false };
   const trial = progressOf(reopened(state.program, checked));

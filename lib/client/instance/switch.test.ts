@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { changedRevisions, changedSince, digestOf, pacedParts, provableIn, withHeldKeys } from './switch.ts';
+import { digestOf, pacedParts } from './switch.ts';
 import { mergeLayers } from '../view/merge.ts';
 import type { Snapshot } from '../view/state.ts';
 
@@ -43,51 +43,8 @@ test("a source's changes are paced as far as they show, and its writes by the co
 const SHARED = published({ s: 4 }, 0, 'shared');
 const inheriting = (own: Snapshot, source = SHARED): Snapshot => mergeLayers([source], own, null);
 
-test.each([
-  ['a write to a source', inheriting(BASE), inheriting(BASE, published({ s: 5 }, 1, 'shared')), 'shared', 5, 4],
-  ['a deletion in a source', inheriting(BASE), inheriting(BASE, published({}, 1, 'shared')), 'shared', 0, 4],
-  ['a new override', inheriting(published({})), inheriting(published({ s: 1 })), 'shop', 1, 0],
-  ['the deletion of an override', inheriting(published({ s: 1 })), inheriting(published({})), 'shop', 0, 1],
-  ['a new source', BASE, inheriting(BASE), 'shop', 0, 0],
-])('%s is named where it was made', (_, from, to, namespace, revision, previous) => {
-  expect(changedRevisions({ from: [from], to: [to] })).toEqual([{ namespace, key: 's', revision, previous }]);
-});
-
-test('a held key has a revision only if that reaches the program', () => {
-  const revisionOf = (snapshot: Snapshot, namespace: string, key: string): unknown =>
-    withHeldKeys([], [{ namespace, key }], { to: [snapshot], uses: (_, one) => one !== 'b' })[0]?.revision;
-  expect(['a', 'b', 'absent'].map((key) => revisionOf(BASE, 'shop', key))).toEqual([1, 'unused', 0]);
-  expect(revisionOf(CANDIDATE, 'shop', 'a')).toBe('candidate');
-  expect(revisionOf(inheriting(BASE), 'shared', 's')).toBe(4);
-  expect(revisionOf(inheriting(published({ s: 1 })), 'shared', 's')).toBe('unused');
-});
-
-test('a large change in one namespace leaves room for the keys of another', () => {
-  const large = published(Object.fromEntries(Array.from({ length: 3000 }, (_, at) => [`k${at}`, 1])), 1, 'bulk');
-  const changed = changedRevisions({ from: [published({}, 0, 'bulk'), BASE], to: [large, published({ a: 2, b: 1 }, 1)] });
-  expect(changed).toHaveLength(1001);
-  expect(changed).toContainEqual({ namespace: 'shop', key: 'a', revision: 2, previous: 1 });
-});
-
-test('a switch names all keys of a full batch', () => {
-  const large = published(Object.fromEntries(Array.from({ length: 1000 }, (_, at) => [`k${at}`, 1])), 1, 'bulk');
-  const changed = changedRevisions({ from: [published({}, 0, 'bulk'), BASE], to: [large, published({ a: 2, b: 1 }, 1)] });
-  expect(changed).toHaveLength(1001);
-});
-
 test('the rollback of a shared value to saved values is paced', () => {
   const source: Snapshot = { ...published({ s: 5 }, 0, 'shared'), rollout: { id: 'r', published: SHARED } };
   const saved: Snapshot = { ...inheriting(BASE), layers: undefined, fromCache: true };
   expect(pacedParts({ from: [inheriting(BASE, source)], to: [saved] })).toContainEqual({ namespace: 'shared', leaves: 'r' });
-});
-
-test('a rollback that ends where its permit began names the keys of the candidate, unless it would be held as a write', () => {
-  const keysOf = (wasHeld: boolean) => changedSince([BASE], { from: [CANDIDATE], to: [BASE] }, wasHeld).map(({ key }) => key);
-  expect([keysOf(false), keysOf(true)]).toEqual([['a'], []]);
-});
-
-test('a program proves nothing with a candidate, and no variable that only a restart would give it', () => {
-  expect(provableIn({ to: [CANDIDATE] })).toBeNull();
-  const proof = provableIn({ to: [BASE], lacks: () => ['a'] });
-  expect(['a', 'b'].map((key) => proof?.uses?.('shop', key))).toEqual([false, true]);
 });

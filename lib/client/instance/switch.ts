@@ -1,21 +1,16 @@
 /** Describes a program's switch from one state of its namespaces to another, for a request for a permit. Pure. */
-import { HELD_KEYS_MAX, REVISIONS_MAX, SWITCH_KEYS_MAX, SWITCH_NAMESPACES_MAX } from '../../contract/restarts.ts';
-import type { KeyRevision, NamespaceSwitch, Permit } from '../../contract/schemas/restarts.ts';
-import { groupBy } from '../../kernel/group-by.ts';
+import { SWITCH_KEYS_MAX, SWITCH_NAMESPACES_MAX } from '../../contract/restarts.ts';
+import type { NamespaceSwitch } from '../../contract/schemas/restarts.ts';
 import type { Snapshot } from '../view/state.ts';
 
 export interface Switch {
   /** What the program runs, one snapshot per namespace. */
   readonly from: readonly Snapshot[];
   readonly to: readonly Snapshot[];
-  /** Whether the program uses a key; by default all. A hold on another key does not stop it. */
+  /** Whether the program uses a key; by default all. */
   readonly uses?: ((namespace: string, key: string) => boolean) | undefined;
-  /** Returns the keys whose new values the program lacks after the switch, because a reload does not change its variables. */
-  readonly lacks?: (() => readonly string[]) | undefined;
   /** The program is failing already, so it does not wait. */
   readonly failing?: boolean | undefined;
-  /** The program runs on its last known good values, so it may try newer ones despite a hold. */
-  readonly onFallback?: boolean | undefined;
   /** The program still has the permit of its last switch, but may be serving again. */
   readonly mayServe?: boolean | undefined;
 }
@@ -99,80 +94,8 @@ export function pacedParts({ from, to, uses }: Switch): readonly NamespaceSwitch
   return [...new Map(parts.map((part) => [part.namespace, part])).values()];
 }
 
-/** The sources of a snapshot, then its namespace. A saved state has no layers, but its entries are in their order. */
-function layerNames({ namespace, layers, entries }: Snapshot): readonly string[] {
-  return [...new Set([...[...(layers ?? entries.values())].map((one) => one.namespace), namespace])];
-}
-
-/** @returns the revision that the program gets of a key in one of the snapshot's layers */
-function revisionsIn(snapshot: Snapshot): (layer: string, key: string) => KeyRevision['revision'] {
-  const layers = layerNames(snapshot);
-  return (layer, key) => {
-    const entry = publishedOf(snapshot).entries.get(key);
-    if (layers.indexOf(layer) < Math.max(0, layers.indexOf(entry?.namespace ?? ''))) return 'unused';
-    if (differs(snapshot, publishedOf(snapshot), key)) return 'candidate';
-    return entry?.namespace === layer ? entry.revision : 0;
-  };
-}
-
-/** The keys that a switch changes, each in the layer where it was written. A change of the sources counts as a write to the consumer. */
-export function changedRevisions({ from, to, uses }: Switch): readonly KeyRevision[] {
-  const changes = to.flatMap((next) => {
-    const running = from.find(({ namespace }) => namespace === next.namespace) ?? next;
-    const earlierLayers = layerNames(running);
-    const layers = layerNames(next).filter((layer) => running.fromCache || earlierLayers.includes(layer));
-    const revisionOf = revisionsIn(next);
-    return changedKeys(running, next, uses).map((key) => {
-      const before = publishedOf(running).entries.get(key);
-      const origins = [before, next.entries.get(key)].flatMap((entry) => (entry === undefined ? [] : layers.indexOf(entry.namespace)));
-      const namespace = (origins.includes(-1) ? undefined : layers[Math.max(...origins)]) ?? next.namespace;
-      return { namespace, key, revision: revisionOf(namespace, key), previous: before?.namespace === namespace ? before.revision : 0 };
-    });
-  });
-  return limitChanges(changes);
-}
-
-/** Each namespace keeps a share, or one of them could get no hold. */
-function limitChanges(changes: readonly KeyRevision[]): readonly KeyRevision[] {
-  const layers = [...groupBy(changes, ({ namespace }) => namespace).values()];
-  return changes.length <= HELD_KEYS_MAX ? changes : layers.flatMap((own) => own.slice(0, Math.max(1, HELD_KEYS_MAX / layers.length)));
-}
-
-/** The keys that change under a permit. A rollback that ends where the candidate's permit began still changes the candidate's keys. */
-export function changedSince(origin: Switch['from'], change: Switch, wasHeld: boolean): readonly KeyRevision[] {
-  const changed = changedRevisions({ ...change, from: origin });
-  // After a hold, the cluster takes a return for a write.
-  if (changed.length > 0 || wasHeld) return changed;
-  return pacedParts(change).every(({ keys, candidate }) => keys === undefined && candidate === undefined) ? changedRevisions(change) : [];
-}
-
-const idOf = ({ namespace, key }: Pick<KeyRevision, 'namespace' | 'key'>): string => `${namespace} ${key}`;
-
-/** Adds the revisions of the held keys to those that change. */
-export function withHeldKeys(
-  changed: readonly KeyRevision[],
-  heldKeys: Permit['heldKeys'] = [],
-  { to, uses }: Omit<Switch, 'from'>,
-): KeyRevision[] {
-  const readers = heldKeys.length === 0 ? [] : to.map((snapshot) => ({ name: snapshot.namespace, revisionOf: revisionsIn(snapshot) }));
-  const held = heldKeys.map(({ namespace, key }) => {
-    const found = readers.flatMap(({ name, revisionOf }) => (uses?.(name, key) === false ? [] : revisionOf(namespace, key)));
-    return { namespace, key, revision: found.find((revision) => revision !== 'unused') ?? ('unused' as const) };
-  });
-  return [...new Map([...changed, ...held, ...changed].map((one) => [idOf(one), one])).values()].slice(0, REVISIONS_MAX);
-}
-
 export const namespacesOf = (all: Switch['to']): NamespaceSwitch[] =>
   [...new Set(all.map(({ namespace }) => namespace))].slice(0, SWITCH_NAMESPACES_MAX).map((namespace) => ({ namespace }));
-
-/** What a program proves by working: nothing if it has a candidate, and no key that it lacks or that a later namespace may override. */
-export function provableIn({ to, uses, lacks }: Omit<Switch, 'from'>): Omit<Switch, 'from'> | null {
-  if (to.some(({ rollout }) => rollout !== undefined)) return null;
-  const isOverridden = (namespace: string, key: string): boolean =>
-    to.findLastIndex(({ entries }) => entries.has(key)) > to.findIndex((one) => one.namespace === namespace);
-  const lacking = new Set(lacks?.());
-  return { to, uses: (namespace, key) => uses?.(namespace, key) !== false && !lacking.has(key) && !isOverridden(namespace, key) };
-}
 
 function hashOf(text: string, factor: number): number {
   let hash = text.length;

@@ -84,8 +84,8 @@ export interface Instance<V extends Values = Values, P extends Program = Program
   /** Published values that have failed, and for which `lastKnownGood` stands in. They are in doubt if that has failed too. */
   readonly knownBad: { readonly values: Values; readonly failure: Failure; readonly isInDoubt: boolean } | null;
   /**
-   * What the program ran before a candidate, if it has thereby skipped published values. Those may be held back, so a rejection returns it
-   * here, and it then asks for their permit. A fallback while newer values are held takes the same way.
+   * What the program ran before a candidate, if it has thereby skipped published values. Those may not work, so a rejection returns it
+   * here, and it then asks for their permit.
    */
   readonly origin: { readonly ran: V; readonly isReturning: boolean } | null;
   /** Why the program does not serve. Only evidence changes this, so `failing` lasts through a switch until the new values work. */
@@ -104,8 +104,6 @@ export interface Instance<V extends Values = Values, P extends Program = Program
     /** Until then, a write does not replace the request. */
     readonly keptUntilMs?: number | undefined;
   } | null;
-  /** Whether the latest response to a request was that its values are held, or that has to be assumed. This lasts until the next response. */
-  readonly isHeld: boolean;
   /** Whether somebody has told the program to end. It is not restarted then. */
   readonly leaving: boolean;
 }
@@ -119,8 +117,6 @@ export type InstanceEvent<V extends Values> =
   | { readonly type: 'time' }
   /** The permit of the latest `ask` was granted. */
   | { readonly type: 'permitted' }
-  /** The permit was not granted: other instances come first, or one has failed with these values. */
-  | { readonly type: 'delayed'; readonly isHeld: boolean }
   /** The program has got the values of the latest `start` or `reload`. */
   | { readonly type: 'loaded' }
   /**
@@ -166,8 +162,6 @@ export type PermitEffect<V extends Values> =
   | { readonly type: 'release' }
   /** Stop asking for the permit, or return it unused. */
   | { readonly type: 'cancel' }
-  /** The program works with the values of the latest `failed` after all. */
-  | { readonly type: 'recovered' }
   /** Tell the cluster that the program does not serve, or with null that it does again. */
   | { readonly type: 'availability'; readonly values: V; readonly outage: Outage | null }
   /** The values of the first start have worked. No permit has told the cluster so. */

@@ -96,11 +96,6 @@ export function hasUsedPermit({ permit }: Instance): boolean {
   return permit?.state === 'used' || permit?.state === 'extending';
 }
 
-/** Whether a switch needs a permit. A failing program obeys only a hold, or one outage of a dependency would end that for a whole service. */
-export function mustWait(state: Instance): boolean {
-  return !isFailing(state) || (state.isHeld && state.current.candidate === undefined && state.origin?.isReturning !== true);
-}
-
 /** Whether the program has been failing since before its candidate. That may be the fix, but is not the cause. */
 export function isExcused({ current, outage }: Instance): boolean {
   return current.candidate !== undefined && outage?.status === 'failing';

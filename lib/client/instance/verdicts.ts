@@ -104,16 +104,14 @@ export function onWorked<V extends Values>(state: Running<V>, values: V, isCurre
   return [isOnFallback ? state : withLastKnownGood(state, values, context), [{ type: 'accept', values, fallback: null }]];
 }
 
-/** Withdraws the report of a failure, returns the permit and accepts the values, as far as the evidence allows. */
+/** Returns the permit and accepts the values, as far as the evidence allows. */
 export function confirm<V extends Values>(state: Running<V>, context: Context): RunningStep<V> {
   const { program, current, lastKnownGood } = state;
   if (failureIn(program) !== null || isPlaceholder(current)) return [state, []];
   // Values that have worked before need no minimum uptime. After a reload, however, the check may still have reached the old process.
   const isBack = !context.reloads && program.hasPassed && lastKnownGood !== null && areSame(effectiveValues(state), lastKnownGood);
-  const hasRecovered = program.isBlamed && isProven(program);
-  const recovered: RunningStep<V> = hasRecovered ? [withProgram(state, { isBlamed: false }), [{ type: 'recovered' }]] : [state, []];
   const releases = hasUsedPermit(state) && !program.awaitsLoad && (isProven(program) || isBack);
-  const released = releases ? andThen(recovered, (next) => [{ ...next, permit: null }, [{ type: 'release' }]]) : recovered;
+  const released: RunningStep<V> = releases ? [{ ...state, permit: null }, [{ type: 'release' }]] : [state, []];
   return program.trial.status === 'proven' ? andThen(released, (next) => accept(next, current, context)) : released;
 }
 
@@ -159,19 +157,15 @@ export function fail<V extends Values>(before: Running<V>, failure: Failure, con
     const rejected = { ...withFailure, origin, outage: unreadyOutage(before, failure), offered: published };
     return [rejected, [{ type: 'reject', values: current, failure }]];
   }
-  // The values that it has skipped may be held back, so a program that fails at its origin awaits a response.
-  const isHeld = before.isHeld || current === before.origin?.ran;
-  const state = { ...withFailure, origin: null, isHeld, outage: { status: 'failing', failure } as const };
+  const state = { ...withFailure, origin: null, outage: { status: 'failing', failure } as const };
   const isFallback = knownBad !== null && current === lastKnownGood;
   const areNew = !isFallback && hasNewValues(state);
   const fallsBack = context.fallback && areNew;
   const effects = [{ type: 'failed', values: current, failure, isNew: areNew, fallsBack }] as const;
-  // Without a permit of its own, the recovery of a fallback would withdraw the failure of the published values.
-  const failed = withProgram({ ...state, permit: null }, { isBlamed: !isFallback || program.isBlamed || hasUsedPermit(before) });
+  const failed = { ...state, permit: null };
   // If the last known good values fail too, the published ones may not be to blame. They are retried once the program has recovered.
   const isInDoubt = isFallback && !isProven(program) && context.keepsFallback !== true;
   if (isFallback) return [{ ...failed, knownBad: { ...knownBad, isInDoubt } }, effects];
   if (!fallsBack) return [failed, effects];
-  const origin = state.isHeld && lastKnownGood !== null ? { ran: lastKnownGood, isReturning: true } : null;
-  return [{ ...failed, origin, knownBad: { values: effectiveValues(state), failure, isInDoubt }, isEnvironmentOnTrial: true }, effects];
+  return [{ ...failed, knownBad: { values: effectiveValues(state), failure, isInDoubt }, isEnvironmentOnTrial: true }, effects];
 }

@@ -67,7 +67,6 @@ function processWarnings(): (notice: Notice) => void {
   return (notice) => {
     if (notice.type === 'callback-failed') warn(notice.message, 'CONFMAN_CALLBACK_FAILED');
     if (notice.type === 'fallback') warn(notice.message, 'CONFMAN_FALLBACK');
-    if (notice.type === 'apply-delayed' && notice.reason === 'held') warn(notice.message, 'CONFMAN_HELD_BACK');
     if (notice.type !== 'from-cache' || performance.now() - cacheWarnedAtMs < CACHE_WARNING_MS) return;
     cacheWarnedAtMs = performance.now();
     warn(notice.message, 'CONFMAN_FROM_CACHE');

@@ -67,7 +67,7 @@ export class World {
           'check',
           'leave',
           ...(this.#options.reported === true ? [] : ['availability', 'proven']),
-          ...(paced ? [] : ['ask', 'release', 'cancel', 'recovered']),
+          ...(paced ? [] : ['ask', 'release', 'cancel']),
         ].includes(effect.type)
       )
         continue;

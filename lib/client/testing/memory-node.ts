@@ -112,7 +112,7 @@ export class MemoryNode {
     if (request.status === this.lostStatus) throw new TypeError('fetch failed');
     this.permits.push(request);
     // A real node keeps these requests open.
-    if (request.status === 'waiting' || request.status === 'held') await new Promise((resolve) => void setTimeout(resolve, 1000));
+    if (request.status === 'waiting') await new Promise((resolve) => void setTimeout(resolve, 1000));
     if (this.permitMs > 0) await pause(systemEnvironment, this.permitMs, signal);
     return this.#respond(200, { state: this.permit, atLimit: this.atLimit });
   }

@@ -127,7 +127,7 @@ describe('pacing', () => {
   test.each([false, true])('holds values back through a single failed check, and while the view leaves with failed: %s', async (failed) => {
     const results: boolean[] = [];
     const view = await open({ healthy: () => results.shift() });
-    node.permit = 'held';
+    node.permit = 'waiting';
     node.write('new', true);
     results.push(false);
     await pass(20_000);

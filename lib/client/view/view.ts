@@ -53,8 +53,7 @@ export type { SubscribeOptions };
 const noConversion = {};
 
 const waitReasons: Readonly<Record<WaitReason, string>> = {
-  waiting: 'other instances of the service are switching',
-  held: 'another instance of the service has failed with them',
+  waiting: 'other instances of the service are switching or down',
   unreachable: 'the cluster does not respond',
 };
 

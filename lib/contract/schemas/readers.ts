@@ -71,10 +71,7 @@ export const ReaderRow = z
     connected: z.boolean().meta({ description: 'Whether it has an open stream or blocking query. It stays listed for 30 s without' }),
     stalled: z.boolean().meta({ description: 'Whether it sends reports, but has not confirmed the current revision within 30 s' }),
     lockedOut: z.boolean().optional().meta({ description: 'True if its reads are refused because it lacks the reveal permission' }),
-    condition: z
-      .enum(CONDITIONS)
-      .optional()
-      .meta({ description: 'It runs on last known good values, is held back, or waits for a permit' }),
+    condition: z.enum(CONDITIONS).optional().meta({ description: 'It runs on last known good values, or waits for a permit' }),
     failure: InstanceFailure.optional().meta({ description: 'What has failed' }),
     rejected: Rejection.optional(),
     reported: ReportedRunning.optional().meta({ description: 'Only between nodes' }),

@@ -1,18 +1,16 @@
-/** Schemas of restart permits and holds. */
+/** Schemas of restart permits and of the list of restarts. */
 import * as z from 'zod';
 import {
   AVAILABILITIES,
   CONDITIONS,
   DIGEST,
-  HOLD_CAUSES,
-  HOLD_KINDS,
   PERMIT_STATES,
-  REVISIONS_MAX,
   SWITCH_KEYS_MAX,
+  SWITCH_KINDS,
   SWITCH_NAMESPACES_MAX,
   SWITCH_STATUSES,
 } from '../restarts.ts';
-import { KeyName, NamespaceName, Time } from './common.ts';
+import { KeyName, NamespaceName } from './common.ts';
 import { InstanceFailure, RolloutId, UnavailableInstance } from './rollouts.ts';
 
 const NamespaceSwitch = z.strictObject({
@@ -27,13 +25,8 @@ const NamespaceSwitch = z.strictObject({
 });
 export type NamespaceSwitch = z.infer<typeof NamespaceSwitch>;
 
-const KeyRevision = z.strictObject({
-  namespace: NamespaceName,
-  key: KeyName,
-  revision: z.union([z.int().min(0), z.enum(['unused', 'candidate'])]).meta({ description: '0 for no entry' }),
-  previous: z.int().min(0).optional().meta({ description: 'If the switch changes the key: its published revision before' }),
-});
-export type KeyRevision = z.infer<typeof KeyRevision>;
+const Ignored = z.unknown().optional().meta({ deprecated: true, description: 'Ignored. Clients of 0.10.0 send it' });
+const ALWAYS_EMPTY = { deprecated: true, description: 'Always empty. Clients of 0.10.0 read it' };
 
 export const PermitRequest = z
   .strictObject({
@@ -49,9 +42,9 @@ export const PermitRequest = z
       .max(SWITCH_NAMESPACES_MAX)
       .refine((all) => new Set(all.map(({ namespace }) => namespace)).size === all.length, 'name each namespace once'),
     failure: InstanceFailure.optional(),
-    revisions: z.array(KeyRevision).max(REVISIONS_MAX).optional().meta({ description: 'Of the keys that change, and of `heldKeys`' }),
-    condition: z.enum(['failing', 'fallback']).optional().meta({ description: 'That of the program before the switch' }),
-    healthyMs: z.int().min(0).optional().meta({ description: 'With `failed` and `proven`: for how long the values have worked' }),
+    revisions: Ignored,
+    condition: Ignored,
+    healthyMs: Ignored,
   })
   .refine(
     ({ status, failure }) => failure === undefined || ['failed', 'unready', 'failing', 'stopped'].includes(status),
@@ -64,51 +57,18 @@ export const Permit = z
   .object({
     state: z.enum(PERMIT_STATES).meta({ description: '`none`: the switch needs no permit, or has ended' }),
     atLimit: z.boolean().optional().meta({
-      description: 'After `switching`: true if the other instances that are unavailable use up the limit, or the values are held',
+      description: 'After `switching`: true if the other instances that are unavailable use up the limit',
     }),
-    heldKeys: z
-      .array(KeyRevision.pick({ namespace: true, key: true }))
-      .optional()
-      .meta({ description: 'Name these in `revisions`' }),
   })
   .meta({ id: 'Permit' });
 export type Permit = z.infer<typeof Permit>;
-
-const HeldKeys = z
-  .array(z.object({ key: KeyName, revision: z.int().nullable(), previous: z.int().nullable() }))
-  .readonly()
-  .optional()
-  .meta({ description: 'The revisions that have failed, and those before; 0 for no entry. Absent if the keys are unknown' });
-
-const UndoCommand = z.string().optional().meta({ description: 'The command that undoes the write, for the first 10 holds' });
-
-const Idle = z.boolean().optional().meta({
-  description: 'True if the service has instances, and none in the namespace is held back, down or on last known good values',
-});
-
-const RestartHold = z
-  .object({
-    namespace: NamespaceName,
-    service: z.string(),
-    kind: z.enum(HOLD_KINDS),
-    instance: z.string().meta({ description: 'Name of the instance that has failed' }),
-    cause: z.enum(HOLD_CAUSES),
-    failure: InstanceFailure.optional(),
-    keys: HeldKeys,
-    undo: UndoCommand,
-    idle: Idle,
-    status: z.string().meta({ description: 'The above in words' }),
-    since: Time,
-  })
-  .meta({ id: 'RestartHold' });
-export type RestartHold = z.infer<typeof RestartHold>;
 
 const InstanceCondition = z
   .object({
     namespace: NamespaceName,
     name: z.string(),
     condition: z.enum(CONDITIONS),
-    kind: z.enum(HOLD_KINDS).optional().meta({ description: 'What it waits to switch for; absent for a candidate' }),
+    kind: z.enum(SWITCH_KINDS).optional().meta({ description: 'What it waits to switch for; absent for a candidate' }),
     failure: InstanceFailure.optional().meta({ description: 'Why it runs on last known good values' }),
   })
   .meta({ id: 'InstanceCondition' });
@@ -118,9 +78,7 @@ const SourceRestarts = z
   .object({
     namespace: NamespaceName,
     rollout: z.int().nullable().meta({ description: 'The change request that is being rolled out' }),
-    heldServices: z.array(z.string()).meta({ description: 'Services of the consumer that are on hold' }),
-    holds: z.array(z.object({ service: z.string(), keys: HeldKeys, undo: UndoCommand, idle: Idle })).optional(),
-    failed: z.array(z.string()).meta({ description: 'Its instances whose failure has caused a hold' }),
+    heldServices: z.array(z.string()).meta(ALWAYS_EMPTY),
     instances: z.array(InstanceCondition).meta({ description: 'Its instances that do not run the current values of the source' }),
   })
   .meta({ id: 'SourceRestarts' });
@@ -131,9 +89,15 @@ export type InstanceExit = z.infer<typeof InstanceExit>;
 
 export const Restarts = z
   .object({
-    holds: z.array(RestartHold).meta({ description: 'Oldest first, at most 1000' }),
-    counts: z.record(z.enum(CONDITIONS), z.int()).meta({ description: 'Instances, once per namespace' }),
-    returning: z.int().meta({ description: 'Those of them that wait or are held back in a rollback, and still run its candidate' }),
+    holds: z.array(z.unknown()).meta(ALWAYS_EMPTY),
+    counts: z
+      .object({
+        fallback: z.int(),
+        waiting: z.int(),
+        held: z.int().meta({ deprecated: true, description: 'Always 0. Clients of 0.10.0 read it' }),
+      })
+      .meta({ description: 'Instances, once per namespace' }),
+    returning: z.int().meta({ description: 'Those of them that wait in a rollback, and still run its candidate' }),
     instances: z.array(InstanceCondition).meta({ description: 'Those on last known good values first, at most 1000' }),
     unavailable: z
       .array(UnavailableInstance)
@@ -150,20 +114,10 @@ export const Restarts = z
     sources: z
       .array(SourceRestarts)
       .optional()
-      .meta({ description: 'With `namespace`: its sources that have a rollout or a hold for its instances' }),
+      .meta({ description: 'With `namespace`: its sources that have a rollout, or for whose values its instances wait' }),
   })
   .meta({ id: 'Restarts' });
 export type Restarts = z.infer<typeof Restarts>;
 
 export const RestartsQuery = z.strictObject({ namespace: NamespaceName.optional() });
 export type RestartsQuery = z.infer<typeof RestartsQuery>;
-
-export const ReleaseRequest = z
-  .strictObject({
-    service: z.string().min(1).max(256).optional().meta({ description: 'By default all services' }),
-  })
-  .meta({ id: 'ReleaseRequest' });
-export type ReleaseRequest = z.infer<typeof ReleaseRequest>;
-
-export const Released = z.object({ released: z.int().meta({ description: 'Number of holds that have ended' }) }).meta({ id: 'Released' });
-export type Released = z.infer<typeof Released>;

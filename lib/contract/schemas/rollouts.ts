@@ -133,7 +133,7 @@ export const RolloutControl = z
     }).optional(),
     immediate: z.boolean().optional().meta({
       description:
-        'All instances return at once, regardless of `maxUnavailable`, except to a held write or a paced write of another namespace. Also for a rollback that is under way',
+        'All instances return at once, regardless of `maxUnavailable`, except to a paced write of another namespace. Also for a rollback that is under way',
     }),
   })
   .refine(({ action, immediate }) => action === 'rollback' || immediate === undefined, 'only rollback takes immediate')
@@ -230,6 +230,7 @@ export const UnavailableInstance = z
     state: z
       .enum(UNAVAILABLE_STATES)
       .meta({ description: '`switching`: it has a permit. `unready`: it starts, or has just failed a check' }),
+    vanished: z.boolean().optional().meta({ description: 'True if it is gone without a clean shutdown. Its state is then `failing`' }),
     forMs: z.int().meta({ description: 'Time for which it has been unavailable, as far as the leader knows' }),
     failure: InstanceFailure.optional(),
   })
@@ -243,7 +244,6 @@ const RolloutCoverage = z
     withoutHealthCheck: z.int().meta({ description: 'Of all services' }),
     disconnected: z.int().meta({ description: 'Of all services. They are not covered, and no part of `otherReaders`' }),
     down: z.array(UnavailableInstance).optional().meta({ description: 'Up to 100 instances that are unready or failing' }),
-    held: z.int().optional().meta({ description: 'Instances that a hold keeps on earlier values' }),
     consulReaders: z.int().meta({ description: 'The part of `otherReaders` that uses the Consul protocol' }),
     missing: z.array(z.string()).meta({ description: 'Nodes that did not respond: their readers are not counted' }),
   })

@@ -28,13 +28,6 @@ const EVERYWHERE: Samples = {
 
 /** By the end of a file's path. */
 const IN_FILE: Readonly<Record<string, Samples>> = {
-  'audit/undo-command.ts': {
-    blamed: [[[{ version: '1:3' }]]],
-    firstKey: KEYS,
-    firstRevision: [1],
-    before: [{ version: '1:3' }],
-    others: [[], KEYS],
-  },
   'cluster/external-log.ts': { clusterName: ['prod'] },
   'features/change-requests/check-stops.ts': { failed: REQUESTS },
   'features/change-requests/propose.ts': { exposed: [KEYS.map((key) => ({ key }))], redescribed: KEYS.map((key) => ({ key })) },

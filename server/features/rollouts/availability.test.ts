@@ -59,21 +59,6 @@ test('waiting for a permit is no failure to accept', () => {
   expect([fleet.run(120), fleet.text]).toEqual(['pause unhealthy', expect.stringContaining('web0 got no restart permit')]);
 });
 
-test('a selected instance that stays held back from a write names the hold at the timeout', () => {
-  const hold = 'web is held back: web9 failed with the new values';
-  const fleet = fleetOf(2).setCondition('web0', 'held', { hold, kind: 'write' });
-  fleet.behaviour.set('web0', 'applying');
-  expect([fleet.run(120), fleet.text]).toEqual(['pause not-allowed', expect.stringContaining(hold)]);
-});
-
-test('a selected instance that is held back pauses the rollout, unless it has yet to request the candidate', () => {
-  const hold = 'web is held back: web9 failed with the new values';
-  const fleet = fleetOf(2).setCondition('web0', 'held', { hold, kind: 'write' });
-  fleet.behaviour.set('web0', 'applying');
-  expect(fleet.run(5)).toBeNull();
-  expect([fleet.setCondition('web0', 'held', { hold }).run(1), fleet.text]).toEqual(['pause not-allowed', expect.stringContaining(hold)]);
-});
-
 test('the newest instance replaces a canary, and its shutdown while it starts pauses', () => {
   const fleet = fleetOf(3);
   fleet.run(3);

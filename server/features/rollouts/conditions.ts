@@ -7,7 +7,7 @@ import { type Condition, type ConnectedInstance, nameAndMore } from './observati
 type NamedCondition = Pick<ConnectedInstance, 'name' | 'condition'>;
 
 /** Of several conditions of one process, the first in this order counts. */
-const STATE_PRIORITY: readonly Condition['state'][] = ['failing', 'held', 'waiting', 'unready', 'switching'];
+const STATE_PRIORITY: readonly Condition['state'][] = ['failing', 'waiting', 'unready', 'switching'];
 
 const byPriority = (conditions: readonly Condition[]): readonly Condition[] =>
   conditions.toSorted((a, b) => STATE_PRIORITY.indexOf(a.state) - STATE_PRIORITY.indexOf(b.state) || (a.name < b.name ? -1 : 1));
@@ -32,7 +32,7 @@ export function isDown({ condition }: NamedCondition): boolean {
 }
 
 export function isQueued({ condition }: ConnectedInstance): boolean {
-  return condition?.state === 'waiting' || condition?.state === 'held';
+  return condition?.state === 'waiting';
 }
 
 /** The instances that are down in the services of queued ones, connected or not. The processes of one that restarts count once. */
@@ -50,7 +50,7 @@ export function downPeersOf(queued: readonly ConnectedInstance[], conditions: re
 export function unavailableInstances(conditions: readonly Condition[]): UnavailableInstance[] {
   const listed = new Map<string, UnavailableInstance>();
   for (const { process, namespace, service, name, state, forMs, failure } of byPriority(conditions)) {
-    if (state === 'waiting' || state === 'held') continue;
+    if (state === 'waiting') continue;
     const key = `${namespace} ${process}`;
     const known = listed.get(key) ?? { namespace, service, name, state, forMs };
     listed.set(key, { ...known, forMs: Math.max(known.forMs, forMs), failure: known.failure ?? failure });

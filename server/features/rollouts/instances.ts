@@ -37,7 +37,8 @@ interface NodeCensus {
   readonly connected: readonly ConnectedInstance[];
   readonly reports: readonly (readonly [instance: string, status: LiveStatus, ageMs: number, failure?: Failure])[];
   readonly others?: readonly OtherReader[];
-  readonly disconnected?: readonly ConnectedInstance[];
+  /** Nodes of 0.10.0 send no `agoMs`. */
+  readonly disconnected?: readonly (ConnectedInstance & { readonly agoMs?: number })[];
   /** Processes that have shut down cleanly. */
   readonly stopped?: readonly string[];
   /** Only the coordinator of permits knows these. */
@@ -64,6 +65,8 @@ export interface Census
   readonly ownOnly: readonly string[];
   /** Instances whose streams have ended lately, unless they have shut down cleanly, or one of their name is connected. */
   readonly disconnected: readonly ConnectedInstance[];
+  /** The processes that take permits, and whose last stream has lately ended without a clean shutdown. */
+  readonly vanished: readonly (ConnectedInstance & { readonly process: string; readonly agoMs: number })[];
 }
 
 /** The values of the headers `X-Confman-Service`, `X-Confman-Traits` and `X-Confman-Process`. */
@@ -114,7 +117,7 @@ export function inheritingInstance(instance: ConnectedInstance, consumer: string
 function uncoveredReaders(
   parts: readonly NodeCensus[],
   connected: readonly ConnectedInstance[],
-): Pick<Census, 'otherReaders' | 'consulReaders' | 'disconnected' | 'departed'> {
+): Pick<Census, 'otherReaders' | 'consulReaders' | 'disconnected' | 'departed' | 'vanished'> {
   const ended = parts.flatMap(({ disconnected = [] }) => disconnected);
   const disconnectedByName = new Map(ended.map((one) => [`${one.service} ${one.name}`, one]));
   const others = parts.flatMap((part) => part.others ?? []);
@@ -124,13 +127,21 @@ function uncoveredReaders(
   if (names.size > 0) for (const { name } of [...connected, ...disconnected]) names.delete(name);
   const consulReaders = others.reduce((sum, [, consul]) => sum + consul, 0);
   const stopped = new Set<string | undefined>(parts.flatMap((part) => part.stopped ?? []));
+  const alive = new Set(connected.map(({ process }) => process));
+  const vanished = ended.flatMap(({ process, agoMs, ...one }) =>
+    process === undefined || agoMs === undefined || stopped.has(process) || alive.has(process) ? [] : { ...one, process, agoMs },
+  );
   return {
+    vanished: vanished.toSorted((a, b) => a.agoMs - b.agoMs),
     otherReaders: names.size + consulReaders,
     consulReaders,
     disconnected: disconnected.filter(({ process }) => !stopped.has(process)),
     departed: ended.filter(({ process }) => stopped.has(process)).map(({ instance }) => instance),
   };
 }
+
+/** A coordinator of 0.10.0 calls some waiting processes `held`. */
+const withHeldAsWaiting = (one: Condition): Condition => ((one.state as string) === 'held' ? { ...one, state: 'waiting' } : one);
 
 type Departure = Readonly<{ namespace: string; atMs: number }>;
 
@@ -202,7 +213,7 @@ export class Instances {
     const parts = [local, ...responses.filter((part) => part !== null)];
     const oldestFirst = parts.flatMap(({ reports }) => reports).toSorted((a, b) => b[2] - a[2]);
     const streams = [...new Map(parts.flatMap((part) => part.connected).map((one) => [one.instance, one])).values()];
-    const conditions = parts.flatMap((part) => part.conditions ?? []);
+    const conditions = parts.flatMap((part) => part.conditions ?? []).map(withHeldAsWaiting);
     const connected = withConditions(streams, conditions, query.namespace);
     return {
       connected,
@@ -242,7 +253,7 @@ export class Instances {
       disconnected: [...this.#disconnected.values()]
         .toReversed()
         .filter(matches)
-        .map(({ instance }) => instance),
+        .map(({ instance, atMs }) => ({ ...instance, agoMs: Math.ceil(this.#monotonicMs() - atMs) })),
       stopped: [...this.#stopped.values()].filter(matches).map(({ process }) => process),
     };
   }

@@ -18,11 +18,9 @@ export interface Condition {
   readonly namespace: string;
   /** What it switches for in that namespace. */
   readonly kind: Claim['kind'];
-  readonly state: UnavailableState | 'waiting' | 'held';
+  readonly state: UnavailableState | 'waiting';
   readonly forMs: number;
   readonly failure?: Failure | undefined;
-  /** The hold that stops it, in words. */
-  readonly hold?: string | undefined;
 }
 
 export interface ConnectedInstance extends Pick<InstanceRow, 'instance' | 'name' | 'caller'> {

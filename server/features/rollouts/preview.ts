@@ -89,7 +89,6 @@ function coverageOf({ connected, disconnected, consulReaders, missing }: Census)
     withoutHealthCheck: processCount(connected.filter(isUnchecked)),
     disconnected: processCount(disconnected),
     down: unavailableInstances(connected.filter(isDown).flatMap(({ condition }) => condition ?? [])).slice(0, SERVICES_LISTED_MAX),
-    held: processCount(connected.filter(({ condition }) => condition?.state === 'held')),
     consulReaders,
     missing: [...missing],
   };

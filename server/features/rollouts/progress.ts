@@ -137,10 +137,6 @@ export function pauseBeforeRepeating(services: readonly ServiceTally[], timers: 
 
 /** Returns a pause if some connected instances must not get the candidate. */
 export function pauseForInstances(services: readonly ServiceTally[], { head }: Observation): Pause | null {
-  const held = services.flatMap(({ queued }) =>
-    queued.filter(({ condition }) => condition?.state === 'held' && condition.kind === 'candidate'),
-  );
-  if (held.length > 0) return pauseForHold(held);
   if (head.plan.requireHealthCheck !== true) return null;
   const unchecked = services.flatMap(({ unselected }) => unselected.filter(({ checked }) => checked !== true));
   if (unchecked.length === 0) return null;
@@ -158,11 +154,6 @@ function blockers(targets: readonly Pick<Target, 'service' | 'quota'>[]): readon
   return targets.flatMap(({ service: { active, unselected, queued, excused, down }, quota }) =>
     (quota > active.length && unselected.length > 0) || queued.length > 0 || (excused > 0 && active.length === 0) ? down : [],
   );
-}
-
-function pauseForHold(held: readonly ConnectedInstance[]): Pause {
-  const text = `${nameAndMore(held[0]?.name, held.length)} would get held values with the candidate: ${held[0]?.condition?.hold}. Write a fix or release the hold`;
-  return pause('not-allowed', text);
 }
 
 /** Pauses if nothing has happened for the plan's `timeout`. @param sinceMs the earliest start of that time */
@@ -273,14 +264,9 @@ function decideAfterBake(states: readonly ServiceProgress[], timers: Timers, obs
 
 /** Decides for selected instances that wait for a permit; null while that is as expected. */
 function decideForQueue(queued: readonly ConnectedInstance[], timers: Timers, observation: Observation): Next | null {
-  const { head, nowMs } = observation;
+  const { head } = observation;
   const disconnected = downPeersOf(queued, observation.conditions ?? []);
   if (disconnected.length > 0) return pauseIfStuck(downText(disconnected), 0, timers, observation) ?? RECOVERY;
-  const held = queued.filter(({ condition }) => condition?.state === 'held');
-  if (held.length > 0)
-    return nowMs - timers.progress.atMs < planMs(head.plan.timeout)
-      ? wait(`waiting for ${countOf(held.length, 'instance')} under a hold`)
-      : pauseForHold(held);
   // Whoever has the permits takes no part in this rollout, or is a client that names no process.
   const cause = `${nameAndMore(queued[0]?.name, queued.length)} got no restart permit within ${head.plan.timeout}; "confman rollout status" names who is in the way`;
   return pauseIfStuck(cause, 0, timers, observation);

@@ -146,12 +146,11 @@ test.each(['its namespace', 'a source'])('an emergency write to %s does not wait
   const fleet = await Returning.start({ inherits: [source.ns.name] });
   await fleet.rollBack();
   const { ns } = place === 'a source' ? source : fleet.r;
-  const bringing = (key: string): object => ({ values: key, revisions: [{ namespace: ns.name, key, revision: 1, previous: 0 }] });
   await ns.fixture.api.put(`${ns.path}/config/plain`, { value: '1' });
+  expect(await fleet.send(1, 'requested')).toBe('waiting');
   await ns.propose('root', [put('urgent', '1')]);
   expect(await ns.act('root', '2/publish', { emergency: 'Outage' })).toBe('published');
-  await expect.poll(async () => fleet.send(1, 'requested', bringing('urgent'))).toBe('none');
-  expect(await fleet.send(1, 'requested', bringing('plain'))).toBe('waiting');
+  await expect.poll(async () => fleet.send(1, 'requested')).toBe('none');
 });
 
 test('instances count as returned only on the word of a coordinator, and a silent node has time to hand its own over', () => {

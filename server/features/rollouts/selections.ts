@@ -1,7 +1,6 @@
 /** This node's copy of the latest rollout of each namespace that has instances. All their streams share one read per change. */
+import type { AuditAction } from '../../../lib/contract/model.ts';
 import { isActive } from '../../../lib/contract/rollouts.ts';
-import type { KeyRevision } from '../../../lib/contract/schemas/restarts.ts';
-import { groupBy } from '../../../lib/kernel/group-by.ts';
 import type { InstanceRow, Query, StateReadResult, RolloutHead, RolloutRow } from '../../state/types.ts';
 import type { Routing } from '../../services/routing/routing.ts';
 import type { GroupClient } from '../../jobs/group-client.ts';
@@ -85,18 +84,16 @@ export class Selections {
     return head?.id === id ? head : undefined;
   }
 
-  /** Whether a switch brings a revision that an emergency has published, as far as this node has applied it. */
-  async bringsEmergency(changes: readonly KeyRevision[]): Promise<boolean> {
-    const { map } = this.#routing;
-    const written = changes.flatMap(({ namespace, key, revision, previous }) => {
-      if (previous === undefined || revision === previous || typeof revision !== 'number') return [];
-      // A deletion has the revision 0, and a later write may have followed the emergency.
-      return [revision, ...(previous === 0 ? [] : [previous + 1])].map((one) => ({ namespace, key, revision: one }));
-    });
-    const reads = [...groupBy(written, ({ namespace }) => namespace)].map(async ([namespace, revisions]) =>
-      this.#groupClient.read(map.groupOf(namespace), { type: 'hasEmergency', namespace, revisions }, 0),
-    );
-    return (await Promise.all(reads)).some((read) => read?.data === true);
+  /** Whether an emergency write to one of `layers` has followed the rollback of `head`, as far as this node has applied it. */
+  async hasEmergencySince(namespace: string, { startedMs }: RolloutHead, layers: readonly string[]): Promise<boolean> {
+    const latestMs = async (name: string, action: AuditAction): Promise<number | undefined> => {
+      const unfiltered = { scope: null, key: null, actor: null, search: null, toMs: null, before: null, asOf: null };
+      const query = { type: 'audit', namespace: name, subtree: false, action, fromMs: startedMs, rowsMax: 1, ...unfiltered } as const;
+      const event = (await this.#groupClient.read(this.#routing.map.groupOf(name), query, 0))?.data.rows[0];
+      return event && Date.parse(event.time);
+    };
+    const emergencies = (await Promise.all(layers.map(async (name) => latestMs(name, 'request.emergency')))).flatMap((atMs) => atMs ?? []);
+    return emergencies.length > 0 && Math.max(...emergencies) >= ((await latestMs(namespace, 'rollout.rolled-back')) ?? Infinity);
   }
 
   /** The selection by a linearizable read; null without a quorum. */

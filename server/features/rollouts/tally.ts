@@ -14,7 +14,7 @@ export interface ServiceTally {
   excused: number;
   /** Connected, down, and not `active`. They count against `maxUnavailable`. */
   readonly down: ConnectedInstance[];
-  /** Those of `active` that wait for a permit or are held back, and have yet to accept. */
+  /** Those of `active` that wait for a permit, and have yet to accept. */
   readonly queued: ConnectedInstance[];
   /** Those that have shut down since the stage began or was resumed. */
   readonly left: InstanceRow[];

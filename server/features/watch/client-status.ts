@@ -43,9 +43,6 @@ type Finding = Pick<ReaderRow, 'status' | 'source' | 'failure' | 'forMs'>;
 type Candidate = NonNullable<ReportedRunning['candidates']>[number];
 type LayerRollout = readonly [namespace: string, rollout: KnownRollout];
 
-/** What a consumer's instance takes over from a source. It reports everything else to its own namespace too. */
-const FROM_SOURCE: Partial<Record<ClientStatus, ClientStatus>> = { held: 'held', waiting: 'waiting', blamed: 'failed-in-source' };
-
 const STATES: Partial<Record<ClientStatus, keyof ReaderStates>> = {
   disconnected: 'disconnected',
   behind: 'behind',
@@ -60,11 +57,7 @@ export async function gatherTroubles({ restarts, rules }: RolloutServices, names
   const [first, ...others] = new Set(namespaces.flatMap((namespace) => [namespace, ...rules.sources(namespace)]));
   if (first === undefined) return { byNamespace: new Map(), isTruncated: false, missing: [] };
   const selector = others.length === 0 ? { namespace: first, scope: null } : { namespace: null, scope: [first, ...others] };
-  const conditions = await restarts.gather(selector);
-  const holds = restarts
-    .holds(selector)
-    .map(({ namespace, name, failure }) => ({ namespace, instance: name, failure: failure ?? undefined }));
-  const lists = { ...conditions, holds };
+  const lists = await restarts.gather(selector);
   return {
     byNamespace: groupBy(troublesOf(lists), ({ namespace }) => namespace),
     isTruncated: lacksFailures(lists),
@@ -111,10 +104,8 @@ export async function describeClients(
     const isUntold = selected.get(name)?.length === 0;
     const findings: Finding[] = [
       ...(own.get(name) ?? []).map((one): Finding => (one.status === 'exited' && connected ? { ...one, status: 'recovering' } : one)),
-      ...(ofSources.get(name) ?? []).flatMap(({ namespace: source, status: original }) => {
-        const status = FROM_SOURCE[original];
-        return status === undefined ? [] : { status, source };
-      }),
+      // An instance reports everything else to its own namespace too.
+      ...(ofSources.get(name) ?? []).flatMap(({ namespace: source, status }) => (status === 'waiting' ? { status, source } : [])),
       ...(progress.get(name) ?? []).map(({ status }) => ({ status })),
       ...(candidates.length > 0 ? [{ status: 'candidate' as const }] : []),
       ...(isUntold || troubles.isTruncated ? [{ status: 'unknown' as const }] : []),

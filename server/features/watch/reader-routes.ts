@@ -1,4 +1,5 @@
 /** Routes of readers: who follows which namespaces. */
+import { BATCH_OPERATIONS_MAX } from '../../../lib/contract/batch-limits.ts';
 import { TokenError } from '../../../lib/contract/token.ts';
 import * as schemas from '../../../lib/contract/schemas/readers.ts';
 import { ServiceError } from '../../services/errors.ts';
@@ -13,13 +14,15 @@ import type { ApiRequest } from '../../http/exchange.ts';
 import { READER_NAME, RUNNING_HEADER } from '../../../lib/contract/client-status.ts';
 import { ACCEPTED_HEADER, INSTANCE_HEADER } from '../../../lib/contract/rollouts.ts';
 import { FIRST_KEY_HEADER, SERVICE_HEADER } from '../../../lib/contract/instances.ts';
-import { REVISIONS_MAX, WAS_HELD_HEADER } from '../../../lib/contract/restarts.ts';
 import { Permit, PermitRequest } from '../../../lib/contract/schemas/restarts.ts';
 import { isRequesting } from '../rollouts/permits/messages.ts';
 import { requestPermit } from '../rollouts/permits/service.ts';
 import { type InstanceCaller, instanceOf } from '../rollouts/instances.ts';
 import { reportRollout } from '../rollouts/control.ts';
 import { rolloutRoute } from '../rollouts/runtime.ts';
+
+/** Clients of 0.10.0 name the revision of every key that changes. */
+const PERMIT_BYTES_MAX = 4 * BATCH_OPERATIONS_MAX * 1024;
 
 export const FIRST_KEY_DOC = { 'X-Confman-First-Key': 'After a key rotation: SHA-256 of the API key with which the instance has started' };
 
@@ -129,22 +132,20 @@ export const readerRoutes = [
     kind: 'node',
     summary: 'Request, renew or return a restart permit',
     description:
-      'For instances, which also report their availability here. With the status `waiting` or `held`, the response comes when that changes, or after 20 s.',
+      'For instances, which also report their availability here. With the status `waiting`, the response comes when that changes, or after 20 s.',
     body: PermitRequest,
-    bodyBytesMax: () => REVISIONS_MAX * 1024,
+    bodyBytesMax: () => PERMIT_BYTES_MAX,
     headers: {
       'X-Confman-Instance': 'Random id of the instance',
       ...FIRST_KEY_DOC,
       'X-Confman-Service': 'Its service; by default `unnamed`',
-      'X-Confman-Was-Held': '`true` if the instance has been held back since its last switch',
       'X-Confman-Client': 'Its name; by default that of its API key',
     },
     responses: { 200: { description: 'The state of the permit', schema: Permit } },
     handle: async ({ api, call, body, request }) => {
       const declared = { service: header(request.raw, SERVICE_HEADER) };
       const instance = instanceOf(ownerOf(api, request, call), header(request.raw, INSTANCE_HEADER), readerName(request, call), declared);
-      const wasHeld = header(request.raw, WAS_HELD_HEADER) === 'true';
-      const permit = await requestPermit(api.services, call, instance, body, wasHeld);
+      const permit = await requestPermit(api.services, call, instance, body);
       // The report may have changed the instance's status. A wait announces itself.
       if (!isRequesting(body.status))
         api.readers.touch(body.namespaces.flatMap(({ namespace }) => [namespace, ...api.services.rules.sources(namespace)]));

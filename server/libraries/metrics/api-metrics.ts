@@ -30,8 +30,8 @@ export interface MetricSources {
   readonly rollouts: () => readonly string[];
   readonly webhooks: () => readonly MetricSample[];
   readonly readCache: () => ReadCacheUsage;
-  /** The holds of the cluster, and this node's instances by their condition. */
-  readonly restarts: () => { readonly holds: number; readonly counts: Readonly<Record<string, number>> };
+  /** This node's instances by their condition. */
+  readonly restarts: () => Readonly<Record<string, number>>;
   readonly belowFloor: () => number;
 }
 
@@ -78,7 +78,7 @@ export class ApiMetrics {
   #families(): readonly MetricFamily[] {
     const sources = this.#sources;
     const rollouts = sources.rollouts();
-    const { holds, counts } = sources.restarts();
+    const counts = sources.restarts();
     return [
       this.#requests.family({
         name: 'confman_http_request_duration_seconds',
@@ -93,15 +93,10 @@ export class ApiMetrics {
           value: rollouts.filter((one) => one === state).length,
         })),
       },
-      gauge(
-        'confman_restart_holds',
-        'Holds in the cluster: an instance has failed with new values, and the rest of its service is held back',
-        holds,
-      ),
       {
         name: 'confman_instances_behind',
         type: 'gauge',
-        help: 'Instances on this node that run on last known good values, are held back, or wait for a restart permit',
+        help: 'Instances on this node that run on last known good values, or wait for a restart permit',
         values: Object.entries(counts).map(([condition, value]) => ({ labels: { condition }, value })),
       },
       gauge('confman_read_waiters', 'Reads that are waiting for a version or a quorum', sources.waiters()),

@@ -1,6 +1,6 @@
 /** Raises the command level at which leaders may propose. It never falls. */
 import { COMMAND_LEVEL_MAX } from '../../../lib/contract/command-levels.ts';
-import { IDENTITY_LEVEL, PEOPLE_LEVEL, STOPS_LEVEL } from '../levels.ts';
+import { IDENTITY_LEVEL, MANAGED_LEVEL, PEOPLE_LEVEL, STOPS_LEVEL } from '../levels.ts';
 import { UnknownCommandError } from '../errors.ts';
 import { FIRST_CHANGE } from '../genesis.ts';
 import type { CommandBody, CommandResult } from '../types.ts';
@@ -23,6 +23,7 @@ export function applyRaiseLevel(context: ApplyContext, body: Extract<CommandBody
       progress.undatedRevisionId = statements.lastRevisionId.get()?.id ?? 0;
     }
     if (progress.level < IDENTITY_LEVEL && body.level >= IDENTITY_LEVEL) recoverFromAudit(context);
+    if (progress.level < MANAGED_LEVEL && body.level >= MANAGED_LEVEL) statements.holds.clear.run();
     const gainsStops = progress.level < STOPS_LEVEL && body.level >= STOPS_LEVEL;
     progress.level = body.level;
     if (gainsStops) recordEarlierStops(context);

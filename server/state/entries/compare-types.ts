@@ -33,8 +33,6 @@ export interface CompareQueries {
     readonly q: Omit<EntryQueries['entries']['q'], 'values'> & { readonly previews?: boolean | undefined };
     readonly a: Omit<EntryQueries['entries']['a'], 'rows'> & { readonly rows: readonly FingerprintRow[] };
   };
-  /** The revision of each of these keys; 0 for no entry. */
-  liveRevisions: { readonly q: { readonly namespace: string; readonly keys: readonly string[] }; readonly a: readonly number[] };
   /** Deleted ones among these keys, each as the revision that deleted it. */
   lastDeletions: {
     readonly q: { readonly namespace: string; readonly keys: readonly string[] };

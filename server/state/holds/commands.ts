@@ -1,17 +1,26 @@
-/** The commands that begin and end holds. Both may be repeated. */
+/** Replays the commands that began and ended holds. No node proposes them, and their effect must not change. */
 import { SERVICES_LEVEL } from '../levels.ts';
-import { holdText } from '../../../lib/contract/restarts.ts';
+import { failureText } from '../../../lib/contract/instances.ts';
+import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import type { ApplyContext } from '../apply/context.ts';
 import type { Commands } from '../commands/declaration.ts';
-import { holdOf } from './schema.ts';
-import { HOLD_FIELDS, type HoldCommandBody, RELEASE_FIELDS } from './types.ts';
+import { HOLD_FIELDS, type Hold, type HoldCommandBody, RELEASE_FIELDS } from './types.ts';
+
+const CAUSES = { failed: 'failed', silent: 'stopped reporting', timeout: 'did not become healthy in time' };
+const KINDS = { write: 'the new values', rollback: 'the published values' };
+
+function holdText({ service, name, kind, cause, failure, keys = [] }: Hold): string {
+  const names = keys.map(({ key }) => key);
+  const values = KINDS[kind] + (names.length === 0 ? '' : ` of ${joinTruncated(names, 5)}`);
+  return `${service} is held back: ${name} ${CAUSES[cause]} with ${values}${failure === null ? '' : ` (${failureText(failure)})`}`;
+}
 
 function matchingHoldIds(
   { statements }: ApplyContext,
   { namespace, service, values }: Extract<HoldCommandBody, { type: 'release-restarts' }>['holds'],
 ): readonly number[] {
   return statements.holds.of.all({ namespace }).flatMap((row) => {
-    const hold = holdOf(row);
+    const hold = JSON.parse(row.content) as Hold;
     return (service ?? hold.service) === hold.service && (values ?? hold.values) === hold.values ? row.id : [];
   });
 }

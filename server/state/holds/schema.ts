@@ -1,14 +1,13 @@
-/** The table of holds, and its statements for the writer and for readers. */
-import { gt, sql } from 'drizzle-orm';
+/** The table of holds, and its statements. */
+import { sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { index, integer, sqliteTable, text } from 'drizzle-orm/sqlite-core';
 import type { TableDeclaration } from '../tables/declaration.ts';
-import type { HoldRow } from './types.ts';
 import { prepareBy } from '../lookups.ts';
 
 const p = sql.placeholder;
 
-/** `id` is the log index of the command, and `content` a `HoldRow` as JSON. */
+/** `id` is the log index of the command, and `content` a `Hold` and its time as JSON. */
 const holds = sqliteTable(
   'restart_holds',
   { id: integer('id').primaryKey(), namespace: text('namespace').notNull(), content: text('content').notNull() },
@@ -20,14 +19,12 @@ export const HOLDS_TABLE: TableDeclaration = {
   since: 7,
   key: [holds.id],
   move: { stays: 'is in `default` only, whose leader coordinates all restarts' },
-  retention: 'until released',
+  retention: 'until released, or until the command level rises to 14',
 };
-
-export const holdOf = ({ content }: { readonly content: string }): HoldRow => JSON.parse(content) as HoldRow;
 
 export function prepareHoldStore(db: BetterSQLite3Database) {
   return {
-    all: db.select().from(holds).where(gt(holds.id, 0)).orderBy(holds.id).prepare(),
+    clear: db.delete(holds).prepare(),
     of: prepareBy(db.select().from(holds), holds.namespace, 'namespace'),
     add: db
       .insert(holds)

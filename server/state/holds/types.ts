@@ -1,31 +1,24 @@
-/** Holds of restarts, from command level 7 on. They are part of the contract in `../types.ts`. */
+/** The commands with which releases up to 0.10.0 stopped restarts. Logs may contain them, but nothing reads their rows. */
 import { HELD_KEYS_LEVEL } from '../levels.ts';
-import { HOLD_CAUSES, HOLD_KINDS } from '../../../lib/contract/restarts.ts';
 import { type InferShape, addedAtLevel, count, list, nullable, object, oneOf, text } from '../commands/fields.ts';
 import { FAILURE } from '../rollouts/types.ts';
 
 const HOLD = {
   namespace: text,
   service: text,
-  /** Identifies the failed switch, which has a hold in each namespace that it changed. */
   values: text,
-  kind: oneOf(HOLD_KINDS),
+  kind: oneOf(['write', 'rollback'] as const),
   instance: text,
   name: text,
   callerId: text,
-  cause: oneOf(HOLD_CAUSES),
+  cause: oneOf(['failed', 'silent', 'timeout'] as const),
   failure: nullable(FAILURE),
-  /** Stored, but not read. */
   changedMs: nullable(count),
-  /** The keys that the switch changed, if they are known. Revision 0 means no entry, and null that it has yet to be looked up. */
   keys: addedAtLevel(HELD_KEYS_LEVEL, list(object({ key: text, revision: nullable(count), previous: nullable(count) }))),
-  /** Time between the end of the switch and the failure. */
   healthyMs: addedAtLevel(HELD_KEYS_LEVEL, count),
-  /** The sources of the namespace, if a change of them has failed. */
   sources: addedAtLevel(HELD_KEYS_LEVEL, list(text)),
 };
 export type Hold = InferShape<typeof HOLD>;
-export type HoldRow = Hold & { readonly sinceMs: number };
 
 export const HOLD_FIELDS = { hold: object<Hold>(HOLD) };
 /** In `holds`, null matches everything. */
@@ -38,9 +31,4 @@ export type HoldCommandBody =
 export interface HoldResult {
   readonly kind: 'holds-released';
   readonly count: number;
-}
-
-export interface HoldQueries {
-  /** All holds, oldest first. */
-  holds: { readonly q: object; readonly a: readonly HoldRow[] };
 }

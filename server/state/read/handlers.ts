@@ -44,9 +44,7 @@ import type { Keyring } from '../../libraries/encryption/keyring.ts';
 import { prepareEncryptionReads } from '../encryption/read.ts';
 import { readTextRows } from '../redaction/read.ts';
 import { prepareDescriptionHistory } from '../descriptions/history.ts';
-import { holdOf, prepareHoldStore } from '../holds/schema.ts';
 import { preparePurgeReads } from '../purge/read.ts';
-import { prepareLiveRevisions } from '../entries/read/live-revisions.ts';
 
 /** Handlers of queries within a transaction that the reader holds. The `ReadPoint` was read first. */
 export type Handlers = { readonly [N in QueryName]: (query: Query<N>, point: ReadPoint) => QueryResult<N> };
@@ -89,7 +87,7 @@ function prepareFeatureReads(
   const proposals = () => prepareProposals(db, histories.history, tools.valueOf, keyring);
   return lazily({
     archive: () => prepareArchive(db, histories.history, prepareStoredReader(connection), keyring),
-    rollouts: () => prepareRolloutReads(db, histories.history, keyring),
+    rollouts: () => prepareRolloutReads(db, keyring),
     requests: () => prepareRequestReads(db, group, histories.history, tools.valueOf, proposals()),
     stops: () => prepareStopReads(db),
     timeline: () => prepareTimeline(connection.sqlite, histories.history, tools.valueOf),
@@ -147,7 +145,6 @@ export function prepareHandlers({ connection, group, terms, ownedRanges, searchI
     idempotency: () => prepareIdempotency(db),
     registry: () => prepareRegistry(db),
     prints: () => featureReads.compare.prints,
-    liveRevisions: () => prepareLiveRevisions(connection.sqlite),
     lastDeletions: () => featureReads.compare.lastDeletions,
     keysAt: () => featureReads.timeline.keysAt,
     linkChanges: () => featureReads.timeline.linkChanges,
@@ -158,13 +155,8 @@ export function prepareHandlers({ connection, group, terms, ownedRanges, searchI
     changeRequest: () => featureReads.requests.changeRequest,
     changeRequests: () => featureReads.requests.changeRequests,
     rollout: () => featureReads.rollouts.rollout,
-    hasEmergency: () => featureReads.rollouts.hasEmergency,
     activeRollouts: () => featureReads.rollouts.activeRollouts,
     stops: () => featureReads.stops,
-    holds: (): Handlers['holds'] => {
-      const { all } = prepareHoldStore(db);
-      return () => all.all().map(holdOf);
-    },
     descriptionHistory: () => prepareDescriptionHistory(connection.sqlite, 'fromMs'),
     entryHeads: () => featureReads.requests.entryHeads,
     guard: () => tools.people.guard,

@@ -1,11 +1,7 @@
 /** Queries on rollouts. */
-import { and, between, eq, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import type { Failure } from '../../../lib/contract/instances.ts';
 import { isActive, planMs } from '../../../lib/contract/rollouts.ts';
-import { prepareEntryIds } from '../audit-ids.ts';
-import type { HistoryReader } from '../entries/read/history.ts';
-import { audit } from '../schema.ts';
 import { endingRollbacks } from './rollbacks.ts';
 import { prepareRequestStore } from '../change-requests/store.ts';
 import type { ReadPoint } from '../read/read-point.ts';
@@ -29,15 +25,9 @@ function rowOf({ service, checked, failure, healthy, ...row }: StoredInstance): 
   };
 }
 
-export function prepareRolloutReads(db: BetterSQLite3Database, history: HistoryReader, keyring: Keyring): QueryHandlers {
+export function prepareRolloutReads(db: BetterSQLite3Database, keyring: Keyring): QueryHandlers {
   const requests = prepareRequestStore(db);
   const store = prepareRolloutStore(db);
-  const idsOf = prepareEntryIds(db);
-  const emergency = db
-    .select({ id: audit.id })
-    .from(audit)
-    .where(and(between(audit.id, sql.placeholder('first'), sql.placeholder('last')), eq(audit.action, 'request.emergency')))
-    .prepare();
 
   function recentRollbacks(nowMs: number): QueryResult<'activeRollouts'> {
     return store.rolledBack.all().flatMap((row) => {
@@ -74,11 +64,5 @@ export function prepareRolloutReads(db: BetterSQLite3Database, history: HistoryR
       [...store.active.all(), ...(returningAtMs === undefined ? [] : recentRollbacks(returningAtMs))].filter(({ namespace }) =>
         ownership.owns(namespace),
       ),
-    hasEmergency({ namespace, revisions }) {
-      const headers = revisions.flatMap(({ key, revision }) => history.header(namespace, key, revision) ?? []);
-      // The position of a revision that has moved here is one in another log.
-      const indexes = new Set(headers.filter(({ origin }) => origin === null).map(({ positionIndex }) => positionIndex));
-      return [...indexes].some((index) => emergency.get({ ...idsOf(index) }) !== undefined);
-    },
   };
 }

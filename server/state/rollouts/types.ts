@@ -265,9 +265,4 @@ export interface RolloutQueries {
       readonly rollback?: { readonly id: string; readonly timeMs: number } | undefined;
     }[];
   };
-  /** Whether an emergency has published one of these revisions. */
-  hasEmergency: {
-    readonly q: { readonly namespace: string; readonly revisions: readonly { readonly key: string; readonly revision: number }[] };
-    readonly a: boolean;
-  };
 }

@@ -71,7 +71,7 @@ describe('one instance per service gets a value', () => {
         sim.web.setIll(canary, false);
         expect(await sim.rollout()).toMatchObject({ ...REJECTED, stage: 1 });
         await sim.serve('v0');
-        expect([sim.reachedBy('v1'), (await sim.client.restarts.status()).data.holds]).toEqual([[canary], []]);
+        expect(sim.reachedBy('v1')).toEqual([canary]);
       }),
   );
 
@@ -97,10 +97,10 @@ describe('one instance per service gets a value', () => {
   test('that is written directly, where a policy paces writes', async () =>
     scripted({ size: 4 }, async (sim) => {
       await sim.write('v1', CRASH);
-      await sim.listed('held', 3);
+      await sim.listed('waiting', 3);
       await sim.until('the supervisor has restarted the first in vain', () => sim.pods.some(({ exits }) => exits >= 2));
-      const held = sim.pods.filter(({ exits }) => exits === 0);
-      await sim.serve('v0', held);
+      const waiting = sim.pods.filter(({ exits }) => exits === 0);
+      await sim.serve('v0', waiting);
       await sim.write('v2');
       await sim.serve('v2');
       expect(sim.reachedBy('v1')).toHaveLength(1);

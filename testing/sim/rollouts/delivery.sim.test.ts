@@ -23,11 +23,11 @@ test.each([
 );
 
 test('the creation of a key that applications have read as absent is paced', async () =>
-  scripted({ driver: 'agent', readsKeys: true, pollMs: 20_000, fallback: true, restarts: false }, async (sim) => {
+  scripted({ driver: 'agent', readsKeys: true, pollMs: 20_000, restarts: false }, async (sim) => {
     await sim.pass(7000);
     await sim.write('v1', { key: OPTIONAL_KEY, harm: {} });
-    await sim.listed('held', 2);
-    await sim.serve('v0');
+    await sim.listed('waiting', 2);
+    await sim.pass(60_000);
     expect(sim.reachedBy('v1')).toHaveLength(1);
   }));
 
@@ -78,16 +78,16 @@ describe('a reloaded program returns to the variables that it had', () => {
 describe.each([{ driver: 'render' }, { driver: 'agent', drains: true }] as const)('$driver stops following during a rollout', (service) => {
   const setting = { ...service, size: 2, restarts: false, plan: { stages: [100], bake: 'manual' } };
 
-  test('and does not uncover the held value that the candidate fixes', async () =>
+  test('and does not uncover the bad write that the candidate fixes', async () =>
     scripted(setting, async (sim) => {
       await sim.write('bad', { harm: {} });
-      await sim.listed('held', 1);
-      const held = sim.pods.find((pod) => !sim.reachedBy('bad').includes(pod))!;
+      await sim.listed('waiting', 1);
+      const waiting = sim.pods.find((pod) => !sim.reachedBy('bad').includes(pod))!;
       await sim.start('fix');
       await sim.accepted(2);
-      sim.web.remove(held);
-      await sim.until('it has exited', () => held.exits > 0);
-      expect(sim.starts[held.number - 1]).toBe('v0 fix v0');
+      sim.web.remove(waiting);
+      await sim.until('it has exited', () => waiting.exits > 0);
+      expect(sim.starts[waiting.number - 1]).toBe('v0 fix v0');
     }));
 
   test.each([

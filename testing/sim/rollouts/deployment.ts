@@ -66,6 +66,11 @@ export class Deployment {
     if (this.#pods.size > 1 && this.#pods.delete(pod)) this.instanceOf(pod)?.terminate();
   }
 
+  /** Kills a pod for good, as when its machine fails. */
+  vanish(pod: Pod): void {
+    if (this.#pods.size > 1 && this.#pods.delete(pod)) this.instanceOf(pod)?.kill();
+  }
+
   /** Replaces the pods one by one, with a surge of one. */
   async restartAll(): Promise<void> {
     for (const old of Array.from(this.#pods)) {

@@ -4,7 +4,7 @@ import { OVERLOAD_LINGER_MS } from '../../../lib/contract/cluster-health.ts';
 import type { Condition } from '../../../lib/contract/restarts.ts';
 import type { Rollout } from '../../../lib/contract/schemas/rollouts.ts';
 import { must } from '../../../lib/kernel/assert.ts';
-import { clients, release } from '../../../server/cli/commands/rollouts/restarts.ts';
+import { clients } from '../../../server/cli/commands/rollouts/restarts.ts';
 import { control, start } from '../../../server/cli/commands/rollouts/rollouts.ts';
 import { status } from '../../../server/cli/commands/rollouts/status.ts';
 import type { Run } from '../../../server/cli/declaration.ts';
@@ -23,7 +23,6 @@ const COMMANDS = {
   put,
   start,
   status,
-  release,
   clients,
   rollback: control('rollback'),
   resume: control('resume'),
@@ -108,7 +107,6 @@ export class Director {
     const run = commandOf(options, ENDPOINTS, new AbortController().signal, (stream, text) => (result[stream] += text));
     const args = command === 'start' ? [namespace, String(number)] : [namespace, ...rest];
     if (options['immediate'] === true) this.liftLimit();
-    if (command === 'release') this.#guarantees.releasedMs = Infinity;
     await COMMANDS[command]({ ...run, flags: { ...run.flags, output: 'table' } }, args).catch((error: unknown) =>
       Object.assign(result, { code: exitCodeOf(error), err: result.err + explain(error) }),
     );

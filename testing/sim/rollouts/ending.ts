@@ -38,13 +38,13 @@ export class Ending {
     if (await this.#settles()) return;
     await this.#checkStatus();
     await this.#repair();
-    // A pod that was down during the repair may still have caused a pause or a hold, and its successor another.
+    // A pod that was down during the repair may still have caused a pause, and its successor another.
     for (let attempts = 0; attempts < 3; attempts++) {
       await this.#proceed(attempts);
       if (await this.#settles()) return;
     }
     const { history } = this.#fleet;
-    const remaining = [...history.active.map(({ value }) => value), ...history.holds.map(({ name }) => `the hold of ${name}`)];
+    const remaining = history.active.map(({ value }) => value);
     kernel().fail(
       `progress: after all repairs, these are left: ${[...remaining, ...this.#lagging().map(({ pod }) => pod.name)].join(', ')}`,
     );
@@ -62,13 +62,13 @@ export class Ending {
     );
   }
 
-  /** Waits until nothing moves. @returns whether every program serves the published values then, without a rollout or a hold */
+  /** Waits until nothing moves. @returns whether every program serves the published values then, without a rollout */
   async #settles(): Promise<boolean> {
     const { history, deployments, scenario } = this.#fleet;
     const startMs = kernel().nowMs;
     for (let movedMs = startMs; kernel().nowMs - startMs < DEADLINE_MS; await kernel().sleep(2000)) {
       const works = (program: Program): boolean => program.isServing && this.#guarantees.harmOf(program.pod, program.values ?? {}) === null;
-      const isDone = history.active.length + history.holds.length + this.#lagging().length === 0;
+      const isDone = history.active.length + this.#lagging().length === 0;
       if (isDone && this.#programs.every(works) && deployments.every(({ isComplete }) => isComplete)) return true;
       if (history.active.some(({ head }) => head.state === 'running')) movedMs = kernel().nowMs;
       if (kernel().nowMs - Math.max(movedMs, this.switchedMs) >= planMs(scenario.plan.timeout) + QUIET_MS) return false;
@@ -97,29 +97,14 @@ export class Ending {
           one.service === service &&
           one.podsSince(sinceMs).some((pod) => named.includes(pod.name) && !isBack(one.instanceOf(pod)?.program)),
       );
-      const isHeld = data.holds.some((hold) => hold.service === service.name);
       // Behind an agent, the holder of a permit serves until its next fetch, so the service is still moving.
       if (unavailable.some((one) => one.service === service.name && one.state === 'switching' && one.forMs <= reactionMs(service)))
         continue;
-      const reasons = { fallback: true, held: isHeld, waiting: isBlocked };
+      const reasons = { fallback: true, waiting: isBlocked };
       if (!conditions.some((condition) => reasons[condition]))
         kernel().fail(
           `status: ${name} keeps ${describe(program.values ?? {})}, and no cause is named (${conditions.join() || 'unlisted'})`,
         );
-    }
-    for (const hold of history.holds) {
-      const { kind, namespace, service, name } = hold;
-      // A reloaded program can be up to date, and lack a held variable.
-      const lacksHeld = ({ pod, values }: Program): boolean =>
-        pod.service.signals === true && Object.entries(hold.held).some(([key, value]) => values?.[key] !== value);
-      const own = this.#programs.filter((one) => one.pod.service.name === service && !lacksHeld(one));
-      // A program that has had the values all along does not show that a program can still start with them.
-      const proof = own.find(
-        (one) => one.isServing && one.takenMs >= (history.rolledBackMs.get(namespace) ?? 0) && !this.#lagging().includes(one),
-      );
-      if (kind === 'rollback' && proof !== undefined)
-        kernel().fail(`status: the hold of ${name} lasts, although ${proof.pod.name} serves with the published values`);
-      if (hold.isWritten) kernel().fail(`status: the hold of ${name} lasts, although one of its keys has been written`);
     }
   }
 
@@ -143,7 +128,7 @@ export class Ending {
   async #proceed(attempt: number): Promise<void> {
     const { history, scenario } = this.#fleet;
     const { instances } = (await this.#operator.client.restarts.status()).data;
-    kernel().log('operator', 'releases and resumes');
+    kernel().log('operator', 'resumes');
     // With `--signal`, only a restart brings the fix of a variable.
     for (const instance of this.#fleet.deployments.flatMap((deployment) => deployment.instances)) {
       const { pod, values } = instance.program;
@@ -156,8 +141,6 @@ export class Ending {
       if (!scenario.paceWrites) this.#guarantees.forcedMs = Infinity;
       await this.#operator.change({ type: 'write', namespace, key: 'mode', value: `retry${attempt}` });
     }
-    this.#guarantees.releasedMs = kernel().nowMs;
-    for (const namespace of new Set(history.holds.map((hold) => hold.namespace))) await this.#operator.release(namespace);
     for (const rollout of history.active)
       await this.#operator.control(rollout, rollout.head.cause?.code === 'unaffected' ? 'advance' : 'resume');
   }

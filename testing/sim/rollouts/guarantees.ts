@@ -1,11 +1,9 @@
 /** Checks the guarantees about programs whenever one of them, or the replicated state, changes. The guide lists the same conditions. */
 import { unavailableLimit } from '../../../lib/contract/instances.ts';
 import { HEALTH_FAILURES_MAX, REPORT_MS, type RolloutCause, SILENT_MS, planMs } from '../../../lib/contract/rollouts.ts';
-import type { HoldRow } from '../../../server/state/types.ts';
 import type { Cluster } from './cluster.ts';
 import type { Deployment } from './deployment.ts';
-import type { History, Hold, Rollout } from './history.ts';
-import { checkEnd, checkSwitch, ranHeld } from './hold-rule.ts';
+import type { History, Rollout } from './history.ts';
 import type { AcceptedReport } from './instance.ts';
 import type { Network } from './network.ts';
 import { type Pod, type Program, type Values, reactionMs } from './program.ts';
@@ -40,8 +38,6 @@ const namesOf = (programs: readonly Program[]): string => programs.map(({ pod })
 interface ProgramRecord {
   /** The values that it has had, and when each was replaced. */
   readonly ran: { readonly values: Values; readonly untilMs: number }[];
-  /** When it was last told that it is held back, unless it has had another response since. */
-  heldMs: number;
   /** What it ran before its present candidates, and what it got with the first of them. */
   before: { readonly values: Values; readonly next: Values; readonly atMs: number } | null;
   /** When it last got a permit that it had waited for. */
@@ -51,9 +47,8 @@ interface ProgramRecord {
 }
 
 export class Guarantees {
-  /** When an operator last made instances switch without permits, and last released holds. */
+  /** When an operator last made instances switch without permits. */
   forcedMs = -Infinity;
-  releasedMs = -Infinity;
   readonly #fleet: Fleet;
   readonly #harms = new Map<string, Harm>();
   readonly #records = new WeakMap<Program, ProgramRecord>();
@@ -103,15 +98,10 @@ export class Guarantees {
     const record = this.#recordOf(program);
     record.lastSeenMs = sentMs;
     if (state === 'granted' && status !== 'switching') record.grantedMs = kernel().nowMs;
-    if (['requested', 'waiting', 'held'].includes(status)) record.heldMs = state === 'held' ? kernel().nowMs : -Infinity;
   }
 
   onWorked(program: Program, values: Values): void {
     this.#worked.push({ program, values, atMs: kernel().nowMs });
-  }
-
-  onHoldEnd(hold: Hold): void {
-    checkEnd(hold, this.releasedMs, this.#worked.findLast(({ program, values }) => ranHeld(hold, program, values))?.atMs ?? -Infinity);
   }
 
   /** A bake counts only the time in which the program has the candidate. */
@@ -123,7 +113,6 @@ export class Guarantees {
 
   onValues(program: Program, values: Values): void {
     this.#recordOf(program).ran.push({ values: program.values ?? {}, untilMs: kernel().nowMs });
-    this.#checkHeld(program, values);
     this.#checkReturn(program, values);
     for (const [key, value] of this.#candidatesIn(program, values)) this.#checkShare(program, key, value);
   }
@@ -144,15 +133,6 @@ export class Guarantees {
     const sinceMs = /sent no report|stopped reporting/.test(text) ? rollout.firstSelectedMs : selectedMs;
     if (!pods.some((pod) => this.#isSuspect(pod, sinceMs.get(pod.name) ?? 0) || this.harmOf(pod, { [rollout.key]: value }) !== null))
       kernel().fail(`blame: ${value} does no harm there, and is rolled back: ${text}`);
-  }
-
-  /** A hold names an instance that has failed. A shutdown is no failure. */
-  onHold({ name, cause }: HoldRow): void {
-    const [pod] = this.#podsIn(name);
-    const sinceMs = kernel().nowMs - SILENT_MS - VERDICT_MS;
-    if (pod === undefined || pod.isIll || this.#isSuspect(pod, sinceMs)) return;
-    if (this.#deploymentOf(pod.service).instanceOf(pod)?.program.isHarmed === true) return;
-    kernel().fail(`blame: a hold says "${name} ${cause}", which nothing has harmed`);
   }
 
   /** The scenarios' timeout has no room for two further restarts, or for lost requests. A permit has to follow a loss within 30 s. */
@@ -191,10 +171,10 @@ export class Guarantees {
 
   /** Whether the cause of a pause holds for the pods that it names. */
   #isTrueCause(cause: RolloutCause | undefined, pods: readonly Pod[]): boolean {
-    const { history, deployments, network } = this.#fleet;
+    const { deployments, network } = this.#fleet;
     const sinceMs = kernel().nowMs - SILENT_MS - REPORT_MS;
     if (cause === 'left') return pods.length > 0 && pods.every(({ leftMs, troubleMs }) => Math.max(leftMs, troubleMs) > -Infinity);
-    if (cause === 'not-allowed') return history.holdsMs >= sinceMs;
+    if (cause === 'not-allowed') return false;
     if (cause === 'unaffected') return deployments.some(({ service }) => service.ignores !== null);
     if (cause === 'unhealthy')
       return network.hadOutage(sinceMs) || pods.some((pod) => this.#deploymentOf(pod.service).wasDown(pod, sinceMs));
@@ -208,20 +188,6 @@ export class Guarantees {
     return troubleMs >= sinceMs - VERDICT_MS || hasLeftUnseen || network.hadOutage(sinceMs);
   }
 
-  #checkHeld(program: Program, values: Values): void {
-    const { network, history } = this.#fleet;
-    const { heldMs, grantedMs } = this.#recordOf(program);
-    const earliestMs = kernel().nowMs - lagMs(program.pod.service);
-    const decidedMs = grantedMs > program.takenMs ? grantedMs - TRANSIT_MS : earliestMs;
-    const published = program.pod.taken
-      .filter((one) => one !== values && this.#candidatesIn(program, one).length === 0)
-      .map((one) => describe(one));
-    const firstRun = published.indexOf(describe(program.values ?? {}));
-    const isOnFallback = program.pod.service.fallback && firstRun >= 0 && new Set(published.slice(firstRun)).size > 1;
-    if (heldMs > program.takenMs || !network.hadOutage(earliestMs - PATIENCE_MS))
-      for (const hold of history.holds) checkSwitch(hold, program, values, { decidedMs, heldMs, isOnFallback });
-  }
-
   /** A rejection returns an instance to what it ran before, apart from the writes that have reached it since. */
   #checkReturn(program: Program, values: Values): void {
     const { history } = this.#fleet;
@@ -230,8 +196,8 @@ export class Guarantees {
     const { before } = record;
     const running = program.values ?? {};
     if (this.#candidatesIn(program, values).length > 0) {
-      // An instance that falls ill before it is held back takes the published values without waiting.
-      if (program.pod.isIll && record.heldMs <= this.releasedMs) return;
+      // An instance that falls ill takes the published values without waiting.
+      if (program.pod.isIll) return;
       const hasWorked =
         program.isServing && this.#worked.some((one) => one.program.pod.service === service && describe(one.values) === describe(running));
       // A write that has passed its check beneath one candidate is what the program ran before the next.
@@ -295,7 +261,7 @@ export class Guarantees {
   }
 
   #recordOf(program: Program): ProgramRecord {
-    const record = this.#records.get(program) ?? { ran: [], heldMs: -Infinity, before: null, grantedMs: -Infinity, lastSeenMs: 0 };
+    const record = this.#records.get(program) ?? { ran: [], before: null, grantedMs: -Infinity, lastSeenMs: 0 };
     this.#records.set(program, record);
     return record;
   }

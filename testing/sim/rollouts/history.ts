@@ -2,9 +2,9 @@
 import { isActive } from '../../../lib/contract/rollouts.ts';
 import type { TestCluster } from '../../../server/engine/testing/test-cluster.ts';
 import type { TestEngine } from '../../../server/engine/testing/test-engine.ts';
-import type { HoldRow, RolloutHead } from '../../../server/state/types.ts';
+import type { RolloutHead } from '../../../server/state/types.ts';
 import type { Values } from './program.ts';
-import { SOURCE, type Scenario, describe, keysOf, namespacesOf } from './scenario.ts';
+import { SOURCE, type Scenario, keysOf, namespacesOf } from './scenario.ts';
 import { kernel } from './system/kernel.ts';
 
 export interface Rollout {
@@ -20,14 +20,6 @@ export interface Rollout {
   firstStageEndMs?: number;
 }
 
-export interface Hold extends HoldRow {
-  readonly atMs: number;
-  /** The values of its revisions. */
-  readonly held: Readonly<Record<string, string | undefined>>;
-  /** Whether a key of the failed switch has been written since. */
-  isWritten: boolean;
-}
-
 interface HistoryPoint {
   readonly index: number;
   readonly atMs: number;
@@ -41,11 +33,7 @@ export interface HistoryListener {
   readonly onRollout: (rollout: Rollout) => void;
   /** A rollout has begun another stage, or is published. */
   readonly onStageEnd: (rollout: Rollout) => void;
-  readonly onHold: (hold: HoldRow) => void;
-  readonly onHoldEnd: (hold: Hold) => void;
 }
-
-const keyOf = ({ namespace, service, values }: HoldRow): string => `${namespace} ${service} ${values}`;
 
 function endsStage(before: RolloutHead, after: RolloutHead): boolean {
   if (after.state === 'published') return before.state !== 'published';
@@ -55,9 +43,6 @@ function endsStage(before: RolloutHead, after: RolloutHead): boolean {
 
 export class History {
   readonly rollouts = new Map<string, Rollout>();
-  holds: readonly Hold[] = [];
-  /** Until when there has been a hold; infinite while there is one. */
-  holdsMs = -Infinity;
   /** When a rollout of each namespace was last rolled back. */
   readonly rolledBackMs = new Map<string, number>();
   readonly #points: HistoryPoint[] = [];
@@ -117,31 +102,7 @@ export class History {
     const published = new Map(namespaces.map((namespace) => [namespace, { ...inherited, ...own(namespace) }]));
     const changed = namespaces.flatMap((namespace) => this.#readRollout(engine, namespace) ?? []);
     this.#points.push({ index, atMs: kernel().nowMs, published, candidates: this.active.map(({ value }) => value) });
-    this.#readHolds(engine);
     for (const rollout of changed) this.#listener.onRollout(rollout);
-  }
-
-  #readHolds(engine: TestEngine): void {
-    const before = this.holds;
-    const begin = (row: HoldRow): Hold => {
-      const valueOf = (key: string, revision: number): string | undefined =>
-        engine.read('default', { type: 'revision', namespace: row.namespace, key, revision }).data?.value ?? undefined;
-      const held = Object.fromEntries((row.keys ?? []).map(({ key, revision }) => [key, valueOf(key, revision ?? 0)]));
-      kernel().log('cluster', `hold ${keyOf(row)} of a ${row.kind} (${describe(held)}): ${row.name} ${row.cause}`);
-      return { ...row, held, atMs: kernel().nowMs, isWritten: false };
-    };
-    const isWritten = ({ namespace, keys = [] }: Hold): boolean =>
-      keys.some(({ key, revision }) => revision !== (engine.read('default', { type: 'entry', namespace, key }).data?.revision ?? 0));
-    this.holds = engine.read('default', { type: 'holds' }).data.map((row) => before.find((one) => keyOf(one) === keyOf(row)) ?? begin(row));
-    this.holdsMs = this.holds.length > 0 ? Infinity : Math.min(this.holdsMs, kernel().nowMs);
-    for (const hold of this.holds) {
-      hold.isWritten ||= this.holds.some((one) => one.values === hold.values && one.service === hold.service && isWritten(one));
-      if (!before.includes(hold)) this.#listener.onHold(hold);
-    }
-    for (const hold of before.filter((one) => !this.holds.includes(one))) {
-      kernel().log('cluster', `the hold ${keyOf(hold)} ends`);
-      this.#listener.onHoldEnd(hold);
-    }
   }
 
   /** @returns the rollout if its state has changed */

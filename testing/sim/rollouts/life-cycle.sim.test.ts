@@ -1,71 +1,30 @@
-/** Rollouts meet holds, instances that are down, deployments and outages. The guarantees limit how many are down at once. */
+/** Rollouts meet instances that are down, deployments and outages. The guarantees limit how many are down at once. */
 import { describe, expect, test } from 'vitest';
 import type { Director } from './director.ts';
-import type { Pod } from './program.ts';
 import { UNCHECKED, scripted } from './scripted.ts';
 
 const ONE_STAGE = { stages: [100], bake: 'manual' };
 const WAIT = {};
 
-describe('a held instance', () => {
-  /** Writes a bad value. @returns the pod that has tried it, and the one that is held back */
-  async function hold(sim: Director, effect: 'crash' | 'errors'): Promise<readonly [Pod, Pod]> {
-    await sim.write('v1', { harm: { effect } });
-    await sim.listed('held', 1);
-    const [failed] = sim.reachedBy('v1');
-    return [failed!, sim.pods.find((pod) => pod !== failed)!];
-  }
-
-  test.each(['shop', 'shared'])('does not get the held value with a rollout in %s', async (namespace) =>
-    scripted({ size: 2, inherits: true, plan: { bake: '1s' } }, async (sim) => {
-      const [failed, held] = await hold(sim, 'crash');
-      sim.web.remove(failed);
-      await sim.connected(1);
-      const started = await sim.start('v2', { namespace, key: 'broker' });
-      expect(await sim.rollout()).toMatchObject({ state: 'paused', status: expect.stringMatching(/held|hold/) as unknown });
-      expect(held).toMatchObject({ taken: [{ mode: 'v0' }], exits: 0 });
-      expect(started.err).toMatch(/held|hold/);
-    }),
-  );
-
-  test('does not get the held value by the immediate rollback of its fix', async () =>
-    scripted({ size: 2, plan: ONE_STAGE }, async (sim) => {
-      const [failed, held] = await hold(sim, 'crash');
-      sim.web.remove(failed);
-      await sim.connected(1);
-      await sim.canaryOf('v2');
-      expect((await sim.cli('rollback', { immediate: true })).out).toMatch(/keep the candidate until the hold ends.*\n.*web has a hold/);
-      await sim.listed('held', 1);
-      await sim.write('v0');
-      await sim.serve('v0', [held]);
-      expect([sim.starts[held.number - 1], held.exits]).toEqual(['v0 v2 v0', 0]);
-    }));
-
-  test('takes a fix at once when writes are no longer paced, although another is down', async () =>
-    scripted({ size: 2, plan: ONE_STAGE }, async (sim) => {
-      const [failed, held] = await hold(sim, 'errors');
-      await sim.start('v2');
-      await sim.accepted(2);
-      sim.web.setIll(failed, true);
-      await sim.rollout();
-      await sim.cli('rollback', { immediate: true });
-      await sim.listed('held', 1);
-      await sim.write('v0');
-      await sim.listed('waiting', 1);
-      await sim.client.policies.put('shop', { rollout: {} });
-      await sim.serve('v0', [held]);
-      expect(sim.starts[held.number - 1]).toBe('v0 v2 v0');
-    }));
-
-  test('is told for whom it waits, also after a release', async () =>
+describe('an instance that waits for a failing one', () => {
+  test('takes a fix at once when writes are no longer paced', async () =>
     scripted({ size: 2 }, async (sim) => {
-      const shows = async (text: RegExp): Promise<unknown> =>
-        sim.until(`the status has ${text}`, async () => text.test((await sim.cli('status')).out));
+      const [sick, waiting] = sim.pods;
+      sim.web.setIll(sick!, true);
+      await sim.pass(20_000);
+      await sim.write('v1');
+      await sim.listed('waiting', 1);
+      sim.liftLimit();
+      await sim.client.policies.put('shop', { rollout: {} });
+      await sim.serve('v1', [waiting!]);
+      expect(sim.starts[1]).toBe('v0 v1');
+    }));
+
+  test('is told for whom it waits', async () =>
+    scripted({ size: 2 }, async (sim) => {
       await sim.write('v1', { harm: {} });
-      await shows(/1 instance unavailable: web-\d \(.* for \d+ s: the HTTP probe returned status 500\)\n1 instance (waiting|held)/);
-      await shows(/a direct write is on hold/);
-      expect((await sim.cli('release')).out).toMatch(/released 1 hold, but no instance.*\n.*web-\d \(failing/);
-      await shows(/1 instance waiting/);
+      const text = /1 instance unavailable: web-\d \(.* for \d+ s: the HTTP probe returned status 500\)\n1 instance waiting/;
+      await sim.until('the status names it', async () => text.test((await sim.cli('status')).out));
       expect(sim.reachedBy('v1')).toHaveLength(1);
     }));
 
@@ -77,13 +36,13 @@ describe('a held instance', () => {
       const first = await sim.until('one returns', () => sim.pods.find(({ taken }) => taken.length > 2));
       const others = sim.pods.filter((pod) => pod !== first);
       sim.harm('v0', { effect, pod: first.number });
-      if (effect === 'crash') await sim.listed('held', 2);
+      if (effect === 'crash') await sim.until('it exits', () => first.exits > 0);
       else await sim.until('it hangs', () => sim.web.instanceOf(first)?.program.isHarmed);
       sim.web.remove(first);
-      // A shutdown holds nobody back, so only the crash needs a replacement to prove the values.
+      // After a clean shutdown, an instance no longer counts as down.
       if (effect === 'crash') sim.web.add();
       await sim.serve('v0', others);
-      expect((await sim.client.restarts.status({ namespace: 'shop' })).data.holds).toEqual([]);
+      expect(others.map(({ exits }) => exits)).toEqual([0, 0]);
     }),
   );
 });

@@ -9,14 +9,6 @@ export interface FleetMutant extends Change {
 
 export const MUTANTS: readonly FleetMutant[] = [
   {
-    name: 'a hold that stops only the very values that have failed',
-    file: 'server/features/rollouts/permits/holds.ts',
-    find: "matches.includes('same') || matches.includes('omitted') || (revisions === undefined && ",
-    put: '(',
-    alarm: /^hold/,
-    seed: 10208192,
-  },
-  {
     name: 'a rejection that returns to published values which the instance had skipped',
     file: 'lib/client/instance/values.ts',
     find: 'if (origin?.isReturning === true) return origin.ran;',
@@ -55,22 +47,6 @@ export const MUTANTS: readonly FleetMutant[] = [
     put: 'return false;',
     alarm: /^blame: v/,
     seed: 154158,
-  },
-  {
-    name: 'a shutdown during a return that counts against the published values',
-    file: 'lib/client/instance/shutdown.ts',
-    find: 'const isStarting = program.awaitsLoad || ',
-    put: 'const isStarting = current.candidate !== undefined && ',
-    alarm: /^blame: a hold/,
-    seed: 1880493,
-  },
-  {
-    name: 'a hold of a rollback that outlasts a healthy new instance',
-    file: 'server/features/rollouts/permits/coordinator.ts',
-    find: " || status === 'proven') this.#markProven(ticket);",
-    put: ') this.#markProven(ticket);',
-    alarm: /^status: the hold/,
-    seed: 2270104,
   },
   {
     name: 'a shutdown during a start that rejects the candidate',

@@ -71,10 +71,6 @@ export class Operator {
     call.untilMs = kernel().nowMs;
   }
 
-  async release(namespace: string): Promise<void> {
-    await this.#attempt(async () => this.client.restarts.release(namespace));
-  }
-
   /** A call may be refused, or get lost. The checks go by the replicated state. */
   async #attempt(call: () => Promise<unknown>): Promise<void> {
     try {

@@ -50,7 +50,7 @@ test('an instance that stays away after an overload is silent', async () =>
     await absence;
   }));
 
-test.each([false, true])('a holder that is shed keeps its permit, and causes no hold (new leader: %s)', async (hasElection) =>
+test.each([false, true])('a holder that is shed keeps its permit (new leader: %s)', async (hasElection) =>
   scripted({ startMs: 10_000 }, async (sim) => {
     await sim.write('v1');
     const holder = await sim.until('one restarts', () => sim.reachedBy('v1')[0]);
@@ -58,7 +58,7 @@ test.each([false, true])('a holder that is shed keeps its permit, and causes no 
     const overload = sim.overload('n2', [holder], OVERLOAD_MS);
     if (hasElection) await sim.outage(2000);
     await sim.pass(OVERLOAD_MS);
-    expect([(await sim.client.restarts.status()).data.holds, sim.reachedBy('v1').length]).toEqual([[], 1]);
+    expect(sim.reachedBy('v1')).toEqual([holder]);
     await overload;
     await sim.serve('v1');
   }),

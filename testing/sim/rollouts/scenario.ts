@@ -105,9 +105,8 @@ export type Action =
   | Change
   | Disturbance
   | { readonly type: 'rollback'; readonly namespace: string; readonly immediate: boolean }
-  | { readonly type: 'release'; readonly namespace: string }
   | ({ readonly type: 'illness' | 'disconnect'; readonly forMs: number; readonly crashes?: boolean } & Target)
-  | ({ readonly type: 'kill' | 'replace' | 'scale-down' } & Target)
+  | ({ readonly type: 'kill' | 'vanish' | 'replace' | 'scale-down' } & Target)
   | { readonly type: 'scale-up' | 'rolling-restart'; readonly service: string };
 
 export interface Scenario {
@@ -158,7 +157,7 @@ const WEIGHTS: Readonly<Record<DrawnType, number>> = {
   rollout: 5,
   write: 4,
   rollback: 4,
-  release: 1,
+  vanish: 1,
   illness: 4,
   disconnect: 1,
   kill: 1,
@@ -173,9 +172,9 @@ const WEIGHTS: Readonly<Record<DrawnType, number>> = {
   loss: 2,
 };
 
-/** From this seed on, a run begins with a bad write, and operators act on top of its hold. Other seeds rarely get that far. */
-export const HOLD_SEEDS_FROM = 10_000_000;
-const HOLD_WEIGHTS: Partial<typeof WEIGHTS> = { rollout: 7, write: 4, rollback: 6, replace: 1, election: 1 };
+/** From this seed on, a run begins with a bad write, and operators act while instances fail with it. Other seeds rarely get that far. */
+export const BAD_WRITE_SEEDS_FROM = 10_000_000;
+const BAD_WRITE_WEIGHTS: Partial<typeof WEIGHTS> = { rollout: 7, write: 4, rollback: 6, replace: 1, election: 1 };
 
 /** From this seed on, services vary in their namespaces and options, keys are created, and pods crash. Odd seeds begin with a bad write. */
 export const VARIED_SEEDS_FROM = 20_000_000;
@@ -200,13 +199,12 @@ function drawAction(random: Random, type: DrawnType, id: string, fleet: Pick<Sce
     }
     case 'rollback':
       return { type, namespace: last, immediate: random.chance(0.1) };
-    case 'release':
-      return { type, namespace };
     case 'illness':
       return { type, ...target, pod: random.chance(0.7) ? random.int(8) : target.pod, forMs: random.pick([7000, 40_000, Infinity]) };
     case 'disconnect':
       return { type, ...target, forMs: random.pick([3000, 12_000, 45_000]) };
     case 'kill':
+    case 'vanish':
     case 'replace':
     case 'scale-down':
       return { type, ...target };
@@ -228,14 +226,16 @@ export function drawScenario(seed: number): Scenario {
   const stages = random.pick([[1, 100], [1, 100], [1, 50, 100], [50, 100], [100]]);
   // The timeout covers the slowest program, and the bake time the latest failure with the check that finds it.
   const plan = { stages, bake: '15s', timeout: '40s', maxSilent: 5, maxUnavailable: random.pick(['25%', '25%', '50%', 1]) };
-  const holds = seed >= VARIED_SEEDS_FROM ? seed % (seed >= METRIC_SEEDS_FROM ? 8 : 2) === 1 : seed >= HOLD_SEEDS_FROM;
-  const used = Object.entries(holds ? HOLD_WEIGHTS : WEIGHTS).filter(([type]) => holds || type === 'rollout' || random.chance(0.6));
+  const hasBadWrite = seed >= VARIED_SEEDS_FROM ? seed % (seed >= METRIC_SEEDS_FROM ? 8 : 2) === 1 : seed >= BAD_WRITE_SEEDS_FROM;
+  const used = Object.entries(hasBadWrite ? BAD_WRITE_WEIGHTS : WEIGHTS).filter(
+    ([type]) => hasBadWrite || type === 'rollout' || random.chance(0.6),
+  );
   const types = used.flatMap(([type, weight]) => Array.from({ length: weight }, () => type as DrawnType));
   const steps: Scenario['steps'][number][] = [];
   const count = 2 + random.int(7);
   const forcedChangeAt = random.int(2);
   let [atMs, last] = [0, 'shop'];
-  if (holds) {
+  if (hasBadWrite) {
     const write = drawAction(random, 'write', 'bad', { inherits, services }, last) as Change;
     const harm: Harm = { service: 'web', effect: random.pick(['crash', 'errors']), afterMs: 0, pod: null };
     steps.push({ id: 'bad', atMs, action: { ...write, harm } });

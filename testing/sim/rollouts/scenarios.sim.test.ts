@@ -18,31 +18,6 @@ async function play(scenario: Scenario, run = simulate): Promise<(pod: string) =
 describe.each(['run', 'agent', 'subscribe'] as const)('under %s', (driver) => {
   const pods = ['web-1', 'web-2', 'web-3'];
 
-  test.each([false, true])(
-    'the rollback of a fix neither uncovers the held write nor undoes a later one; immediate: %s',
-    async (immediate) => {
-      const steps = {
-        0: { type: 'write', namespace: 'shop', key: 'mode', value: 'v1', harm: ERRORS },
-        40_000: { type: 'rollout', namespace: 'shop', key: 'mode', value: 'v2', harm: null },
-        65_000: { type: 'write', namespace: 'shop', key: 'pool', value: 'v3', harm: null },
-        95_000: { type: 'rollback', namespace: 'shop', immediate },
-      } as const;
-      const startsOf = await play(oneStage(scenarioOf(steps, { driver, fallback: true })));
-      for (const pod of pods) expect(startsOf(pod).join(', ')).toMatch(/mode=v2 pool=v3, mode=(v1-fixed|retry0) pool=v3/);
-    },
-  );
-
-  test.each([false, true])('the rollback of an override uncovers no write that only its source holds; immediate: %s', async (immediate) => {
-    const steps = {
-      0: { type: 'write', namespace: 'shared', key: 'broker', value: 'v1', harm: ERRORS },
-      40_000: { type: 'rollout', namespace: 'shop', key: 'broker', value: 'v2', harm: null },
-      90_000: { type: 'rollback', namespace: 'shop', immediate },
-      130_000: { type: 'write', namespace: 'shared', key: 'broker', value: 'v3', harm: null },
-    } as const;
-    const startsOf = await play({ ...oneStage(scenarioOf(steps, { driver, fallback: true })), inherits: true, unpaced: 'shop' });
-    expect(pods.filter((pod) => startsOf(pod).includes('broker=v1 mode=v0 pool=v0'))).toHaveLength(1);
-  });
-
   test('a rejection does not undo what another rollout has published meanwhile', async () => {
     const steps = {
       0: { type: 'rollout', namespace: 'shop', key: 'mode', value: 'v1', harm: null },
@@ -72,53 +47,21 @@ describe.each(['run', 'agent', 'subscribe'] as const)('under %s', (driver) => {
     80_000: { type: 'rollback', namespace: 'shop', immediate: false },
   } as const;
 
-  test("a fix in a source ends its consumer's hold, also if it arrives with a candidate", async () => {
+  test('a fix in a source reaches its consumer, also if it arrives with a candidate', async () => {
     const startsOf = await play({ ...scenarioOf(fixBeneathCandidate, { driver, fallback: true, size: 1 }), inherits: true });
     expect(startsOf('web-1').at(-1)).toBe('broker=v3 mode=v0 pool=v0');
   });
 });
 
-describe('after the rollback of a fix', () => {
-  const rolledBack = (immediate: boolean): Readonly<Record<number, Action>> => ({
-    0: { type: 'write', namespace: 'shop', key: 'mode', value: 'v1', harm: ERRORS },
-    40_000: { type: 'rollout', namespace: 'shop', key: 'mode', value: 'v2', harm: null },
-    80_000: { type: 'rollback', namespace: 'shop', immediate },
-  });
-  const reachedBy = async (value: string, steps: Readonly<Record<number, Action>>): Promise<number> => {
-    const startsOf = await play(oneStage(scenarioOf(steps, { fallback: true, size: 5 })));
-    return [1, 2, 3, 4, 5].filter((number) => startsOf(`web-${number}`).some((values) => values.includes(`mode=${value} `))).length;
-  };
-
-  test.each([false, true])('a release lets one more instance try the write, which is then held again; immediate: %s', async (immediate) => {
-    const steps = {
-      100_000: { type: 'release', namespace: 'shop' },
-      160_000: { type: 'write', namespace: 'shop', key: 'pool', value: 'v3', harm: null },
-    } as const;
-    expect(await reachedBy('v1', { ...rolledBack(immediate), ...steps })).toBe(2);
-  });
-
-  test('another bad write reaches one instance, although the rollback was immediate and the nodes restart', async () => {
-    const steps = {
-      100_000: { type: 'write', namespace: 'shop', key: 'mode', value: 'v3', harm: ERRORS },
-      102_000: { type: 'node-restart', node: 0, forMs: 500 },
-      110_000: { type: 'node-restart', node: 1, forMs: 500 },
-    } as const;
-    expect(await reachedBy('v3', { ...rolledBack(true), ...steps })).toBe(1);
-  });
+test.each(['run', 'agent', 'subscribe'] as const)('a rejection under %s uncovers no bad write beneath the candidate', async (driver) => {
+  const steps = {
+    0: { type: 'rollout', namespace: 'shop', key: 'mode', value: 'v1', harm: { ...ERRORS, afterMs: 45_000 } },
+    5000: { type: 'scale-up', service: 'web' },
+    5100: { type: 'write', namespace: 'shop', key: 'pool', value: 'v2', harm: ERRORS },
+  } as const;
+  const { alarm, seen } = await simulate(scenarioOf(steps, { driver, fallback: true }));
+  expect([alarm, seen]).toEqual([null, expect.arrayContaining(['rolled-back rejected'])]);
 });
-
-test.each(['run', 'agent', 'subscribe'] as const)(
-  'a rejection under %s uncovers no write that is held beneath the candidate',
-  async (driver) => {
-    const steps = {
-      0: { type: 'rollout', namespace: 'shop', key: 'mode', value: 'v1', harm: { ...ERRORS, afterMs: 45_000 } },
-      5000: { type: 'scale-up', service: 'web' },
-      5100: { type: 'write', namespace: 'shop', key: 'pool', value: 'v2', harm: ERRORS },
-    } as const;
-    const { alarm, seen } = await simulate(scenarioOf(steps, { driver, fallback: true }));
-    expect([alarm, seen]).toEqual([null, expect.arrayContaining(['hold of a write', 'rolled-back rejected'])]);
-  },
-);
 
 test.each([
   ['agent', 0, 108_000],
@@ -136,7 +79,7 @@ test.each([
   expect(lastStarts).toContainEqual(['broker=v0 mode=v0 pool=v0', 'broker=v1 mode=v0 pool=v2']);
 });
 
-test('an immediate rollback gets past the hold of a rollback, also to a write that an instance has skipped', async () => {
+test('an immediate rollback gets past an instance that is down, also to a write that an instance has skipped', async () => {
   const steps = {
     0: { type: 'write', namespace: 'shop', key: 'mode', value: 'v1', harm: null },
     500: { type: 'rollout', namespace: 'shop', key: 'mode', value: 'v2', harm: null },
@@ -145,8 +88,8 @@ test('an immediate rollback gets past the hold of a rollback, also to a write th
     150_000: { type: 'rollback', namespace: 'shop', immediate: true },
   } as const;
   const scenario = scenarioOf(steps, { fallback: true, startMs: 7000, size: 6 });
-  const { alarm, seen } = await simulate({ ...scenario, plan: { ...scenario.plan, stages: [100], bake: '300s' } });
-  expect({ alarm, seen }).toEqual({ alarm: null, seen: expect.arrayContaining(['hold of a rollback']) as unknown });
+  const startsOf = await play({ ...scenario, plan: { ...scenario.plan, stages: [100], bake: '300s' } });
+  expect([1, 2, 3, 4, 5, 6].map((number) => startsOf(`web-${number}`).at(-1))).toEqual(Array(6).fill('mode=v1 pool=v0'));
 });
 
 test('a new leader does not blame a candidate for the death of an instance that was failing before', async () => {

@@ -67,16 +67,15 @@ class World implements Fleet {
         metricRule.onRollout(rollout);
       },
       onStageEnd: (rollout) => metricRule.onStageEnd(rollout).forEach((outcome) => this.seen.add(outcome)),
-      onHoldEnd: (hold) => guarantees.onHoldEnd(hold),
-      onHold: (hold) => {
-        this.seen.add(`hold of a ${hold.kind}`);
-        guarantees.onHold(hold);
-      },
     });
     const listener: InstanceListener = {
       harmOf: (pod, values) => guarantees.harmOf(pod, values),
       onInterrupt: (program) => guarantees.onInterrupt(program),
-      onPermit: (...response) => guarantees.onPermit(...response),
+      onPermit: (program, status, state, sentMs) => {
+        if (status === 'waiting' && this.deployments.some(({ programs }) => programs.some(({ isHarmed }) => isHarmed)))
+          this.seen.add('waits for a failing instance');
+        guarantees.onPermit(program, status, state, sentMs);
+      },
       onWorked: (program, values) => guarantees.onWorked(program, values),
       onAccepted: (program, report) => {
         guarantees.onAccepted(program, report);
@@ -173,10 +172,6 @@ class World implements Fleet {
       if (action.immediate) guarantees.forcedMs = Infinity;
       if (rollout !== undefined) await operator.control(rollout, 'rollback', action.immediate);
       if (action.immediate) guarantees.forcedMs = kernel().nowMs;
-    } else if (action.type === 'release') {
-      guarantees.releasedMs = Infinity;
-      await operator.release(action.namespace);
-      guarantees.releasedMs = kernel().nowMs;
     } else await operator.change(action);
     for (const ms of READ_MS)
       kernel().after(ms, kernel().world, () => {
@@ -199,6 +194,7 @@ class World implements Fleet {
         instance.cutUntilMs = kernel().nowMs + action.forMs;
         this.#disturbed(action.forMs);
       } else if (action.type === 'kill') instance.kill();
+      else if (action.type === 'vanish') deployment.vanish(pod);
       else {
         if (action.type === 'replace') deployment.add();
         deployment.remove(pod);

@@ -91,7 +91,7 @@ export const rolloutCommands: readonly Declaration[] = [
         options: [
           [
             '--immediate',
-            'return instances at once instead of in batches, even if the rollback has begun; an instance still waits if it would also get a direct write that is held back or paced',
+            'return instances at once instead of in batches, even if the rollback has begun; an instance still waits if it would also get a direct write that is paced',
           ],
         ],
         examples: ['rollout rollback shop/prod 1', 'rollout rollback shop/prod --immediate'],
@@ -106,19 +106,11 @@ export const rolloutCommands: readonly Declaration[] = [
         examples: ['rollout lift shop 2:39', 'rollout lift shop/prod 2:39 --only banner', 'rollout lift shop/prod db/pool'],
         load: async () => (await import('./stops.ts')).lift,
       },
-      {
-        usage: 'release <namespace>',
-        description: 'end the hold after a failed restart, so that another instance tries the same values',
-        kind: 'write',
-        options: [['--service <name>', 'only the hold of this service']],
-        examples: ['rollout release shop/prod', 'rollout release shop/prod --service web'],
-        load: async () => (await import('./restarts.ts')).release,
-      },
     ],
   },
   {
     usage: 'clients <namespace> [key]',
-    description: 'list the programs that follow a namespace, and those that are held back or on last known good values',
+    description: 'list the programs that follow a namespace, and those that wait or run on last known good values',
     section: 'Rollouts',
     kind: 'read',
     examples: ['clients shop/prod', 'clients shop/prod db/pool'],

@@ -78,8 +78,7 @@ export function returnLines(rollout: Rollout): readonly string[] {
   const { state, immediate, plan, services = [] } = rollout;
   const { maxUnavailable } = plan;
   if (state !== 'rolled-back' || maxUnavailable === undefined) return [];
-  if (immediate === true)
-    return ['all instances return at once, except those that would get a held write, or a paced write of another namespace'];
+  if (immediate === true) return ['all instances return at once, except those that would get a paced write of another namespace'];
   // The size of a service is not known after the end, but it is at least the number of its selected instances.
   if (services.every(({ selected }) => selected <= unavailableLimit(maxUnavailable, selected))) return [];
   return [

@@ -1,19 +1,17 @@
-/** Shows instances that do not run the current values, and releases those that are held back. */
-import { CONDITION_LABELS, IDLE_TEXT, conditionLine, downOnHold, fixText, unavailableLine } from '../../../../lib/changes/restart-text.ts';
-import { countOf } from '../../../../lib/kernel/count-of.ts';
+/** Shows instances that do not run the current values. */
+import { CONDITION_LABELS, conditionLine, unavailableLine } from '../../../../lib/changes/restart-text.ts';
 import { isConfmanError, isNotFound } from '../../../../lib/client/errors.ts';
 import { detailsText, rolloutText, runningText, statusText } from '../../../../lib/changes/client-text.ts';
 import { countIn } from '../../../../lib/contract/client-status.ts';
 import { CONDITIONS } from '../../../../lib/contract/restarts.ts';
-import type { RestartHold, Restarts } from '../../../../lib/contract/schemas/restarts.ts';
-import { joinTruncated, truncateList } from '../../../../lib/kernel/truncate.ts';
-import { keyArgument, namespaceArgument, textOption } from '../../arguments.ts';
+import type { Restarts } from '../../../../lib/contract/schemas/restarts.ts';
+import { joinTruncated } from '../../../../lib/kernel/truncate.ts';
+import { keyArgument, namespaceArgument } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
-import { ago, printable } from '../../text-table.ts';
-import { hint, nodeText } from '../../hints.ts';
+import { ago } from '../../text-table.ts';
+import { hint } from '../../hints.ts';
 
-const HOLDS_SHOWN_MAX = 10;
 const NAMES_SHOWN_MAX = 3;
 /** A short timeout, because the status of a cluster is needed most when it responds slowly. */
 const STATUS_TIMEOUT_MS = 3000;
@@ -28,38 +26,14 @@ export async function restartsOf({ client, read }: Connection, namespace?: strin
   }
 }
 
-function adviceLines(
-  namespace: string,
-  { service, keys, undo, idle }: Pick<RestartHold, 'service' | 'keys' | 'undo' | 'idle'>,
-): readonly string[] {
-  const command = hint('rollout release', namespace, '--service', service);
-  if (idle === true) return [`  ${IDLE_TEXT}: ${command}`];
-  return [
-    undo === undefined ? `  Find the write: ${hint('history', namespace)}` : `  Undo the write: ${nodeText(undo, [undo])}`,
-    `  ${fixText(keys)}: ${command}`,
-  ];
-}
-
-export function holdLines(restarts: Restarts | null | undefined): readonly string[] {
-  const holds = restarts?.holds ?? [];
-  const titles = truncateList(
-    holds.map(({ namespace, status }) => `${namespace}: ${status}`),
-    HOLDS_SHOWN_MAX,
-  );
-  const advice = holds.slice(0, HOLDS_SHOWN_MAX).map((hold) => adviceLines(hold.namespace, hold));
-  return titles.flatMap((title, at) => [title, ...(advice[at] ?? [])]);
-}
-
 /**
- * Names the sources that have a rollout or a hold for the instances of a consumer.
+ * Names the sources that have a rollout, or for whose values the instances of a consumer wait.
  *
  * @param action the command to suggest for a rollout
  */
 export function sourceLines(restarts: Restarts | null | undefined, action = 'status'): readonly string[] {
-  return (restarts?.sources ?? []).flatMap(({ namespace, rollout, heldServices, holds, instances }) => [
+  return (restarts?.sources ?? []).flatMap(({ namespace, rollout, instances }) => [
     ...(rollout === null ? [] : [`the source ${namespace} is rolling out #${rollout}: ${hint(`rollout ${action}`, namespace)}`]),
-    ...(heldServices.length === 0 ? [] : [`the source ${namespace} has a hold on ${joinTruncated(heldServices, HOLDS_SHOWN_MAX)}`]),
-    ...(holds ?? heldServices.map((service) => ({ service }))).slice(0, HOLDS_SHOWN_MAX).flatMap((hold) => adviceLines(namespace, hold)),
     ...CONDITIONS.flatMap((condition) => {
       const names = instances.filter((one) => one.condition === condition).map(({ name }) => name);
       return names.length === 0
@@ -76,9 +50,8 @@ export async function printNotes({ io }: Run, lines: readonly string[]): Promise
 /** No lines if all instances are up to date. @param showsNamespace whether the instances are of several namespaces */
 export function restartLines(restarts: Restarts | null | undefined, showsNamespace = false): readonly string[] {
   if (restarts === undefined) return [];
-  if (restarts === null) return ['it is unknown whether instances are held back or on last known good values'];
+  if (restarts === null) return ['it is unknown whether instances wait, are down or run on last known good values'];
   const lines = [
-    ...holdLines(restarts),
     unavailableLine(restarts.unavailable, showsNamespace) ?? [],
     ...CONDITIONS.flatMap((condition) => conditionLine(restarts, condition, showsNamespace) ?? []),
     ...sourceLines(restarts),
@@ -86,29 +59,6 @@ export function restartLines(restarts: Restarts | null | undefined, showsNamespa
   return lines.length === 0 || restarts.missing.length === 0
     ? lines
     : [...lines, `instances of ${restarts.missing.join(', ')} are not counted`];
-}
-
-/** @param restarts the state before the release */
-function releaseEffect(restarts: Restarts | null | undefined, service: string | undefined): string {
-  const downText = printable(unavailableLine(downOnHold(restarts, service)) ?? '');
-  return downText === ''
-    ? '; one instance per service tries the values again, and another failure holds back the rest'
-    : `, but no instance tries the values while those that are down use up maxUnavailable\n${downText}. Repair or stop them, or write a fix`;
-}
-
-export async function release(run: Run, [namespaceText]: readonly string[]): Promise<undefined> {
-  const [namespace, service] = [namespaceArgument(namespaceText), textOption(run, 'service')];
-  const connection = await run.connect();
-  const { client, write, print } = connection;
-  const before = await restartsOf(connection, namespace);
-  const { data } = await client.restarts.release(namespace, { ...write, service });
-  await print(data, () =>
-    data.released === 0
-      ? `${namespace}: nothing was released, because ${service === undefined ? 'no service is' : 'that service is not'} on hold\n`
-      : `${namespace}: released ${countOf(data.released, 'hold')}${releaseEffect(before, service)}\n`,
-  );
-  // The release may have freed the instances, but no hold of a source.
-  await printNotes(run, sourceLines(before && { ...before, sources: before.sources?.map((source) => ({ ...source, instances: [] })) }));
 }
 
 export async function clients(run: Run, [namespaceText, keyText]: readonly string[]): Promise<undefined> {

@@ -17,7 +17,7 @@ import { printCoverage, linesText } from './coverage.ts';
 import { planOf } from './plan.ts';
 import { resumeLines, returnLines } from './progress.ts';
 import { cancelLine } from './queue.ts';
-import { holdLines, printNotes, restartsOf, sourceLines } from './restarts.ts';
+import { printNotes, restartsOf, sourceLines } from './restarts.ts';
 import { LATEST, argumentsOf, latestQueue, latestRollout, notStartedError, rethrowWithQuorumHint, rollbackTarget } from './target.ts';
 import { watchOrDetach } from './wait.ts';
 import { hint, requestHint } from '../../hints.ts';
@@ -55,8 +55,6 @@ function endText(rollout: Rollout): string {
     ? `it was published, and its values are in effect. To restore the previous ones: ${hint('revert', namespace, '--request', number)}`
     : [`it was rolled back. To try again: ${hint('rollout start', namespace, number)}`, ...returnLines(rollout)].join('\n  ');
 }
-
-const HELD_WRITE_NOTE = 'instances that would get a held write keep the candidate until the hold ends, also with --immediate';
 
 type Action = RolloutAction | 'publish';
 
@@ -96,15 +94,11 @@ async function controlStarted(
     throw ended?.id === id ? new CommandError(`${explain(cause)}\n  ${endText(ended)}`, EXIT.conflict, { cause }) : cause;
   }
   const data = await readRollout();
-  const restarts = action === 'rollback' ? await restartsOf(connection, name.namespace) : undefined;
-  const holds = restarts?.holds.some(({ kind }) => kind === 'write') === true ? [HELD_WRITE_NOTE, ...holdLines(restarts)] : [];
   const nextLines = (action === 'rollback' ? next : []).flatMap((one, at) => [
     `${at === 0 ? 'starts next' : 'then'}: ${nameOf(one)} "${shortened(one.title, 50)}"`,
     cancelLine(one),
   ]);
-  await print(data, () =>
-    linesText([`${nameOf(name)}: ${data.status}`, ...resumeLines(data), ...returnLines(data), ...holds, ...nextLines]),
-  );
+  await print(data, () => linesText([`${nameOf(name)}: ${data.status}`, ...resumeLines(data), ...returnLines(data), ...nextLines]));
   if (action === 'rollback' || action === 'pause') await sayStopped(run, connection, { requests: [name] });
 }
 

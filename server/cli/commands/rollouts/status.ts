@@ -82,8 +82,7 @@ async function returningLines(
   const ended = latest?.state === 'rolled-back' ? [] : await readEnded(connection, { namespace }, queue, connection.read);
   const number = latest?.state === 'rolled-back' ? latest.number : ended.find(({ rollout }) => rollout?.state === 'rolled-back')?.number;
   const isShown = number === shown.number;
-  const isHeld = restarts.holds.every(({ kind }) => kind === 'write') && restarts.counts.waiting === 0;
-  const canHasten = number !== undefined && !isHeld && !(isShown && shown.immediate === true);
+  const canHasten = number !== undefined && !(isShown && shown.immediate === true);
   const advice = canHasten ? `. To return all at once: ${immediateCommand({ namespace, number })}` : '';
   const owner = isShown ? '' : ` of ${number === undefined ? 'an earlier rollout' : `#${number}`}`;
   return [`still on the candidate${owner}: ${countOf(restarts.returning, 'instance')}${advice}`];

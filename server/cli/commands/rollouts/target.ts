@@ -15,7 +15,7 @@ import { nameOf } from './attempt.ts';
 import { linesText } from './coverage.ts';
 import { immediateCommand } from './progress.ts';
 import { type Queue, cancelLine, queueLine, readEnded, readQueue } from './queue.ts';
-import { holdLines, printNotes, restartsOf, sourceLines } from './restarts.ts';
+import { printNotes, restartsOf, sourceLines } from './restarts.ts';
 import { type Scope, coveredBy, requireRequests } from './scope.ts';
 import { hint, requestHint } from '../../hints.ts';
 
@@ -35,7 +35,6 @@ export function argumentsOf([namespace, number]: readonly string[]): readonly [s
 }
 
 export function noRolloutText(namespace: string, restarts: Restarts | null | undefined): string {
-  if (restarts?.holds.some(({ kind }) => kind === 'write') === true) return `${namespace}: a direct write is on hold`;
   return `${namespace} has had no rollout${restarts?.sources === undefined ? '' : ' of its own'}`;
 }
 
@@ -64,8 +63,7 @@ export async function latestRollout(run: Run, connection: Connection, scope: Sco
   const { latest } = (await client.changeRequests.previewRollout(namespace, { ...write, ...LATEST }).catch(rethrowWithQuorumHint)).data;
   const restarts = isActive(latest?.state) ? undefined : await restartsOf(connection, namespace);
   const sources = sourceLines(restarts, action);
-  if (latest === null)
-    throw new CommandError([noRolloutText(namespace, restarts), ...holdLines(restarts), ...sources].join('\n  '), EXIT.notFound);
+  if (latest === null) throw new CommandError([noRolloutText(namespace, restarts), ...sources].join('\n  '), EXIT.notFound);
   await printNotes(run, sources);
   return { namespace, number: latest.number };
 }

@@ -7,7 +7,6 @@ test('names the namespaces of an instance that begins and stops to wait', async 
   const agent = new PermitAgent({
     id: 'n1',
     hasLeader: () => true,
-    isHeld: () => false,
     monotonicMs: () => 0,
     openMax: 10,
     stopping: stopping.signal,
@@ -37,7 +36,8 @@ test('names the namespaces of an instance that begins and stops to wait', async 
   expect(changed).toEqual([layers, layers]);
 });
 
-test('an instance is listed between two requests for its permit, until the next one is overdue', async () => {
+// A coordinator of 0.10.0 may respond with `held`.
+test.each(['waiting', 'held'] as const)('a %s instance is listed between two requests, until the next one is overdue', async (verdict) => {
   vi.useFakeTimers();
   const stopping = new AbortController();
   onTestFinished(() => {
@@ -47,11 +47,10 @@ test('an instance is listed between two requests for its permit, until the next 
   const agent = new PermitAgent({
     id: 'n1',
     hasLeader: () => true,
-    isHeld: () => false,
     monotonicMs: () => 0,
     openMax: 10,
     stopping: stopping.signal,
-    send: ({ asks }) => Promise.resolve({ epoch: 'e', verdicts: asks.map(([id]) => [id, 'waiting']) }),
+    send: ({ asks }) => Promise.resolve({ epoch: 'e', verdicts: asks.map(([id]) => [id, verdict]) }),
     onChange: () => undefined,
   });
   const instance = { instance: 'i', name: 'web-1', callerId: 'k', service: 'web', layers: [] };

@@ -1,13 +1,11 @@
 /** A node's side of permits. It keeps the requests of instances open, and passes them to the coordinator in batches. */
 import { type PermitState, isAvailability } from '../../../../lib/contract/restarts.ts';
-import { SILENT_MS } from '../../../../lib/contract/rollouts.ts';
 import type { Permit } from '../../../../lib/contract/schemas/restarts.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import { onAbort } from '../../../../lib/kernel/on-abort.ts';
 import type { MonotonicMs } from '../../../clock/clock.ts';
 import { ServiceError } from '../../../services/errors.ts';
 import { type SwitchRequest, type Batch, type BatchResponse, isRequesting, isWaiting } from './messages.ts';
-import { firstRequests } from './message-size.ts';
 
 /** Pause between two batches while instances wait, and while requests keep arriving. */
 const POLL_MS = 100;
@@ -27,8 +25,6 @@ export interface AgentDependencies {
   readonly send: (batch: Batch) => Promise<BatchResponse | null>;
   /** Whether this node is in contact with a leader. A coordinator that does not respond is then only busy or new. */
   readonly hasLeader: () => boolean;
-  /** Whether this node's replica has a hold that stops the switch. */
-  readonly isHeld: (switchRequest: SwitchRequest) => boolean;
   readonly monotonicMs: () => MonotonicMs;
   readonly stopping: AbortSignal;
   readonly openMax: number;
@@ -70,14 +66,14 @@ export class PermitAgent {
     this.#dependencies = dependencies;
   }
 
-  /** The requests of instances that know that they wait, or are held back. */
+  /** The requests of instances that know that they wait. */
   get waiting(): readonly OpenRequest[] {
     return [...this.#pending.values(), ...this.#betweenPolls.values()].filter(({ switchRequest }) => isWaiting(switchRequest));
   }
 
   /** Resolves when the state differs from the one that the instance knows, or after `waitMs`. @throws ServiceError without a leader */
   async request(request: OpenRequest): Promise<PermitState> {
-    const { openMax, stopping, hasLeader, isHeld } = this.#dependencies;
+    const { openMax, stopping, hasLeader } = this.#dependencies;
     const { switchRequest, signal } = request;
     // Renewals and reports end at once, and are never refused.
     if (isWaiting(switchRequest) && this.#pending.size >= openMax)
@@ -85,12 +81,8 @@ export class PermitAgent {
     const state = await this.#open(request);
     if (state !== null) return state;
     // After errors, instances go ahead without a permit. Overload must not cause that.
-    if (isRequesting(switchRequest.status) && !signal.aborted && !stopping.aborted && hasLeader())
-      return isHeld(switchRequest) ? 'held' : 'waiting';
+    if (isRequesting(switchRequest.status) && !signal.aborted && !stopping.aborted && hasLeader()) return 'waiting';
     if (isRequesting(switchRequest.status)) this.cancel(switchRequest);
-    // The instance may exit before there is a leader again.
-    if (switchRequest.status === 'failed' && this.#pending.size < openMax)
-      void this.#open({ ...request, waitMs: SILENT_MS, signal: stopping });
     throw new ServiceError('no-leader', 'this node has no contact with the leader, which grants permits', {
       leader: null,
       retryAfterMs: 500,
@@ -163,9 +155,15 @@ export class PermitAgent {
     this.#isRunning = false;
   }
 
+  #nextBatch(): Batch['asks'] {
+    const batch: Batch['asks'][number][] = [];
+    for (const entry of this.#unsentRequests) if (batch.push(entry) === BATCH_MAX) break;
+    return batch;
+  }
+
   /** @returns whether the coordinator has responded */
   async #exchange(): Promise<boolean> {
-    const batch = firstRequests(this.#unsentRequests, BATCH_MAX);
+    const batch = this.#nextBatch();
     for (const [id] of batch) this.#unsentRequests.delete(id);
     const requests = batch.filter(([, { status }]) => !isAvailability(status));
     const availabilities = batch.filter(([, { status }]) => isAvailability(status));
@@ -179,13 +177,14 @@ export class PermitAgent {
     }
     if (response === null) return false;
     this.#epoch = response.epoch;
-    for (const [id, state, isAtLimit, heldKeys] of response.verdicts) {
+    for (const [id, verdict, isAtLimit] of response.verdicts) {
+      // A coordinator of 0.10.0 may respond with `held`.
+      const state = verdict === 'held' ? 'waiting' : verdict;
       const pending = this.#pending.get(id);
       if (pending === undefined) continue;
       pending.state = state;
-      pending.onDetails?.({ atLimit: isAtLimit === true ? true : undefined, heldKeys });
-      if (pending.switchRequest.status === 'failed' && state === 'waiting') this.#unsentRequests.set(id, pending.switchRequest);
-      else if (state !== pending.switchRequest.status || heldKeys !== undefined) pending.settle(state);
+      pending.onDetails?.({ atLimit: isAtLimit === true ? true : undefined });
+      if (state !== pending.switchRequest.status) pending.settle(state);
     }
     return true;
   }

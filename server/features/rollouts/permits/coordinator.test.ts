@@ -1,13 +1,10 @@
 import { expect, test } from 'vitest';
-import { HELD_KEYS_MAX, type PermitState } from '../../../../lib/contract/restarts.ts';
+import type { PermitState } from '../../../../lib/contract/restarts.ts';
 import { REPORT_MS, SILENT_MS } from '../../../../lib/contract/rollouts.ts';
 import { Coordinator, GRACE_MS } from './coordinator.ts';
 import type { SwitchRequest, Claim } from './messages.ts';
 
 const claim = (kind: Claim['kind'], namespace = 'shop'): Claim => ({ namespace, kind, max: '25%', timeoutMs: 300_000 });
-const mode = (revision: number | 'candidate' | 'unused'): Partial<SwitchRequest> => ({
-  revisions: [{ namespace: 'shop', key: 'mode', revision, previous: 1 }],
-});
 const range = (length: number): readonly number[] => Array.from({ length }, (_, at) => at);
 
 /** Numbered instances of the service `web` that talk to one coordinator. */
@@ -35,7 +32,6 @@ class Fleet {
         values: 'new',
         claims: this.#claims,
         sequence: 0,
-        ...mode(2),
       };
       const before = this.#requests.get(id) ?? first;
       const layers = (more.claims ?? before.claims).map(({ namespace }) => namespace);
@@ -56,16 +52,14 @@ class Fleet {
     for (const endMs = this.#nowMs + ms; this.#nowMs < endMs;) {
       this.coordinator.tick((this.#nowMs += 1000));
       this.say(renewing, 'switching');
-      this.say([...this.in('waiting'), ...this.in('held')], 'waiting');
+      this.say(this.in('waiting'), 'waiting');
     }
   }
 
-  store(): void {
-    this.coordinator.setHolds(this.coordinator.holds.map(({ hold }) => ({ ...hold, changedMs: 1, sinceMs: 2 })));
-  }
-
-  get causes(): readonly string[] {
-    return this.coordinator.holds.map(({ hold }) => `${hold.name} ${hold.cause}`);
+  /** A census finds that these instances have just lost their streams. */
+  lose(...ids: number[]): void {
+    const gone = ids.map((id) => ({ process: `i${id}`, name: `web-${id}`, service: 'web', agoMs: 0 }));
+    this.coordinator.setVanished('shop', gone, new Set());
   }
 }
 
@@ -108,68 +102,84 @@ test('a write goes to one instance of each service before the others follow', ()
   expect(fleet.in('granted')).toEqual([1, 2, 3, 20]);
 });
 
-test('a failure holds back the rest, and is acknowledged once that is stored', () => {
-  const fleet = new Fleet('write', 4);
-  fleet.say([0], 'failed', { sequence: 5 });
-  expect([fleet.states.get(0), fleet.in('held')]).toEqual(['waiting', [1, 2, 3]]);
-  fleet.store();
-  fleet.say([0], 'failed', { sequence: 5 });
-  expect(fleet.states.get(0)).toBe('none');
-
-  fleet.say([0], 'stopped');
-  fleet.coordinator.setHolds([]);
-  fleet.say([0], 'failed', { sequence: 5 });
-  expect([fleet.causes, fleet.in('granted'), fleet.in('waiting')]).toEqual([[], [1], [2, 3]]);
+test('after a failure, instances try a write one at a time again', () => {
+  const fleet = new Fleet('write', 12);
+  fleet.say([0], 'healthy');
+  fleet.say([1, 2, 3], 'failed');
+  fleet.pass(REPORT_MS);
+  expect(fleet.in('granted')).toEqual([4]);
 });
 
-test.each([3, 'candidate', 'unused'] as const)('a hold does not stop values in which the revision of its key is %s', (revision) => {
-  const fleet = new Fleet('write', 4);
-  for (const status of ['failed', 'stopped'] as const) fleet.say([0], status);
-  fleet.say([1], 'requested', { values: 'fixed', ...mode(revision) });
-  expect([fleet.in('granted'), fleet.in('held')]).toEqual([[1], [2, 3]]);
+test('an instance that a node of 0.10.0 has held back waits for its turn', () => {
+  const fleet = new Fleet('write', 2);
+  fleet.say([1], 'held');
+  expect(fleet.in('waiting')).toEqual([1]);
+  fleet.say([0], 'healthy');
+  expect(fleet.in('granted')).toEqual([1]);
 });
 
-test('a holder that vanishes holds back the rest, until it turns out to be healthy', () => {
+test('a holder that stops renewing counts until the timeout, also if its stream seems open', () => {
   const fleet = new Fleet('write', 4);
   fleet.say([0], 'switching');
-  fleet.pass(SILENT_MS);
-  expect([fleet.causes, fleet.in('held')]).toEqual([['web-0 silent'], [1, 2, 3]]);
-  fleet.say([0], 'proven', { healthyMs: 10_000 });
-  expect(fleet.coordinator.holds[0]?.isProven).toBe(true);
+  fleet.pass(299_000);
+  fleet.coordinator.setVanished('shop', [], new Set(['i0']));
+  expect([fleet.in('waiting'), fleet.coordinator.vanished]).toMatchObject([[1, 2, 3], [{ name: 'web-0', vanished: true }]]);
+  fleet.pass(1000);
+  expect(fleet.states.get(1)).toBe('granted');
 });
 
-test('a permit that was never used, or was for a candidate, expires without a hold', () => {
+test.each([
+  ['a new instance works', (fleet: Fleet) => fleet.say([9], 'proven', { claims: [claim('unchanged')] })],
+  ['it connects again', (fleet: Fleet) => fleet.coordinator.setVanished('shop', [], new Set(['i0']))],
+  ['it reports a clean shutdown', (fleet: Fleet) => fleet.say([0], 'stopped', { claims: [claim('unchanged')] })],
+])('an instance that vanishes after its switch counts until %s', (_, end) => {
+  const fleet = new Fleet('write', 3);
+  fleet.say([0], 'healthy');
+  fleet.lose(0);
+  fleet.say([1], 'healthy');
+  fleet.pass(60_000);
+  expect(fleet.in('waiting')).toEqual([2]);
+  end(fleet);
+  fleet.pass(1000);
+  expect(fleet.in('granted')).toEqual([2]);
+});
+
+test('a new instance replaces one vanished instance, however often the census names it', () => {
+  const fleet = new Fleet('write', 0);
+  fleet.lose(0, 1);
+  fleet.say([2], 'requested');
+  const granted = [8, 9].map((id) => {
+    fleet.say([id], 'proven', { claims: [claim('unchanged')] });
+    fleet.lose(0, 1);
+    return fleet.in('granted');
+  });
+  expect(granted).toEqual([[], [2]]);
+});
+
+test('a write gets its verdict only once the first census has looked for vanished instances', () => {
+  const fleet = new Fleet('write', 0);
+  fleet.coordinator.expectCensus('new');
+  fleet.say([0, 1], 'requested', { claims: [claim('write', 'new')] });
+  expect(fleet.states.size).toBe(0);
+  fleet.coordinator.setSizes('new', new Map([['web', 2]]));
+  expect([fleet.in('granted'), fleet.in('waiting')]).toEqual([[0], [1]]);
+});
+
+test('a permit that was never used, or was for a candidate, frees its slot when it expires', () => {
   const [unused, candidate] = [new Fleet('write', 4), new Fleet('candidate', 4)];
   candidate.say([0], 'switching');
   for (const fleet of [unused, candidate]) {
     fleet.pass(SILENT_MS);
-    expect([fleet.causes, fleet.states.get(1)]).toEqual([[], 'granted']);
+    expect(fleet.states.get(1)).toBe('granted');
   }
 });
 
-test('an instance that overruns its time causes a hold, and counts until it is gone', () => {
+test('an instance that overruns its time counts until it is gone', () => {
   const fleet = new Fleet('write', 4);
-  fleet.pass(303_000, [0]);
-  expect(fleet.causes).toEqual(['web-0 timeout']);
-  fleet.store();
-  fleet.coordinator.setHolds([]);
-  fleet.pass(1000, [0]);
+  fleet.pass(304_000, [0]);
   expect(fleet.states.get(1)).toBe('waiting');
   fleet.say([0], 'cancelled');
   expect(fleet.in('granted')).toEqual([1]);
-});
-
-test('a rollback stops only if no instance has returned in good health', () => {
-  const [proven, unproven] = [new Fleet('rollback', 8), new Fleet('rollback', 8)];
-  proven.say([1], 'healthy');
-  for (const fleet of [proven, unproven]) fleet.say([0], 'failed');
-  expect([proven.causes, unproven.causes]).toEqual([[], ['web-0 failed']]);
-});
-
-test('a failed return to other values than those that the rest wait for holds nobody back', () => {
-  const fleet = new Fleet('rollback', 3);
-  fleet.say([0], 'failed', { values: 'older', ...mode(1) });
-  expect(fleet.causes).toEqual([]);
 });
 
 test('a new coordinator lets the holders renew before it grants anything', () => {
@@ -184,7 +194,7 @@ test('a suspended coordinator blames nobody for the silence', () => {
   const fleet = new Fleet('write', 4);
   fleet.say([0], 'switching');
   fleet.coordinator.tick(2 * SILENT_MS);
-  expect([fleet.causes, fleet.in('granted')]).toEqual([[], [0]]);
+  expect([fleet.coordinator.vanished, fleet.in('granted')]).toEqual([[], [0]]);
 });
 
 test('an instance that waits in one namespace takes no slot in another', () => {
@@ -204,7 +214,7 @@ test('a renewal that arrives after the release does not bring the permit back', 
   fleet.say([0], 'healthy', { sequence: 9 });
   fleet.say([0], 'switching', { sequence: 8 });
   fleet.pass(SILENT_MS);
-  expect([fleet.causes, fleet.coordinator.namespaces.size]).toEqual([[], 0]);
+  expect(fleet.coordinator.namespaces.size).toBe(0);
 });
 
 const DOWN = { values: '-', claims: [claim('unchanged')], failure: { source: 'http-probe', status: 500 } } as const;
@@ -245,133 +255,6 @@ test('an instance that shuts down with a failure is listed as down until it can 
   expect(states()).toEqual(['unready']);
   fleet.pass(5000);
   expect(states()).toEqual([]);
-});
-
-test('an instance gets no permit until it has named the held keys, or while it lacks their fix', () => {
-  const fleet = new Fleet('write', 2);
-  for (const status of ['failed', 'stopped'] as const) fleet.say([0], status);
-  fleet.store();
-  fleet.say([2], 'requested', { values: 'newer', revisions: [] });
-  expect([fleet.in('held'), fleet.in('waiting')]).toEqual([[1], [2]]);
-  fleet.say([2], 'requested', mode(2));
-  fleet.coordinator.noteOverwritten(fleet.coordinator.holds[0]!.hold);
-  fleet.coordinator.setHolds([]);
-  expect(fleet.in('waiting')).toEqual([1, 2]);
-  fleet.say([2], 'requested', { values: 'fixed', ...mode(3) });
-  expect(fleet.in('granted')).toEqual([2]);
-});
-
-test('an instance on its fallback tries held revisions only together with a write to another key', () => {
-  const fleet = new Fleet('write', 2);
-  for (const status of ['failed', 'stopped'] as const) fleet.say([0], status);
-  fleet.say([1], 'requested', { values: 'of-another-host', condition: 'fallback' });
-  expect(fleet.in('held')).toEqual([1]);
-  fleet.say([1], 'requested', { revisions: [...mode(2).revisions!, { namespace: 'shop', key: 'ca', revision: 1, previous: 0 }] });
-  expect(fleet.in('granted')).toEqual([1]);
-});
-
-test('a hold without keys stops every write, until an instance works with what the others wait for', () => {
-  const fleet = new Fleet('write', 4);
-  fleet.say([0], 'failed', { revisions: undefined, assumed: [{ namespace: 'shop', key: '', revision: 'latest' }] });
-  fleet.say([1, 2], 'requested', { values: 'newer', ...mode(3) });
-  fleet.say([3], 'requested', { values: 'candidate', claims: [claim('candidate')] });
-  fleet.say([4], 'proven', { values: 'older', claims: [claim('unchanged')] });
-  expect([fleet.in('held'), fleet.coordinator.holds[0]?.isProven]).toEqual([[1, 2, 3], false]);
-  fleet.say([4], 'proven', { values: 'newer' });
-  expect(fleet.coordinator.holds[0]?.isProven).toBe(true);
-});
-
-test('a new instance that works with the published values ends the hold of a rollback', () => {
-  const fleet = new Fleet('rollback', 3);
-  fleet.say([0], 'failed');
-  fleet.say([3], 'proven', { healthyMs: 0, claims: [claim('unchanged')] });
-  expect(fleet.coordinator.holds).toMatchObject([{ isProven: true }]);
-});
-
-test('an instance that was failing before does not hold back a rollback, also if it names no revisions', () => {
-  const fleet = new Fleet('rollback', 3, GRACE_MS);
-  fleet.say([0], 'failing', { ...DOWN, revisions: undefined });
-  for (const status of ['switching', 'failed'] as const) fleet.say([0], status, { values: 'new', claims: [claim('rollback')] });
-  expect(fleet.coordinator.holds).toEqual([]);
-});
-
-test('a start from before the candidate does not vouch for the return from it', () => {
-  const fleet = new Fleet('rollback', 3, GRACE_MS);
-  fleet.say([0], 'proven', { claims: [claim('unchanged')] });
-  fleet.say([0], 'switching', { values: 'candidate', claims: [claim('candidate')] });
-  fleet.say([0], 'failed', { values: 'new', claims: [claim('rollback')] });
-  expect(fleet.causes).toEqual(['web-0 failed']);
-});
-
-test('the return from a candidate does not end the hold of a write, whose failure may take longer than a first check', () => {
-  const fleet = new Fleet('write', 4);
-  fleet.say([0], 'failed');
-  fleet.say([0], 'switching', { values: 'candidate', claims: [claim('candidate')] });
-  for (const status of ['switching', 'healthy'] as const) fleet.say([0], status, { values: 'new', claims: [claim('rollback')] });
-  expect(fleet.coordinator.holds).toMatchObject([{ isProven: false }]);
-});
-
-const RUNS_HELD = { namespace: 'shop', key: 'mode', revision: 2 };
-const change = (key: string, namespace = 'shop') => ({ namespace, key, revision: 2, previous: 1 });
-
-test.each([
-  ['another key', [change('banner')], 'granted'],
-  ['an override of the held key', [{ ...change('mode', 'host'), revision: 0 }], 'held'],
-  ['as many keys as a client can name', range(HELD_KEYS_MAX).map((at) => change(`k${at}`)), 'held'],
-])('a switch that names a held revision as unchanged, and changes %s', (_, changes, state) => {
-  const fleet = new Fleet('write', 2);
-  for (const status of ['failed', 'stopped'] as const) fleet.say([0], status);
-  fleet.say([1], 'requested', { values: 'newer', revisions: [RUNS_HELD, ...changes] });
-  expect(fleet.states.get(1)).toBe(state);
-});
-
-test('a write that fails on an instance which ran the held revisions gets a hold of its own', () => {
-  const fleet = new Fleet('write', 2);
-  fleet.say([0], 'failed');
-  fleet.say([1], 'failed', { values: 'newer', revisions: [RUNS_HELD, change('banner')] });
-  expect(fleet.causes).toEqual(['web-0 failed', 'web-1 failed']);
-});
-
-test.each([
-  ['the retry of its report', 'failed', { sequence: 2 }, true],
-  ['a second failure', 'failed', {}, false],
-  ['the exit of its next process', 'stopped', { ...DOWN, values: 'new', instance: 'next' }, false],
-] as const)('whether the failed instance can end its hold after %s', (_, status, more, isProven) => {
-  const fleet = new Fleet('write', 2);
-  fleet.say([0], 'failed');
-  fleet.say([0], status, more);
-  fleet.say([0], 'proven', { healthyMs: 400_000 });
-  expect(fleet.coordinator.holds).toMatchObject([{ isProven }]);
-});
-
-test('a hold outlasts a candidate that overrides its key', () => {
-  const fleet = new Fleet('write', 2);
-  fleet.say([0], 'failed');
-  fleet.say([0], 'proven', { values: 'candidate', healthyMs: 400_000, ...mode('candidate') });
-  expect(fleet.coordinator.holds).toMatchObject([{ isProven: false }]);
-});
-
-test('a write to another key uncovers no held values', () => {
-  const fleet = new Fleet('write', 2);
-  for (const status of ['failed', 'stopped'] as const) fleet.say([0], status);
-  fleet.say([1], 'requested', { values: 'newer', revisions: [change('mode'), change('banner')] });
-  expect(fleet.in('held')).toEqual([1]);
-});
-
-test('a rollback that has worked on one host is not held by a sick one', () => {
-  const fleet = new Fleet('rollback', 8);
-  fleet.say([1], 'healthy', { values: 'of-another-host' });
-  fleet.say([0], 'failed');
-  expect(fleet.causes).toEqual([]);
-});
-
-test('a candidate on one instance does not cancel the healthy return of another', () => {
-  const fleet = new Fleet('rollback', 8);
-  fleet.say([5], 'switching', { values: 'candidate', claims: [claim('candidate')] });
-  fleet.say([1], 'healthy');
-  fleet.say([5], 'switching');
-  fleet.say([0], 'failed');
-  expect(fleet.causes).toEqual([]);
 });
 
 test('until a service is counted, the tickets of its killed processes raise no limit', () => {

@@ -1,17 +1,15 @@
 /**
- * Decides which instances may switch to other values, as a pure state machine: from requests, the replicated holds and the time to verdicts
- * and new holds. An instance takes a slot in all its namespaces at once or in none, so none waits while it has one. `ticket.ts` has the
- * states and invariants.
+ * Decides which instances may switch to other values, as a pure state machine: from requests, the census and the time to verdicts. An
+ * instance takes a slot in all its namespaces at once or in none, so none waits while it has one. `ticket.ts` has the states and invariants.
  */
 import { unavailableLimit } from '../../../../lib/contract/instances.ts';
-import { BLAME_MS, type HoldCause, type PermitState, isAvailability } from '../../../../lib/contract/restarts.ts';
+import { type PermitState, isAvailability } from '../../../../lib/contract/restarts.ts';
 import { REPORT_MS, SILENT_MS } from '../../../../lib/contract/rollouts.ts';
+import type { UnavailableInstance } from '../../../../lib/contract/schemas/rollouts.ts';
 import { assert } from '../../../../lib/kernel/assert.ts';
 import type { MonotonicMs } from '../../../clock/clock.ts';
-import type { Hold, HoldRow } from '../../../state/types.ts';
 import type { Condition } from '../observation.ts';
 import { Exits } from './exits.ts';
-import { Holds, type KnownHold, bringsHeld, holdId, holdsFor, isContained, proofOf, proves, stops } from './holds.ts';
 import { type SwitchRequest, type Batch, type Obstacle, type Verdict, isRequesting } from './messages.ts';
 import { SharedLimit } from './shared-limit.ts';
 import {
@@ -30,7 +28,9 @@ import {
   ticketKey,
   setPhase,
   permitStateOf,
+  poolKey,
 } from './ticket.ts';
+import { type Disappearance, Vanished } from './vanished.ts';
 
 /** Time in which every holder renews its permit, also through another node. A new coordinator grants none before. */
 export const GRACE_MS = 10_000;
@@ -39,15 +39,15 @@ const PER_CALLER_MAX = 100_000;
 const PROVEN_MAX = 16;
 
 export class Coordinator {
-  readonly #holds = new Holds();
   readonly #tickets = new Map<string, Ticket>();
   readonly #pools = new Map<string, Pool>();
   readonly #ticketsPerCaller = new Map<string, number>();
   /** Connected instances by namespace and service. */
   readonly #sizes = new Map<string, ReadonlyMap<string, number>>();
-  /** Failures that are handled, so that a repeated report does not undo a release. */
-  readonly #failures = new Map<string, number>();
+  /** Namespaces whose first census is under way. It may find vanished instances, so paced writes get no verdict before. */
+  readonly #uncounted = new Set<string>();
   readonly #exits = new Exits((ticket, phase) => this.#move(ticket, phase));
+  readonly #vanished: Vanished;
   readonly #sharedLimit = new SharedLimit((pool) => this.#sizeOf(pool) === 1);
   /** By node, the open requests whose state has changed since its last batch. */
   readonly #outboxes = new Map<string, { readonly atMs: number; readonly requests: Map<number, Ticket> }>();
@@ -61,10 +61,20 @@ export class Coordinator {
   constructor(nowMs: MonotonicMs, graceMs = GRACE_MS) {
     this.#nowMs = nowMs;
     this.#graceEndMs = nowMs + graceMs;
+    this.#vanished = new Vanished(nowMs - graceMs);
   }
 
-  get holds(): readonly KnownHold[] {
-    return this.#holds.all;
+  /** The vanished instances for which others wait. Those that have reported their exit are among the `conditions` for a while. */
+  get vanished(): readonly UnavailableInstance[] {
+    return [...this.#pools.values()].flatMap((pool) => {
+      const [first] = [...pool.queue].filter(({ slots }) => slots.some(({ claim }) => claim.kind === 'write' || claim.kind === 'rollback'));
+      const slot = first?.slots.find((one) => one.pool === pool);
+      const { namespace, service } = pool;
+      return (first === undefined || slot === undefined ? [] : this.#vanished.counted(first, slot, this.#nowMs)).map(
+        ({ name, atMs }) =>
+          ({ namespace, service, name, state: 'failing', vanished: true, forMs: Math.round(this.#nowMs - atMs) }) as const,
+      );
+    });
   }
 
   get exits(): Exits['unreplaced'] {
@@ -81,30 +91,28 @@ export class Coordinator {
 
   get obstacles(): readonly Obstacle[] {
     return [...this.#pools.values()].flatMap((pool) => {
-      const holds = [...new Set([...pool.queue].flatMap((ticket) => this.#holds.stopping(ticket.request)))].map(({ hold }) => holdId(hold));
       const reports = [...pool.unavailable.keys()].flatMap((instance) => this.#tickets.get(availabilityKey(instance)) ?? []);
       const down = reports.filter(hasFailed).map(({ request }) => request.name);
       const { namespace, service } = pool;
-      return holds.length + down.length === 0 ? [] : { namespace, service, size: this.#sizeOf(pool), holds, down };
+      return down.length === 0 ? [] : { namespace, service, size: this.#sizeOf(pool), down };
     });
   }
 
   /** The instances that wait or are unavailable, once for each selected namespace and ticket. */
   conditions(isSelected: (namespace: string) => boolean): readonly Condition[] {
-    return [...this.#tickets.values()].flatMap((ticket) => conditionsOf(ticket, this.#holds, isSelected, this.#nowMs));
+    return [...this.#tickets.values()].flatMap((ticket) => conditionsOf(ticket, isSelected, this.#nowMs));
   }
 
-  /** Takes the requests of a node. A failure is `waiting` until its holds are stored, and has to be sent again. */
+  /** Takes the requests of a node. */
   exchange({ agent, asks, availabilities }: Batch, nowMs: MonotonicMs): readonly Verdict[] {
     this.#advanceClock(nowMs);
     const all = [...availabilities, ...asks];
     const states = all.map(([id, request]) => [id, { request, state: this.#receive(request, [agent, id]) }] as const);
     this.#admit();
     const queued = this.#drain(agent).map(([id, ticket]) => [id, { request: ticket.request, state: permitStateOf(ticket) }] as const);
-    return [...new Map([...states, ...queued])].map(([id, { request, state }]) => {
-      const heldKeys = this.#holds.keysToName(request);
-      return heldKeys.length === 0 ? [id, state, this.#isAtLimit(request)] : [id, state, this.#isAtLimit(request), heldKeys];
-    });
+    return [...new Map([...states, ...queued])]
+      .filter(([, { request }]) => !this.#awaitsCensus(request))
+      .map(([id, { request, state }]) => [id, state, this.#isAtLimit(request)]);
   }
 
   /** Expires leases. Call it at least once a second. */
@@ -113,16 +121,16 @@ export class Coordinator {
     for (const ticket of this.#tickets.values()) {
       const { request, phase, lastSeenMs, sinceMs } = ticket;
       if (nowMs - (isUnavailable(ticket) ? Math.max(lastSeenMs, this.#overloadedMs) : lastSeenMs) >= ticket.leaseMs) {
-        if (phase === 'switching') this.#holdService(request, 'silent');
+        if (isSwitching(ticket)) this.#vanished.noteSilent(ticket);
         this.#remove(ticket);
       } else if (phase === 'switching' && request.claims.every(({ timeoutMs }) => lastSeenMs - sinceMs >= timeoutMs)) {
-        this.#holdService(request, 'timeout');
         this.#move(ticket, 'overdue');
       }
     }
     this.#exits.expire(nowMs);
+    this.#vanished.expire(nowMs);
+    for (const pool of this.#pools.values()) if (this.#vanished.has(pool)) this.#changedPools.add(pool);
     for (const [agent, { atMs }] of this.#outboxes) if (nowMs - atMs >= SILENT_MS) this.#outboxes.delete(agent);
-    for (const [report, atMs] of this.#failures) if (nowMs - atMs >= SILENT_MS) this.#failures.delete(report);
     const { namespaces } = this;
     for (const namespace of this.#sizes.keys())
       if (!namespaces.has(namespace) && this.#sizes.delete(namespace)) this.#sharedLimit.forget(namespace);
@@ -145,21 +153,30 @@ export class Coordinator {
     if (this.#nowMs < this.#graceEndMs) this.#graceEndMs = this.#nowMs + GRACE_MS;
   }
 
-  /** Takes over the holds of the replicated state. */
-  setHolds(rows: readonly HoldRow[]): void {
-    if (this.#holds.sync(rows)) this.#applyHolds();
+  /** @param connected the processes that have a stream now */
+  setVanished(namespace: string, all: readonly Disappearance[], connected: ReadonlySet<string | undefined>): void {
+    this.#vanished.sync(namespace, all, connected, this.#nowMs);
   }
 
-  /** Call it before a write ends a hold. @param hold with only the written keys */
-  noteOverwritten(hold: Hold): void {
-    this.#holds.noteOverwritten(hold, this.#nowMs);
+  /** Delays paced writes in a namespace that has not been counted, until `setSizes`. */
+  expectCensus(namespace: string): void {
+    if (!this.#sizes.has(namespace)) this.#uncounted.add(namespace);
   }
 
   /** @param sizes the connected instances of each service */
   setSizes(namespace: string, sizes: ReadonlyMap<string, number>): void {
     this.#sizes.set(namespace, sizes);
     this.#sharedLimit.setSizes(namespace, sizes);
-    for (const pool of this.#pools.values()) if (pool.namespace === namespace) this.#changedPools.add(pool);
+    const wasAwaited = this.#uncounted.delete(namespace);
+    for (const pool of this.#pools.values()) {
+      if (pool.namespace !== namespace) continue;
+      this.#changedPools.add(pool);
+      if (wasAwaited) for (const ticket of pool.queue) this.#queueVerdict(ticket);
+    }
+  }
+
+  #awaitsCensus({ status, claims }: SwitchRequest): boolean {
+    return isRequesting(status) && claims.some(({ namespace, kind }) => kind === 'write' && this.#uncounted.has(namespace));
   }
 
   /** After a long gap, as when the process was suspended, silence proves nothing, and instances may have gone ahead. */
@@ -180,12 +197,9 @@ export class Coordinator {
     const isLate =
       previous !== undefined &&
       (sequence < previous.request.sequence || (sequence === previous.request.sequence && previous.phase === 'ended'));
-    const healthyMs = isSwitching(previous) ? 0 : BLAME_MS;
     const ticket = isLate ? null : this.#upsertTicket(previous, request, replyTo);
-    if (status === 'failed' && ticket !== null) this.#assumeDown(request, replyTo);
-    if (status === 'failed') return this.#handleFailure({ healthyMs, ...request });
     if (ticket === null) return isRequesting(status) ? 'waiting' : 'none';
-    this.#holds.note(request);
+    for (const pool of this.#vanished.noteRequest(ticket)) this.#changedPools.add(pool);
     if (isRequesting(status)) {
       if (!this.#hasValidOffer(ticket)) this.#enqueue(ticket);
       // A failure later in the same batch withdraws the offer.
@@ -193,18 +207,20 @@ export class Coordinator {
     } else if (status === 'switching') this.#renew(ticket);
     else if (status === 'unready' || status === 'failing') this.#move(ticket, 'down');
     else if (status === 'healthy' || status === 'proven') this.#markProven(ticket);
+    else if (status === 'failed') this.#markFailed(ticket);
     if (isAvailability(status)) this.#exits.track(ticket, previous);
     else if (status === 'healthy') this.#exits.noteHealthy(ticket, this.#tickets.get(availabilityKey(request.instance)));
     return permitStateOf(ticket);
   }
 
-  /** An instance or node that was disconnected collects an offer late. By then, others may have gone down or failed with its values. */
+  /** An instance or node that was disconnected collects an offer late. By then, others may have gone down. */
   #hasValidOffer(ticket: Ticket): boolean {
     return ticket.phase === 'offered' && this.#mayProceed(ticket);
   }
 
-  #mayProceed({ slots, request }: Ticket, ownCount = 1): boolean {
-    return slots.every((slot) => this.#hasRoom(slot, ownCount)) && this.#holds.isClear(request, this.#nowMs);
+  /** @param ownCount 1 if the instance itself is among the unavailable ones */
+  #mayProceed(ticket: Ticket, ownCount = 1): boolean {
+    return ticket.slots.every((slot) => this.#hasRoom(slot, ownCount - this.#vanished.counted(ticket, slot, this.#nowMs).length));
   }
 
   #renew(ticket: Ticket): void {
@@ -215,7 +231,7 @@ export class Coordinator {
   }
 
   #upsertTicket(previous: Ticket | undefined, request: SwitchRequest, replyTo: Ticket['replyTo']): Ticket {
-    const { instance, status, claims } = request;
+    const { status, claims } = request;
     const nowMs = this.#nowMs;
     if (previous !== undefined && isSameSwitch(previous.request, request) && continuesTicket(previous, status)) {
       for (const [at, slot] of previous.slots.entries()) slot.claim = claims[at] ?? slot.claim;
@@ -227,11 +243,9 @@ export class Coordinator {
     const slots = claims.map((claim) => ({ claim, pool: this.#joinPool(claim.namespace, request), isCanary: false }));
     // A holder that goes on to newer values is still in the same switch.
     const ongoing = !isRequesting(status) && isSwitching(previous) ? previous : undefined;
-    const isFailing = status === 'switching' && this.#tickets.get(availabilityKey(instance))?.request.status === 'failing';
-    const wasFailing = ongoing?.wasFailing ?? isFailing;
     const queuedMs = isRequesting(status) || status === 'cancelled' ? (previous?.queuedMs ?? nowMs) : null;
     const times = { lastSeenMs: nowMs, leaseMs: SILENT_MS, sinceMs: nowMs, queuedMs, unavailableMs: ongoing?.unavailableMs ?? nowMs };
-    const ticket: Ticket = { request, phase: 'ended', slots, replyTo, wasFailing, ...times };
+    const ticket: Ticket = { request, phase: 'ended', slots, replyTo, ...times };
     if (previous !== undefined) this.#remove(previous);
     this.#tickets.set(ticketKey(request), ticket);
     addCount(this.#ticketsPerCaller, request.callerId, 1);
@@ -239,7 +253,7 @@ export class Coordinator {
   }
 
   #joinPool(namespace: string, { service, instance }: SwitchRequest): Pool {
-    const key = `${namespace}\n${service}`;
+    const key = poolKey(namespace, service);
     const pool = this.#pools.get(key) ?? emptyPool(key, namespace, service);
     this.#pools.set(key, pool);
     addCount(pool.members, instance, 1);
@@ -263,7 +277,6 @@ export class Coordinator {
     if (phase === 'offered') {
       const hasRoom = ticket.slots.every((slot) => this.#hasRoom(slot));
       assert(hasRoom, () => `${ticket.request.name} gets a permit beyond the limit`);
-      assert(this.#holds.stopping(ticket.request).length === 0, () => `${ticket.request.name} gets a permit for held values`);
     }
     if (setPhase(ticket, phase, this.#nowMs)) for (const { pool } of ticket.slots) this.#changedPools.add(pool);
     this.#sharedLimit.update(ticket);
@@ -271,7 +284,7 @@ export class Coordinator {
 
   /** Queues a ticket. Unless somebody has left meanwhile, those before it cannot go, so it is the only one to examine. */
   #enqueue(ticket: Ticket): void {
-    this.#move(ticket, this.#holds.stopping(ticket.request).length > 0 ? 'held' : 'waiting');
+    this.#move(ticket, 'waiting');
     if (this.#nowMs < this.#graceEndMs) for (const { pool } of ticket.slots) this.#changedPools.add(pool);
     else if (!ticket.slots.some(({ pool }) => this.#changedPools.has(pool)) && this.#mayOffer(ticket)) this.#move(ticket, 'offered');
   }
@@ -281,9 +294,9 @@ export class Coordinator {
     return ticket !== undefined && !this.#mayProceed(ticket);
   }
 
-  /** @param ownCount 1 if the instance itself is among the unavailable ones */
-  #hasRoom({ pool, claim }: Slot, ownCount = 0): boolean {
-    return pool.unavailable.size < unavailableLimit(claim.max, this.#sizeOf(pool)) + ownCount;
+  /** @param extra added to the limit */
+  #hasRoom({ pool, claim }: Slot, extra = 0): boolean {
+    return pool.unavailable.size < unavailableLimit(claim.max, this.#sizeOf(pool)) + extra;
   }
 
   #sizeOf(pool: Pool): number {
@@ -297,7 +310,7 @@ export class Coordinator {
     const awaitsCanary = ({ pool, claim }: Slot): boolean =>
       claim.kind === 'write' && pool.canaries > 0 && !pool.proven.has(request.values);
     const isNext = slots.every((slot) => !awaitsCanary(slot) && this.#sharedLimit.hasRoom(slot));
-    return phase === 'waiting' && isNext && this.#mayProceed(ticket, 0);
+    return phase === 'waiting' && isNext && !this.#awaitsCensus(request) && this.#mayProceed(ticket, 0);
   }
 
   #admit(): void {
@@ -333,28 +346,18 @@ export class Coordinator {
     return requests;
   }
 
-  /** Applies a change of the holds to the queues. */
-  #applyHolds(): void {
-    for (const pool of this.#pools.values()) {
-      for (const ticket of pool.queue) {
-        const phase = this.#holds.stopping(ticket.request).length > 0 ? 'held' : 'waiting';
-        if (phase !== ticket.phase || this.#holds.keysToName(ticket.request).length > 0) this.#moveAndNotify(ticket, phase);
-      }
+  #markProven({ request, slots }: Ticket): void {
+    for (const { pool } of slots) {
+      pool.proven.add(request.values);
+      for (const oldest of pool.proven) if (pool.proven.size > PROVEN_MAX) pool.proven.delete(oldest);
       this.#changedPools.add(pool);
     }
   }
 
-  #markProven({ request, slots }: Ticket): void {
-    const holds = this.#holds.of(request);
-    const isAwaited = (hold: Hold): boolean =>
-      slots.some(({ pool }) => [...pool.queue].some((one) => one.request.values === request.values && stops(hold, one.request)));
-    for (const known of holds) known.isProven ||= proves(known, request, () => isAwaited(known.hold));
-    if (holds.some(({ hold, isProven }) => hold.kind === 'write' && !isProven)) return;
-    for (const { pool, claim } of slots) {
-      pool.proven.add(request.values).add(proofOf(request, claim));
-      for (const oldest of pool.proven) if (pool.proven.size > PROVEN_MAX) pool.proven.delete(oldest);
-      this.#changedPools.add(pool);
-    }
+  /** After a failure, instances try a write one at a time again. */
+  #markFailed({ request, slots, replyTo }: Ticket): void {
+    for (const { pool } of slots) pool.proven.delete(request.values);
+    this.#assumeDown(request, replyTo);
   }
 
   /** A failure returns the permit, and may overtake the report that the instance is down. */
@@ -366,32 +369,5 @@ export class Coordinator {
     const ticket = this.#upsertTicket(previous, { ...failed, status: 'unready', values: '-', sequence, claims }, replyTo);
     ticket.leaseMs = REPORT_MS;
     this.#move(ticket, 'down');
-  }
-
-  #handleFailure(request: SwitchRequest): PermitState {
-    const report = `${request.instance} ${request.sequence}`;
-    if (!this.#failures.has(report)) this.#holdService(request, 'failed');
-    this.#holds.note(request);
-    this.#failures.set(report, this.#nowMs);
-    return this.#holds.of(request).some(({ isStored }) => !isStored) ? 'waiting' : 'none';
-  }
-
-  /** Holds back the rest of a service, unless an earlier failure or an existing hold explains this one. */
-  #holdService(request: SwitchRequest, cause: HoldCause): void {
-    const { instance, service, values, revisions, condition } = request;
-    const wasFailing = revisions === undefined ? this.#tickets.get(instance)?.wasFailing === true : condition === 'failing';
-    if (wasFailing || this.#holds.of(request).some(({ hold }) => bringsHeld(hold, request))) return;
-    for (const hold of holdsFor(request, cause)) {
-      const { namespace, kind } = hold;
-      const pool = this.#pools.get(`${namespace}\n${service}`);
-      // Silence is weak evidence, and a rollback repairs something. Neither stops values that have worked on another instance.
-      if ((cause === 'silent' || kind === 'rollback') && [values, proofOf(request, hold)].some((one) => pool?.proven.has(one) === true))
-        continue;
-      const isAwaited = this.#nowMs < this.#graceEndMs || [...(pool?.queue ?? [])].some((one) => isContained(hold, one.request));
-      if (kind === 'rollback' && !isAwaited) continue;
-      this.#holds.add(hold);
-      pool?.proven.clear();
-      this.#applyHolds();
-    }
   }
 }

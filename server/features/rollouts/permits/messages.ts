@@ -1,7 +1,7 @@
 /** Messages between nodes and the coordinator of permits. */
 import type { MaxUnavailable } from '../../../../lib/contract/instances.ts';
-import type { HoldKind, PermitState } from '../../../../lib/contract/restarts.ts';
-import type { KeyRevision, Permit, PermitRequest } from '../../../../lib/contract/schemas/restarts.ts';
+import type { SwitchKind, PermitState } from '../../../../lib/contract/restarts.ts';
+import type { PermitRequest } from '../../../../lib/contract/schemas/restarts.ts';
 
 /** The `max` of a claim by which an instance only counts against the limits of others. */
 export const NO_LIMIT = Number.MAX_SAFE_INTEGER;
@@ -10,22 +10,22 @@ export const NO_LIMIT = Number.MAX_SAFE_INTEGER;
 export interface Claim {
   readonly namespace: string;
   /** `unchanged`: it switches for another namespace, and is unavailable in this one too. */
-  readonly kind: HoldKind | 'candidate' | 'unchanged';
+  readonly kind: SwitchKind | 'candidate' | 'unchanged';
   readonly max: MaxUnavailable;
   /** Time that it has to become healthy. */
   readonly timeoutMs: number;
 }
 
 /** One request of an instance, with the limits that its node has found for it. */
-export interface SwitchRequest extends Readonly<Omit<PermitRequest, 'namespaces'>> {
+export interface SwitchRequest extends Readonly<Omit<PermitRequest, 'namespaces' | 'revisions' | 'condition' | 'healthyMs'>> {
   readonly instance: string;
   readonly name: string;
   readonly callerId: string;
   readonly service: string;
   /** Its namespaces and their sources. */
   readonly layers: readonly string[];
-  /** In place of `revisions`, if the request has none. An empty key stands for all. */
-  readonly assumed?: readonly (Omit<KeyRevision, 'revision'> & { readonly revision: 'candidate' | 'latest' })[] | undefined;
+  /** Set by nodes of 0.10.0, on a `proven` that repeats an earlier one. */
+  readonly healthyMs?: unknown;
   readonly claims: readonly Claim[];
 }
 
@@ -38,7 +38,7 @@ export interface Batch {
 }
 
 /** The fields of a `Permit`. */
-export type Verdict = readonly [id: number, state: PermitState, isAtLimit?: boolean, heldKeys?: Permit['heldKeys']];
+export type Verdict = readonly [id: number, state: PermitState, isAtLimit?: boolean];
 
 export interface BatchResponse {
   /** Another epoch means another coordinator, which knows none of the earlier requests. */
@@ -47,12 +47,11 @@ export interface BatchResponse {
   readonly verdicts: readonly Verdict[];
 }
 
-/** What stands in the way of a service in one namespace: the ids of holds, and the names of instances that have failed. */
+/** What stands in the way of a service in one namespace: the names of instances that have failed. */
 export interface Obstacle {
   readonly namespace: string;
   readonly service: string;
   readonly size: number;
-  readonly holds: readonly string[];
   readonly down: readonly string[];
 }
 

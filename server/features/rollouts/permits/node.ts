@@ -11,20 +11,19 @@ import { systemCall } from '../../../services/routing/group-client.ts';
 import { nodeCaller } from '../../../services/routing/node-call.ts';
 import { CLUSTER_GROUP } from '../../../services/routing/placement.ts';
 import type { DirectWrite } from '../../../services/write/stages.ts';
-import type { HoldRow, Scope } from '../../../state/types.ts';
+import type { Scope } from '../../../state/types.ts';
 import { unavailableInstances } from '../conditions.ts';
 import { recent } from '../recent.ts';
 import { sum } from '../tally.ts';
 import { PermitAgent } from './agent.ts';
-import { concerns, stops } from './holds.ts';
 import { PermitJob } from './job.ts';
-import type { SwitchRequest, Batch, BatchResponse, Obstacle } from './messages.ts';
+import type { Batch, BatchResponse, Obstacle } from './messages.ts';
 import { warningsOf } from './warnings.ts';
 
 const RELAY_MS = 1000;
 /** Time for which writes wait for the coordinator's obstacles, and for which they share them. */
 const OBSTACLES_MS = { timeout: 250, shared: 1000 };
-export const LISTED_MAX = 1000;
+const LISTED_MAX = 1000;
 
 export interface Selector {
   /** Null for all namespaces in the scope. */
@@ -43,7 +42,7 @@ const matchesSelector = ({ namespace, scope }: Selector, name: string): boolean 
   namespace === null ? covers(scope, name) : name === namespace;
 const countsOf = (count: (condition: Condition) => number): Restarts['counts'] => ({
   fallback: count('fallback'),
-  held: count('held'),
+  held: 0,
   waiting: count('waiting'),
 });
 const countAll = (all: readonly InstanceCondition[]): Counts => ({
@@ -65,16 +64,14 @@ export class RestartNode {
   readonly #engine: Services['engine'];
   readonly #callNode: <T>(node: string, method: keyof RestartNode['methods'], payload: object, timeoutMs: number) => Promise<T | null>;
   readonly #onChange: (namespace: string) => void;
-  #applied: { readonly commonIndex: number; readonly holds: readonly HoldRow[] } = { commonIndex: -1, holds: [] };
   #obstacles: {
-    readonly holds: readonly HoldRow[];
     readonly untilMs: number;
     readonly response: Promise<readonly Obstacle[] | null>;
   } | null = null;
 
   /** @param onChange called with the namespaces and sources of an instance whose condition has changed */
   constructor(
-    dependencies: ConstructorParameters<typeof PermitJob>[0],
+    dependencies: ConstructorParameters<typeof PermitJob>[0] & Pick<Services, 'rules'>,
     openMax: number,
     stopping: AbortSignal,
     onChange: (namespaces: readonly string[]) => void,
@@ -89,12 +86,11 @@ export class RestartNode {
       const { leader, cutOff, condition } = engine.view(CLUSTER_GROUP);
       return leader !== null && !cutOff && condition === 'ok';
     };
-    const isHeld = (request: SwitchRequest): boolean => this.holdsOf(request).some((hold) => stops(hold, request));
     const id = `${engine.nodeId} ${Buffer.from(sources.randomBytes(6)).toString('hex')}`;
     this.#engine = engine;
     this.#callNode = nodeCaller(engine, systemCall(stopping));
     this.#onChange = (namespace) => onChange([namespace, ...dependencies.rules.sources(namespace)]);
-    this.agent = new PermitAgent({ id, send, hasLeader, isHeld, monotonicMs, stopping, openMax, onChange });
+    this.agent = new PermitAgent({ id, send, hasLeader, monotonicMs, stopping, openMax, onChange });
     this.job = new PermitJob(dependencies, stopping);
     dependencies.instances.conditionsOf = (namespace) =>
       this.job.coordinator?.conditions((one) => one === namespace || dependencies.rules.sources(one).includes(namespace)) ?? [];
@@ -109,57 +105,41 @@ export class RestartNode {
     this.#fallbacks.set(key, failure && { namespace, name, condition: 'fallback', failure });
   }
 
-  /** The holds as this node has applied them. */
-  holds(selector: Selector): readonly HoldRow[] {
-    return this.#allHolds().filter(({ namespace }) => matchesSelector(selector, namespace));
-  }
-
-  holdsOf(request: SwitchRequest): readonly HoldRow[] {
-    return this.#allHolds().filter((hold) => concerns(hold, request));
-  }
-
-  #allHolds(): readonly HoldRow[] {
-    const { condition, commonIndex } = this.#engine.view(CLUSTER_GROUP);
-    if (condition === 'ok' && commonIndex !== this.#applied.commonIndex)
-      this.#applied = { commonIndex, holds: this.#engine.read(CLUSTER_GROUP, { type: 'holds' }).data };
-    return condition === 'ok' ? this.#applied.holds : [];
-  }
-
   async writeWarnings({ rules, sources }: Services, write: DirectWrite): Promise<readonly Sentence[]> {
-    const holds = this.#allHolds();
-    if (holds.length === 0 && rules.pacing(write.namespace, write.keys) === null) return [];
+    if (rules.pacing(write.namespace, write.keys) === null) return [];
     const { leader } = this.#engine.view(CLUSTER_GROUP);
-    if (leader === null) return warningsOf(rules, write, holds, null);
-    if (this.#obstacles?.holds !== holds || this.#obstacles.untilMs <= sources.monotonicMs()) {
+    if (leader === null) return [];
+    if (this.#obstacles === null || this.#obstacles.untilMs <= sources.monotonicMs()) {
       const response = this.#callNode<Obstacle[]>(leader.node, 'OBSTACLES', {}, OBSTACLES_MS.timeout);
-      this.#obstacles = { holds, untilMs: sources.monotonicMs() + OBSTACLES_MS.shared, response };
+      this.#obstacles = { untilMs: sources.monotonicMs() + OBSTACLES_MS.shared, response };
     }
-    return warningsOf(rules, write, holds, await this.#obstacles.response);
+    return warningsOf(rules, write, (await this.#obstacles.response) ?? []);
   }
 
   /** For metrics. */
-  totals(): { readonly holds: number; readonly counts: Restarts['counts'] } {
-    const all = { namespace: null, scope: null };
-    return { holds: this.holds(all).length, counts: this.localConditions(all).counts };
+  totals(): Readonly<Record<Condition, number>> {
+    const { fallback, waiting } = this.localConditions({ namespace: null, scope: null }).counts;
+    return { fallback, waiting };
   }
 
   /** The instances on this node that do not run the current values. */
   localConditions(selector: Selector): Conditions {
-    const waiting = this.agent.waiting.flatMap(({ switchRequest: { instance: process, name, status, claims }, returning }) =>
+    const waiting = this.agent.waiting.flatMap(({ switchRequest: { instance: process, name, claims }, returning }) =>
       claims.flatMap(({ namespace, kind }): ProcessCondition | [] => {
         if (kind === 'unchanged') return [];
         const kindField = kind === 'candidate' ? {} : { kind: returning.includes(namespace) ? 'rollback' : kind };
-        return { process, namespace, name, condition: status === 'held' ? 'held' : 'waiting', ...kindField };
+        return { process, namespace, name, condition: 'waiting', ...kindField };
       }),
     );
     const all = [...this.#fallbacks.values(), ...waiting].filter(({ namespace }) => matchesSelector(selector, namespace));
     const conditions = this.job.coordinator?.conditions((namespace) => matchesSelector(selector, namespace)) ?? [];
+    const vanished = this.job.coordinator?.vanished.filter(({ namespace }) => matchesSelector(selector, namespace)) ?? [];
     const shown = sortAndTruncate<ProcessCondition>(all);
     return {
       ...countAll(all),
       instances: shown.map((one) => ({ ...one, process: undefined })),
       processes: shown.map(({ process, name }) => process ?? name),
-      unavailable: unavailableInstances(conditions).slice(0, LISTED_MAX),
+      unavailable: [...vanished, ...unavailableInstances(conditions)].slice(0, LISTED_MAX),
       exits: this.job.coordinator?.exits.filter(({ namespace }) => matchesSelector(selector, namespace)).slice(0, LISTED_MAX),
     };
   }
@@ -169,7 +149,7 @@ export class RestartNode {
     const engine = this.#engine;
     const others = engine.members().flatMap(({ node }) => (node === engine.nodeId ? [] : node));
     const responses = await Promise.all(others.map(async (node) => this.#callNode<Conditions>(node, 'RESTARTS', selector, RELAY_MS)));
-    const parts = [this.localConditions(selector), ...responses.filter((part) => part !== null)];
+    const parts = [this.localConditions(selector), ...responses.filter((part) => part !== null).map(withHeldAsWaiting)];
     // An instance that has changed its node is listed by both for a while.
     const all = parts.flatMap(({ instances, processes }) =>
       instances.map((one, at) => ({ one, id: one.condition === 'fallback' ? `fallback ${one.name}` : processes[at] })),
@@ -187,6 +167,15 @@ export class RestartNode {
       missing: others.filter((_, at) => responses[at] === null),
     };
   }
+}
+
+/** Nodes of 0.10.0 list some waiting instances as `held`. */
+function withHeldAsWaiting({ counts, instances, ...rest }: Conditions): Conditions {
+  return {
+    ...rest,
+    counts: { ...counts, waiting: counts.waiting + counts.held },
+    instances: instances.map((one) => (one.condition === 'fallback' ? one : { ...one, condition: 'waiting' })),
+  };
 }
 
 function sortAndTruncate<T extends InstanceCondition>(all: readonly T[]): T[] {

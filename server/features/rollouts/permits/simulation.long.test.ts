@@ -7,7 +7,6 @@ import { Permits } from '../../../../lib/client/instance/permits.ts';
 import type { Snapshot } from '../../../../lib/client/view/state.ts';
 import { INSTANCE_HEADER } from '../../../../lib/contract/rollouts.ts';
 import type { PermitRequest } from '../../../../lib/contract/schemas/restarts.ts';
-import type { HoldRow } from '../../../state/types.ts';
 import { PermitAgent } from './agent.ts';
 import { Coordinator } from './coordinator.ts';
 import type { Batch, BatchResponse, Claim } from './messages.ts';
@@ -24,7 +23,6 @@ function snapshot(namespace: string, revision: number): Snapshot {
 class World {
   readonly stopping = new AbortController();
   readonly agents: readonly PermitAgent[];
-  holds: readonly HoldRow[] = [];
   isReachable = true;
   isOverloaded = false;
   requests = 0;
@@ -46,7 +44,7 @@ class World {
       openMax: 100,
       onChange: () => undefined,
     };
-    const replica = { hasLeader: () => this.#coordinator !== null, isHeld: () => this.holds.length > 0 };
+    const replica = { hasLeader: () => this.#coordinator !== null };
     this.agents = ['n1', 'n2'].map((id) => new PermitAgent({ ...dependencies, ...replica, id, stopping: this.stopping.signal }));
     setInterval(() => this.#step(), 500);
   }
@@ -67,7 +65,6 @@ class World {
     this.#coordinator = null;
     await sleep(electionMs);
     this.#coordinator = new Coordinator(Date.now());
-    this.#coordinator.setHolds(this.holds);
     this.#epoch += 1;
   }
 
@@ -88,9 +85,11 @@ class World {
     await sleep(1000 + this.random() * 8000);
     this.switching -= 1;
     if (outcome === 'healthy') permits.release();
-    else await permits.fail({ source: 'program', exitCode: 1 });
+    else {
+      permits.setOutage(to, { status: 'failing' });
+      await permits.fail({ source: 'program', exitCode: 1 });
+    }
     this.done += 1;
-    if (outcome === 'failed') await permits.close();
   }
 
   #step(): void {
@@ -98,8 +97,6 @@ class World {
     if (coordinator === null) return;
     coordinator.setSizes('shop', new Map([['web', SIZE]]));
     coordinator.tick(Date.now());
-    this.holds = coordinator.holds.map(({ hold }) => ({ ...hold, changedMs: 1, sinceMs: 2 }));
-    coordinator.setHolds(this.holds);
   }
 
   async #send(batch: Batch): Promise<BatchResponse | null> {
@@ -127,7 +124,7 @@ class World {
     }));
     const state = await this.agents[Number(new URL(url).port) - 1]?.request({
       switchRequest: { ...request, instance, name: instance, callerId: 'k', service: 'web', layers, claims },
-      waitMs: ['waiting', 'held'].includes(request.status) ? 20_000 : 2000,
+      waitMs: request.status === 'waiting' ? 20_000 : 2000,
       signal,
       returning: [],
       subject: JSON.stringify(namespaces),
@@ -155,16 +152,17 @@ test.each(SEEDS.flatMap((seed) => (['rollback', 'write'] as const).map((kind) =>
     start(world, 'healthy');
     void world.changeLeaders(3);
     await vi.advanceTimersByTimeAsync(120_000);
-    expect([world.done, world.mostSwitching, world.holds]).toEqual([SIZE, LIMIT, []]);
+    expect([world.done, world.mostSwitching]).toEqual([SIZE, LIMIT]);
   },
 );
 
-test.each(SEEDS)('a bad write reaches one instance (seed %i)', async (seed) => {
+test.each(SEEDS)('a bad write stops at the limit (seed %i)', async (seed) => {
   const world = new World(seed, 'write', 0.1);
   start(world, 'failed');
   void world.changeLeaders(3);
   await vi.advanceTimersByTimeAsync(80_000);
-  expect([world.reached, world.holds.length]).toEqual([1, 1]);
+  expect(world.reached).toBeGreaterThan(0);
+  expect(world.reached).toBeLessThanOrEqual(LIMIT);
 });
 
 test('the two instances of a program do not restart together for different namespaces', async () => {
@@ -175,27 +173,6 @@ test('the two instances of a program do not restart together for different names
     void switched.then(() => (world.reached += 1));
   }
   await vi.advanceTimersByTimeAsync(3000);
-  expect(world.reached).toBe(1);
-});
-
-test('a failure is not lost if the instance exits during an election', async () => {
-  const world = new World(1, 'write', 0);
-  start(world, 'failed');
-  await vi.advanceTimersByTimeAsync(900);
-  void world.changeLeader(20_000);
-  await vi.advanceTimersByTimeAsync(40_000);
-  expect([world.reached, world.holds.length]).toEqual([1, 1]);
-});
-
-test('held instances poll rarely, and stay held during an outage', async () => {
-  const world = new World(1, 'write', 0);
-  start(world, 'failed');
-  await vi.advanceTimersByTimeAsync(15_000);
-  world.requests = 0;
-  await vi.advanceTimersByTimeAsync(40_000);
-  expect(world.requests).toBeLessThanOrEqual(2 * SIZE);
-  world.isReachable = false;
-  await vi.advanceTimersByTimeAsync(130_000);
   expect(world.reached).toBe(1);
 });
 

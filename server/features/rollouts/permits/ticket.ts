@@ -4,7 +4,6 @@
  * | Phase       | Queued | Unavailable | Entered by                                                 |
  * |-------------|--------|-------------|------------------------------------------------------------|
  * | `waiting`   | yes    | no          | a request for a permit                                     |
- * | `held`      | yes    | no          | a request to which a hold applies                          |
  * | `offered`   | no     | yes         | its turn                                                   |
  * | `switching` | no     | yes         | a renewal. A failing instance sends one without an offer   |
  * | `overdue`   | no     | yes         | a renewal after the timeout of its plan                    |
@@ -16,13 +15,11 @@
  * Invariants:
  * 1. A pool's `queue` has exactly its queued tickets, `unavailable` its unavailable ones, and `canaries` counts its canaries.
  * 2. A ticket is offered only while fewer instances are unavailable than each of its pools allows.
- * 3. A ticket is offered only while no hold applies to it.
  */
-import { type PermitState, holdText, isAvailability } from '../../../../lib/contract/restarts.ts';
+import { type PermitState, isAvailability } from '../../../../lib/contract/restarts.ts';
 import { assert } from '../../../../lib/kernel/assert.ts';
 import type { MonotonicMs } from '../../../clock/clock.ts';
 import type { Condition } from '../observation.ts';
-import type { Holds } from './holds.ts';
 import { type SwitchRequest, type Claim, NO_LIMIT, isRequesting, withoutPid } from './messages.ts';
 
 /** The instances of one service in one namespace. An instance may have two tickets, so the maps count tickets by instance. */
@@ -47,7 +44,7 @@ export interface Slot {
 
 export interface Ticket {
   request: SwitchRequest;
-  phase: 'waiting' | 'held' | 'offered' | 'switching' | 'overdue' | 'down' | 'ended';
+  phase: 'waiting' | 'offered' | 'switching' | 'overdue' | 'down' | 'ended';
   readonly slots: readonly Slot[];
   replyTo: readonly [agent: string, id: number];
   lastSeenMs: number;
@@ -57,16 +54,15 @@ export interface Ticket {
   readonly queuedMs: number | null;
   /** When it was offered or became unavailable otherwise. */
   unavailableMs: number;
-  /** Whether the instance was failing already before its switch. */
-  readonly wasFailing: boolean;
 }
 
-export const isQueued = ({ phase }: Ticket): boolean => phase === 'waiting' || phase === 'held';
+export const isQueued = ({ phase }: Ticket): boolean => phase === 'waiting';
 export const isUnavailable = (ticket: Ticket): boolean => ticket.phase !== 'ended' && !isQueued(ticket);
 export const isSwitching = (ticket?: Ticket): boolean => ticket?.phase === 'switching' || ticket?.phase === 'overdue';
 export const hasFailed = ({ phase, request }: Ticket): boolean => phase === 'down' && request.status !== 'unready';
 export const permitStateOf = ({ phase }: Ticket): PermitState =>
-  phase === 'waiting' || phase === 'held' ? phase : phase === 'ended' || phase === 'down' ? 'none' : 'granted';
+  phase === 'waiting' ? phase : phase === 'ended' || phase === 'down' ? 'none' : 'granted';
+export const poolKey = (namespace: string, service: string): string => `${namespace}\n${service}`;
 export const availabilityKey = (instance: string): string => `${instance} availability`;
 export const ticketKey = ({ instance, status }: SwitchRequest): string => (isAvailability(status) ? availabilityKey(instance) : instance);
 export const isSameSwitch = (a: SwitchRequest, b: SwitchRequest): boolean =>
@@ -106,7 +102,7 @@ export function setPhase(ticket: Ticket, phase: Ticket['phase'], nowMs: Monotoni
   ticket.phase = phase;
   const difference = Number(isUnavailable(ticket)) - Number(wasUnavailable);
   if (difference > 0 && before !== 'ended') ticket.unavailableMs = nowMs;
-  // An overdue canary has had its verdict, so after a release another may try.
+  // An overdue canary only counts as down, so another may try if the limit has room.
   const isTrying = phase === 'offered' || phase === 'switching';
   for (const slot of ticket.slots) {
     const { pool, claim, isCanary } = slot;
@@ -122,21 +118,13 @@ export function setPhase(ticket: Ticket, phase: Ticket['phase'], nowMs: Monotoni
 }
 
 /** Describes a ticket once for each selected namespace. */
-export function conditionsOf(
-  ticket: Ticket,
-  holds: Holds,
-  isSelected: (namespace: string) => boolean,
-  nowMs: MonotonicMs,
-): readonly Condition[] {
+export function conditionsOf(ticket: Ticket, isSelected: (namespace: string) => boolean, nowMs: MonotonicMs): readonly Condition[] {
   const { request, phase, slots, unavailableMs } = ticket;
   if (phase === 'ended') return [];
   const { instance: process, name, service, failure } = request;
   const downState = request.status === 'failing' ? 'failing' : 'unready';
   const state = phase === 'down' || phase === 'overdue' ? downState : phase === 'offered' ? 'switching' : phase;
-  const [knownHold] = phase === 'held' ? holds.stopping(request) : [];
-  // Readers of other namespaces see this text, so it names no keys.
-  const hold = knownHold && holdText({ ...knownHold.hold, keys: [] });
-  const facts = { process, name, service, state, failure, hold, forMs: Math.round(nowMs - unavailableMs) } as const;
+  const facts = { process, name, service, state, failure, forMs: Math.round(nowMs - unavailableMs) } as const;
   return slots
     .filter(({ claim }) => isSelected(claim.namespace) && !(isQueued(ticket) && claim.max === NO_LIMIT))
     .map(({ claim: { namespace, kind } }) => ({ ...facts, namespace, kind }));

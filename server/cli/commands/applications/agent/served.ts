@@ -147,7 +147,7 @@ export class ServedStates {
   }
 
   /**
-   * Reads as a node does. A version that the served state lacks comes from the view: a permit, a hold or a fallback delays no token.
+   * Reads as a node does. A version that the served state lacks comes from the view: a permit or a fallback delays no token.
    *
    * @returns no promise unless the read has to wait
    */

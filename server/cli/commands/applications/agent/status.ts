@@ -5,7 +5,7 @@ import type { ServedStates } from './served.ts';
 
 interface NamespaceStatus {
   readonly namespace: string;
-  /** `behind`: newer values or a rollback wait for a permit, are held back or have failed. `refused`: the cluster has withdrawn access. */
+  /** `behind`: newer values or a rollback wait for a permit, or have failed. `refused`: the cluster has withdrawn access. */
   readonly state: 'loading' | 'current' | 'behind' | 'unavailable' | 'refused';
   readonly ageSeconds: number | null;
   /** Code of the error that keeps updates away. */

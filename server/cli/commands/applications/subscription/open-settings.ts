@@ -69,7 +69,6 @@ export interface OpenSettings {
 
 const WAIT_NOTICES: Readonly<Record<WaitReason, string>> = {
   waiting: 'new values wait until other instances of the service have switched',
-  held: 'new values are held back, because another instance of the service has failed with them',
   unreachable: 'new values wait for a restart permit, and are used without one if the cluster stays unavailable',
 };
 

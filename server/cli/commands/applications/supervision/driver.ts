@@ -169,7 +169,6 @@ export class Driver {
       permits: source.permits,
       snapshots: ({ settings }) => settings,
       uses: (desired, key) => workload.uses(desired, key),
-      lacks: (desired) => workload.usage(desired).pinned?.keys ?? [],
       onStep: (before) => {
         if (this.current !== before.current) workload.show?.(this.current);
         const loaded = loadedValues(this.#state);
