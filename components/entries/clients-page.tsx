@@ -20,6 +20,7 @@ import { Table, Td, TableHead } from '../ui/table.tsx';
 import { detailsText, runningText, statusText } from '../../lib/changes/client-text.ts';
 import { countIn } from '../../lib/contract/client-status.ts';
 import type { ReaderRow } from '../../lib/contract/schemas/readers.ts';
+import { groupBy } from '../../lib/kernel/group-by.ts';
 import { STATUS_TONES } from '../watch/status-tones.ts';
 import { readersQuery } from '../watch/queries.ts';
 import { useClients } from '../watch/clients-link.tsx';
@@ -88,9 +89,9 @@ export function ClientsPage({ namespace, requestsBar }: { readonly namespace: st
               <Table label="Clients" className="whitespace-nowrap">
                 <TableHead columns={['Client', 'Status', 'In use', 'Confirmed', 'Last report']} />
                 <tbody>
-                  {shown.map((row) => (
-                    <ClientRow key={row.name} row={row} namespace={namespace} />
-                  ))}
+                  {[...groupBy(shown, ({ name }) => name).values()].flatMap((namesakes) =>
+                    namesakes.map((row, at) => <ClientRow key={`${row.name} ${at}`} row={row} namespace={namespace} />),
+                  )}
                 </tbody>
               </Table>
             )}

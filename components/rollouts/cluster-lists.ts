@@ -6,15 +6,16 @@ import { useMemo } from 'react';
 import { type StopGroup, stopGroups } from '../../lib/changes/stops.ts';
 import type { Answer } from '../../lib/client/types.ts';
 import type { Stop } from '../../lib/contract/schemas/stops.ts';
+import { isOrdinary } from '../../lib/contract/stops.ts';
 import { groupBy } from '../../lib/kernel/group-by.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import type { ConsoleApi } from '../shell/queries/console-api.ts';
-import { changesEntries, changesPolicy, changesRequests, dependsOn } from '../shell/queries/depends-on.ts';
+import { ONLY_WHILE_SHOWN, changesEntries, changesPolicy, changesRequests, dependsOn } from '../shell/queries/depends-on.ts';
 import { keys } from '../shell/queries/keys.ts';
 import { type Troubles, summarizeTroubles } from './instance-troubles.ts';
 import { restartsQuery } from './restarts-query.ts';
 
-/** An undo records its stop without an event of its own, so the list is also polled. */
+/** No event says that a stop has become a day old. */
 const STOPS_POLL_MS = 30_000;
 /** A team without a pipeline never ends a stop, so only a new one is a problem. */
 const RECENT_MS = 86_400_000;
@@ -30,9 +31,11 @@ function recentStopsQuery(api: ConsoleApi): UseQueryOptions<Answer<readonly Stop
   return {
     queryKey: keys.allStops(),
     staleTime: 0,
+    ...ONLY_WHILE_SHOWN,
     refetchInterval: STOPS_POLL_MS,
     meta: dependsOn<Answer<readonly Stop[]>>((change, stops) => {
-      if (STOPPING_STEPS.test(change.action) || change.action.startsWith('stop.')) return true;
+      // An undo records its stop without an event of its own, so any write may have brought one.
+      if (STOPPING_STEPS.test(change.action) || /^(?:stop|config)\./.test(change.action)) return true;
       const stopped = stops?.data.map(({ namespace }) => namespace) ?? [];
       return changesEntries(change, stopped) || changesRequests(change, stopped) || changesPolicy(change, stopped);
     }),
@@ -40,12 +43,12 @@ function recentStopsQuery(api: ConsoleApi): UseQueryOptions<Answer<readonly Stop
       const options = { ...api.options(), from: new Date(Date.now() - RECENT_MS).toISOString(), limit: 1000, signal };
       const { data, meta } = await api.client.stops.list(options).page();
       const later = data.nextCursor === null ? [] : await api.client.stops.list({ ...options, cursor: data.nextCursor }).all();
-      return { data: [...data.items, ...later], meta };
+      return { data: [...data.items, ...later].filter((stop) => !isOrdinary(stop)), meta };
     },
   };
 }
 
-/** Returns the stops of the last day by namespace, the newest first. */
+/** Returns the stops of the last day by namespace, the newest first. Those of ordinary writes are no problem, and are left out. */
 export function useRecentStops(): { readonly state: ListState; readonly byNamespace: ReadonlyMap<string, readonly StopGroup[]> } {
   const query = useQuery(recentStopsQuery(useConsole().api));
   const stops = query.data?.data;

@@ -1,5 +1,5 @@
 /** Counts the failing instances in the list of restarts by namespace. */
-import { FAILING_STATUSES, lacksFailures, troublesOf } from '../../lib/contract/client-status.ts';
+import { FAILING_STATUSES, type Trouble, lacksFailures, troublesOf } from '../../lib/contract/client-status.ts';
 import { failureText } from '../../lib/contract/instances.ts';
 import type { Restarts } from '../../lib/contract/schemas/restarts.ts';
 import { groupBy } from '../../lib/kernel/group-by.ts';
@@ -20,6 +20,11 @@ export interface Troubles {
   readonly isTruncated: boolean;
 }
 
+/** One instance can have troubles of several kinds, so only those of one kind show that several instances have its name. */
+function countInstances(ofOneName: readonly Trouble[]): number {
+  return Math.max(...Array.from(groupBy(ofOneName, ({ status }) => status).values(), ({ length }) => length));
+}
+
 export function summarizeTroubles(restarts: Restarts | undefined): Troubles {
   if (restarts === undefined) return { failures: [], missing: [], isTruncated: false };
   const { inherits = [], missing } = restarts;
@@ -34,7 +39,7 @@ export function summarizeTroubles(restarts: Restarts | undefined): Troubles {
     const exit = own.find(({ status }) => status === 'exited');
     return {
       namespace,
-      count: new Set(own.map(({ name }) => name)).size,
+      count: [...groupBy(own, ({ name }) => name).values()].reduce((sum, same) => sum + countInstances(same), 0),
       exit: exit?.failure && `${exit.name}: ${failureText(exit.failure)}`,
     };
   });

@@ -4,7 +4,7 @@ import type { Answer } from '../../lib/client/types.ts';
 import type { Restarts } from '../../lib/contract/schemas/restarts.ts';
 import type { ConsoleApi } from '../shell/queries/console-api.ts';
 import { keys } from '../shell/queries/keys.ts';
-import { polled } from '../shell/queries/depends-on.ts';
+import { ONLY_WHILE_SHOWN, polled } from '../shell/queries/depends-on.ts';
 
 export const BUSY_POLL_MS = 2000;
 const IDLE_POLL_MS = 10_000;
@@ -24,6 +24,7 @@ export function restartsQuery({ client }: ConsoleApi, namespace: string | undefi
   return {
     queryKey: keys.restarts(namespace),
     staleTime: 0,
+    ...ONLY_WHILE_SHOWN,
     ...polled<Answer<Restarts>>(({ data }) => (data?.data.exits !== undefined || isNotable(data?.data) ? BUSY_POLL_MS : IDLE_POLL_MS)),
     queryFn: async ({ signal }) => client.restarts.status({ namespace, signal }),
   };

@@ -4,7 +4,7 @@ import { type StatusCounts, countIn } from '../../lib/contract/client-status.ts'
 import type { ActiveRollout, ReaderList } from '../../lib/contract/schemas/readers.ts';
 import type { ConsoleApi } from '../shell/queries/console-api.ts';
 import { keys } from '../shell/queries/keys.ts';
-import { type LiveChange, changesEntries, dependsOn, isWithin } from '../shell/queries/depends-on.ts';
+import { type LiveChange, ONLY_WHILE_SHOWN, changesEntries, dependsOn, isWithin } from '../shell/queries/depends-on.ts';
 import { fitsFilter } from '../../lib/contract/policy-selection.ts';
 import { ROOT_NAMESPACE } from '../../lib/contract/hierarchy.ts';
 
@@ -62,6 +62,7 @@ export function readerTotalsQuery(api: ConsoleApi, namespaces: readonly string[]
   const sets = namespaces.map((namespace) => [namespace]);
   return {
     queryKey: keys.readerTotals(sets),
+    ...ONLY_WHILE_SHOWN,
     meta: dependsOn<readonly ReaderTotal[]>((change, totals) =>
       namespaces.some((namespace, at) => {
         const { count, statuses, sources = [] } = totals?.[at] ?? {};
@@ -98,6 +99,7 @@ export function readersQuery(
 ): UseQueryOptions<Answer<ReaderList>> {
   return {
     queryKey: keys.readersOf(namespace, key, minVersion),
+    ...ONLY_WHILE_SHOWN,
     meta: dependsOn<Answer<ReaderList>>((change, list) => {
       const layers = [namespace, ...(list?.data.readers.length === 0 ? [] : (list?.data.sources ?? []))];
       if (change.action !== 'readers') return changesEntries(change, layers) || changesRollouts(change, layers);

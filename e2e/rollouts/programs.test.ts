@@ -24,7 +24,7 @@ beforeAll(async () => {
 });
 afterAll(async () => cluster.stop());
 
-test.concurrent('a hold has all keys of a full batch', async ({ expect, onTestFinished }) => {
+test.concurrent('a paced write of a full batch stops at the first crash, and its fix goes on', async ({ expect, onTestFinished }) => {
   const fleet = await Fleet.open(cluster, onTestFinished, 'K0');
   const { client, namespace } = fleet;
   await client.config.batch(namespace, puts('good'));
@@ -35,12 +35,13 @@ test.concurrent('a hold has all keys of a full batch', async ({ expect, onTestFi
     return readers.filter(({ revision }) => revision === 2).length === 2;
   });
   await client.config.batch(namespace, puts('bad'));
-  const hold = await until('one is held back', async () => {
-    const { counts, holds } = (await client.restarts.status({ namespace })).data;
-    return counts.held === 1 && holds[0];
+  await until('one has exited, and the other waits', async () => {
+    const { counts, exits } = (await client.restarts.status({ namespace })).data;
+    return counts.waiting === 1 && exits !== undefined;
   });
-  expect(hold.keys?.length).toBe(FULL);
+  expect(fleet.starts.filter((starts) => starts.includes('bad'))).toHaveLength(1);
   await client.config.put(namespace, `K${FULL - 1}`, { value: 'fixed' });
+  fleet.spawn('run', RUN);
   await until('it has the fix', () => fleet.starts.includes(`${FULL} good ${FULL - 1} bad 1 fixed`));
 });
 

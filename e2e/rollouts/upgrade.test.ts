@@ -1,32 +1,30 @@
-/** A hold through a rolling upgrade, with the nodes and the CLI of the previous release. */
+/** A paced write that has failed, through a rolling upgrade, with the nodes and the CLI of the previous release. */
 import { expect, onTestFinished, test } from 'vitest';
-import type { Restarts } from '../../lib/contract/schemas/restarts.ts';
 import { until } from '../../testing/harness/until.ts';
 import { HAS_PREVIOUS_RELEASE, nextLevelBuild, previousRelease } from '../cluster/builds.ts';
 import { finalize, restartWith, startRelease } from '../cluster/upgrade-steps.ts';
 import { RAFT } from '../encryption/logs.ts';
 import { Fleet } from './fleet.ts';
 
-test.runIf(HAS_PREVIOUS_RELEASE)('a hold of the previous release lasts through the upgrade, and the fix alone ends it', async () => {
+test.runIf(HAS_PREVIOUS_RELEASE)('instances that the previous release holds back wait through the upgrade, and take the fix', async () => {
   const [release, next] = await Promise.all([previousRelease(), nextLevelBuild(onTestFinished)]);
   const cluster = await startRelease(release, RAFT);
   const fleet = await Fleet.open(cluster, onTestFinished);
   const { client, namespace } = fleet;
-  const untilHeld = async (): Promise<Restarts> =>
-    until('three are held back', async () => {
-      const { data } = await client.restarts.status({ namespace });
-      return data.counts.held === 3 && data.holds.length === 1 && data;
-    });
-  await client.policies.put(namespace, { rollout: { paceWrites: true, maxUnavailable: 3 } });
+  await client.policies.put(namespace, { rollout: { paceWrites: true, maxUnavailable: 1 } });
   fleet.run(3, ['--min-uptime', '1s'], release.cli);
   fleet.run(1);
   await fleet.confirmed(4);
   await client.config.put(namespace, 'v', { value: 'bad' });
-  // The wording of the status may differ between versions.
-  const status: unknown = expect.stringContaining('failed with the new values');
-  const holds = (await untilHeld()).holds.map((hold) => ({ ...hold, status }));
-  const expectHeld = async (): Promise<void> => {
-    expect((await untilHeld()).holds).toEqual(holds);
+  await until('three are held back', async () => (await client.restarts.status({ namespace })).data.counts.held === 3);
+  // A new leader knows of no exit, so the limit is kept full by an instance that reports its failure.
+  const sick = await client.subscribe(namespace, { service: 'web', healthy: () => false, startupTimeoutMs: 1000 });
+  onTestFinished(() => sick.close());
+  const expectWaiting = async (): Promise<void> => {
+    await until('three wait', async () => {
+      const { counts } = (await client.restarts.status({ namespace })).data;
+      return counts.held + counts.waiting === 3;
+    });
     expect(fleet.starts.toSorted()).toEqual(['good', 'good', 'good', 'good bad']);
   };
 
@@ -39,13 +37,12 @@ test.runIf(HAS_PREVIOUS_RELEASE)('a hold of the previous release lasts through t
     await restartWith(cluster.node(upgraded), next.program);
     await cluster.ready();
     await cluster.makeLeader(cluster.node(leader));
-    await expectHeld();
+    await expectWaiting();
   }
   await finalize(cluster);
-  await client.config.put(namespace, 'other', { value: '1' });
-  await expectHeld();
+  await expectWaiting();
 
   await client.config.put(namespace, 'v', { value: 'fixed' });
+  sick.close();
   await expect.poll(() => fleet.starts.toSorted()).toEqual(['good bad', 'good fixed', 'good fixed', 'good fixed']);
-  await expect.poll(async () => (await client.restarts.status({ namespace })).data.holds).toEqual([]);
 });

@@ -10,8 +10,8 @@ function isVolatile(field: string, value: unknown): boolean {
 /** @returns the current response, and the fields that it has to have */
 export function comparable(path: string, now: Json, frozen: unknown, isRestored: boolean): readonly [object, object] {
   const then = JSON.parse(JSON.stringify(frozen, (field, value: unknown) => (isVolatile(field, value) ? undefined : value))) as Json;
-  // The rest is about connected instances.
-  if (path.startsWith('/restarts')) return [now, { holds: then['holds'] }];
+  // Releases up to 0.10.0 have stored holds, which have no effect.
+  if (path.startsWith('/restarts')) return [now, { holds: [] }];
   // A stop covers its key, whatever the operation was.
   if (path.startsWith('/stops')) for (const stop of then['items'] as readonly Record<string, unknown>[]) delete stop['op'];
   // Newer events come first.

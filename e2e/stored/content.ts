@@ -115,18 +115,6 @@ const rollout: Step = async (author, half) => {
   author.show(request, `${request}/rollout`, `${rolled}/config`);
 };
 
-const hold: Step = async (author, half) => {
-  const paced = pathOf(`${half}/paced`);
-  const restarts = `/restarts?namespace=${half}/paced`;
-  await author.send('PUT', `${paced}/config/v`, { value: 'good' });
-  await author.send('PUT', `${paced}/policy`, { rollout: { paceWrites: true, maxUnavailable: 1 } });
-  await author.startInstances(`${half}/paced`, 2);
-  await author.send('PUT', `${paced}/config/v`, { value: 'bad' });
-  await author.until<{ holds: unknown[] }>(restarts, ({ holds }) => holds.length === 1);
-  await author.stopInstances();
-  author.show(restarts);
-};
-
 const inheritance: Step = async (author, half) => {
   const [base, heir] = [pathOf(`${half}/base`), pathOf(`${half}/heir`)];
   await author.send('POST', `${base}/batch`, { operations: [put('region', 'eu'), put('host', 'db1')] });
@@ -172,7 +160,6 @@ export const STEPS: Readonly<Record<string, Step>> = {
   requests,
   webhook,
   rollout,
-  hold,
   inheritance,
   stops,
   pipeline,

@@ -129,12 +129,6 @@ export class Thawed {
       await expect.poll(async () => valuesOf('rolled')).toMatchObject([{ value: 'better' }]);
     }
 
-    const restarts = `/restarts?namespace=${half}/paced`;
-    if (restarts in this.manifest.answers) {
-      await this.send('POST', `${pathOf('paced')}/restarts/release`, {});
-      await expect.poll(async () => this.send('GET', restarts)).toMatchObject({ holds: [] });
-    }
-
     const receiver = await startReceiver();
     onTestFinished(() => receiver.close());
     await this.send('PUT', `/webhooks/${half}-hook`, { url: receiver.url });

@@ -105,21 +105,49 @@ test('a stop is a problem only on its first day', async ({ as, api, namespace })
   await expectText(the('region', 'Stopped keys'), 'pool is stopped');
 });
 
-test('writes in a service that is not listed cause no read of the stops', async ({ as, api, namespace }) => {
-  for (let at = 0; at < 14; at += 1) await api.fill(`${namespace}/svc${at}/prod`, { pool: 1 });
+test("a colleague's undo shows its stop without a poll", async ({ as, api, namespace }) => {
+  const prod = await serve(api, namespace);
+  await api.fill(prod, { pool: 0 });
   // Polls wait.
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
   onTestFinished(() => void vi.useRealTimers());
-  const tab = await as(await keyFor(api, 'editor', namespace), paths.home);
+  await as(await keyFor(api, 'editor', namespace), paths.home);
   await expectText(strip, 'live');
-  await expectText(main, 'Not known to be healthy');
-  const before = tab.sent(/\/stops/).length;
-  const other = `${namespace}/svc13/prod`;
-  const { data } = await api.client.changeRequests.create(other, { title: 'Resize', operations: [{ op: 'put', key: 'pool', value: '2' }] });
-  await api.client.changeRequests.publish(data, { iteration: 1 });
-  await api.client.changeRequests.create(`${namespace}/svc0/prod`, { title: 'Last', operations: [{ op: 'put', key: 'pool', value: '2' }] });
-  await expectText(the('list', 'Services'), '1 open request');
-  expect(tab.sent(/\/stops/)).toHaveLength(before);
+  await expectText(main, ALL_CLEAR);
+  await api.client.config.restore(prod, 'pool', { revision: 1 });
+  await expectText(attention, `${prod}1 stop`);
+});
+
+test('on a return, the page checks again instead of showing its last all-clear', async ({ as, api, namespace }) => {
+  const prod = await serve(api, namespace);
+  const tab = await as(await keyFor(api, 'viewer', namespace), paths.home);
+  await expectText(main, ALL_CLEAR);
+  await tab.visit(paths.clients(prod));
+  await expectText(the('table', 'Clients'), 'web-1');
+  let release = (): void => undefined;
+  const released = new Promise<void>((resolve) => (release = resolve));
+  respond(/GET .*\/(?:restarts|readers)/, async (next) => released.then(next));
+  await tab.visit(paths.home);
+  await expectText(main, 'Checking for problems');
+  expect(tile(prod)()).not.toHaveTextContent('healthy');
+  await tab.visit(paths.clients(prod));
+  expect(main()).not.toHaveTextContent('web-1');
+  release();
+  await expectText(the('table', 'Clients'), 'web-1');
+});
+
+test('instances with one name count separately, and so do their failures', async ({ as, api, namespace }) => {
+  const prod = `${namespace}/prod`;
+  await api.fill(prod, { pool: 5 });
+  await runInstances(api, prod, ['web', 'web', 'web']);
+  const tab = await as(await keyFor(api, 'viewer', namespace), paths.home);
+  await expectText(tile(prod), /^prod3 healthy$/);
+  for (const process of ['x', 'y']) await announce(prod, 'web', process, { sequence: 1, status: 'failing' });
+  await tab.visit(paths.clients(prod));
+  const rows = () => [...main().querySelectorAll('tbody tr')].map(({ textContent }) => /^web(?:failing|up to date)/.exec(textContent)?.[0]);
+  await expect.poll(rows).toEqual(['webfailing', 'webfailing', 'webup to date']);
+  await tab.visit(paths.home);
+  await expectText(attention, `${prod}2 failing instances`);
 });
 
 for (const [what, pattern, health, notice] of [

@@ -22,7 +22,6 @@ test.for<[string, Partial<HealthFacts>, string, string]>([
   ['all have gone', { total: total({ disconnected: 3 }) }, '3 disconnected', 'neutral'],
   ['one lacks the change', { total: total({ current: 1, unconfirmed: 1, behind: 1 }) }, '1 of 3 behind', 'warn'],
   ['one has stalled', { total: total({ current: 2, stalled: 1 }) }, '1 of 3 stuck', 'bad'],
-  ['one is held back', { total: total({ current: 2, held: 1 }) }, '1 of 3 held back', 'warn'],
   ['one restarts', { total: total({ current: 2, waiting: 1 }) }, '1 of 3 restarting', 'accent'],
   ['one fails with the current values', { total: total({ current: 2, failing: 1 }) }, '1 of 3 failing', 'bad'],
   ['one fails, and the others are unknown', { total: total({ current: 2, failing: 1 }), reads: 'incomplete' }, '1 failing', 'bad'],

@@ -28,6 +28,9 @@ export const UNCHANGING: Upkeep = { upkeep: 'unchanging' };
 /** For a response that no page presents as the current state: what a dialog starts from, a dry run, a suggestion. */
 export const FOR_INPUT: Upkeep = { upkeep: 'input' };
 
+/** Options for a response about health, which is dropped with its page. On a return, the page loads instead of showing an old state. */
+export const ONLY_WHILE_SHOWN = { gcTime: 0 } as const;
+
 /** Returns the options of a query whose changes cause no event. Unlike `refetchInterval` alone, it cannot stop polling. */
 export function polled<Data = unknown>(intervalMs: number | ((state: PolledState<Data>) => number)): Polled {
   return {

@@ -89,7 +89,6 @@ export const NAMESPACE_WRITE_ROWS: Readonly<Record<string, Row>> = {
   commentOnChangeRequest: step('comments', { text: 'Why?' }),
   publishChangeRequest: step('publish', {}, async (s) => s.request()),
   controlRollout: row(async (s) => s.rollout().then(({ path, id }) => ({ path, body: { id, action: 'rollback' } }))),
-  releaseRestarts: row((s) => ({ path: `${s.at}/restarts/release`, body: {} })),
   recordStops: row(async (s) => s.stop().then(() => ({ path: `${s.at}/stops`, body: { values: [{ key: 'k', revision: 2 }] } }))),
   liftStops: row(async (s) => s.stop().then(() => ({ path: `${s.at}/stops/lift`, body: { key: 'k' } }))),
   agreeWithStops: row(async (s) => {

@@ -306,21 +306,6 @@ export const apiKeyExpires = incident('the API key of a client has three days le
 
 // ------------------------------------------------------------------------------------------------------- instances
 
-export const badPacedWrite = incident('a paced write crashes the first instance', oneNode, async ({ cluster, nodes: [n1], run }) => {
-  const fleet = await Fleet.open(cluster, onTestFinished);
-  await run(n1, 'policy', 'set', fleet.namespace, 'rollout.paceWrites=true');
-  fleet.run(2);
-  await fleet.confirmed(2);
-  await run(n1, 'put', fleet.namespace, 'v', 'bad');
-  return {
-    fix: async () => {
-      match(await run(n1, 'status'), new RegExp(`${fleet.namespace}.*web-\\d.*exited`));
-      await run(n1, 'put', fleet.namespace, 'v', 'fixed');
-      await until('the other instance has the fix', () => fleet.starts.includes('good fixed'));
-    },
-  };
-});
-
 export const badWrite = incident('a write crashes an instance with --fallback', oneNode, async ({ cluster, nodes: [n1], run }) => {
   const fleet = await Fleet.open(cluster, onTestFinished);
   fleet.run(1, ['--fallback']);

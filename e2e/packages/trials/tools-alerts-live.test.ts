@@ -45,7 +45,6 @@ const CAUSES: Readonly<Record<string, readonly incidents.Incident[] | string>> =
   StateNearlyFull: [warnings.stateGrows],
   ReplicaNotCompared: [warnings.comparisonsMissed],
   BackupMissing: [incidents.noBackup],
-  RestartsHeld: [incidents.badPacedWrite],
   InstancesOnFallback: [incidents.badWrite],
   CertificateRefused: [incidents.certificateRefused],
   CertificateExpiring: [incidents.certificateExpires],

@@ -73,7 +73,6 @@ const CAUSES: Readonly<Record<string, Metrics>> = {
   BackupMissing: { 'confman_backup_last_success_timestamp_seconds{}': fault(-86_400, 7200) },
   WebhookFailing: { 'confman_webhooks{state="failing"}': fault(1) },
   ProxyInvalid: reason('proxy-invalid'),
-  RestartsHeld: { 'confman_restart_holds{}': fault(1) },
   InstancesOnFallback: { 'confman_instances_behind{condition="fallback"}': fault(2) },
   RolloutPaused: { 'confman_rollouts{state="paused"}': fault(1) },
   StoreUnreachable: reason('store-unreachable'),

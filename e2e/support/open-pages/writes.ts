@@ -201,10 +201,9 @@ export const ROUNDS: readonly (readonly Write[])[] = [
     ),
     write('its stop is lifted', ['stop.lifted'], async ({ root }) => root.stops.lift(PROD, { key: 'mode' })),
     write('it is published at once', ['request.published'], async ({ root }) => root.changeRequests.publish(QUEUED, FIRST)),
-    write('a bad value is held', ['restart.held'], async ({ root }) => root.config.put(PROD, 'pool', { value: '0' })),
+    write('a bad value is written', ['config.updated'], async ({ root }) => root.config.put(PROD, 'pool', { value: '0' })),
   ],
   [
-    write('the hold is released', ['restart.released'], async ({ root }) => root.restarts.release(PROD)),
     write('the instances leave', [], async ({ root, instances }) => {
       for (const instance of instances) instance.close();
       await expect.poll(async () => (await root.changeRequests.previewRollout(PROD)).data.instances).toBe(0);
@@ -231,6 +230,8 @@ export const OTHER_ACTIONS: Readonly<Partial<Record<AuditAction, string>>> = {
   'cluster.formed': 'it precedes every page',
   'cluster.restored': 'it needs a restart; see e2e/failover/restore.ci.spec.ts',
   'cluster.level-raised': 'it needs an earlier release',
+  'restart.held': 'only earlier releases have stored it',
+  'restart.released': 'only earlier releases have stored it',
   'retention.applied': 'it needs history that has aged',
   'group.retired': 'it needs a second move',
   'group.removed': 'it follows the retirement',

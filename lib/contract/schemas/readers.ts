@@ -75,6 +75,7 @@ export const ReaderRow = z
     failure: InstanceFailure.optional().meta({ description: 'What has failed' }),
     rejected: Rejection.optional(),
     reported: ReportedRunning.optional().meta({ description: 'Only between nodes' }),
+    processes: z.array(z.string()).optional().meta({ description: 'Only between nodes' }),
     unaffected: z.boolean().optional().meta({ description: 'Only between nodes' }),
     reports: z
       .array(z.object({ version: z.string(), at: z.string() }))

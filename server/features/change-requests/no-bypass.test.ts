@@ -52,7 +52,7 @@ function rolloutRefusal({ route, review }: Pick<Attempt, 'route' | 'review'>): s
 
 /** Routes that neither change an entry nor take a value for one. */
 const WITHOUT_ENTRIES = `
-  requestPermit releaseRestarts getReach planUndo compareStops recordStops liftStops agreeWithStops
+  requestPermit getReach planUndo compareStops recordStops liftStops agreeWithStops
   putNamespace putPolicy deletePolicy putClusterPolicy deleteClusterPolicy reportReader controlRollout supersedeChangeRequest
   reviewChangeRequest dismissReview commentOnChangeRequest cancelAutoPublish acknowledgeEmergency closeChangeRequest reopenChangeRequest
   putAccessRule deleteAccessRule tryAccess createKey recoverKey revokeKey signIn signOut endSessions createOwnKey revokeOwnKey

@@ -63,8 +63,7 @@ const STREAMS: Readonly<Record<string, readonly [query: string, last: string]>> 
 };
 
 /** Routes that read no entries and no proposed changes. */
-const WITHOUT_VALUES =
-  `putNamespace deleteNamespace reportReader requestPermit getRestarts releaseRestarts recordStops liftStops agreeWithStops
+const WITHOUT_VALUES = `putNamespace deleteNamespace reportReader requestPermit getRestarts recordStops liftStops agreeWithStops
   reviewChangeRequest dismissReview commentOnChangeRequest controlRollout acknowledgeEmergency
   closeChangeRequest reopenChangeRequest cancelAutoPublish
   getClusterPolicy putClusterPolicy deleteClusterPolicy historyClusterPolicy

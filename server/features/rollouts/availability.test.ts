@@ -1,4 +1,4 @@
-/** Tests how a rollout treats instances that are down, wait for a permit, or are held back. */
+/** Tests how a rollout treats instances that are down, or wait for a permit. */
 import { expect, test } from 'vitest';
 import type { Plan } from '../../../lib/contract/rollouts.ts';
 import { Fleet } from './testing/virtual-fleet.ts';

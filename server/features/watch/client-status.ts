@@ -98,14 +98,19 @@ export async function describeClients(
   );
   const gone = [...own.keys()].filter((name) => !reported.has(name)).map(goneRow);
 
-  const rows = [...compared, ...gone].map((row): ReaderRow => {
+  const counts = new Map(readers.map((reader) => [reader.name, instanceCount(reader)]));
+  const perInstance = <T>(name: string, rowOf: (at: number) => T): readonly T[] =>
+    Array.from({ length: counts.get(name) ?? 1 }, (_, at) => rowOf(at));
+
+  // Instances that share a name share their reports, but each trouble belongs to one of them.
+  const describe = (row: ReaderRow, ownTroubles: readonly Trouble[], sourceTroubles: readonly Trouble[]): ReaderRow => {
     const { name, connected } = row;
     const candidates = (reported.get(name)?.candidates ?? selected.get(name) ?? []).filter(isRelevant);
     const isUntold = selected.get(name)?.length === 0;
     const findings: Finding[] = [
-      ...(own.get(name) ?? []).map((one): Finding => (one.status === 'exited' && connected ? { ...one, status: 'recovering' } : one)),
+      ...ownTroubles.map((one): Finding => (one.status === 'exited' && connected ? { ...one, status: 'recovering' } : one)),
       // An instance reports everything else to its own namespace too.
-      ...(ofSources.get(name) ?? []).flatMap(({ namespace: source, status }) => (status === 'waiting' ? { status, source } : [])),
+      ...sourceTroubles.flatMap(({ namespace: source, status }) => (status === 'waiting' ? { status, source } : [])),
       ...(progress.get(name) ?? []).map(({ status }) => ({ status })),
       ...(candidates.length > 0 ? [{ status: 'candidate' as const }] : []),
       ...(isUntold || troubles.isTruncated ? [{ status: 'unknown' as const }] : []),
@@ -119,13 +124,17 @@ export async function describeClients(
       status,
       source,
       forMs,
-      condition: CONDITIONS.find((condition) => own.get(name)?.some((one) => one.status === condition)),
+      condition: CONDITIONS.find((condition) => ownTroubles.some((one) => one.status === condition)),
       failure: findings.find(({ failure }) => failure !== undefined)?.failure,
       running:
         row.running === null || status === 'exited' || isUntold || isInDoubt
           ? null
           : { ...row.running, candidates: named.filter(({ number }) => Number.isSafeInteger(number)) },
     };
+  };
+  const rows = [...compared, ...gone].flatMap((row) => {
+    const [ownOf, sourcesOf] = [dealOut(own.get(row.name)), dealOut(ofSources.get(row.name))];
+    return perInstance(row.name, (at) => describe(row, ownOf(at), sourcesOf(at)));
   });
   const underWay = active.map(([layer, { number, head }]) => ({
     namespace: layer,
@@ -134,10 +143,21 @@ export async function describeClients(
   }));
   return {
     rows,
-    states: statesOf([...progress.values()]),
+    states: statesOf([...progress].flatMap(([name, all]) => perInstance(name, () => all))),
     rollouts: underWay.length === 0 ? undefined : underWay,
     sources: inherited.length === 0 ? undefined : layers.slice(1),
   };
+}
+
+/** Two instances may have one name, as when `run --name web` is started twice. */
+export function instanceCount({ processes = [] }: KnownSubscriber): number {
+  return Math.max(1, processes.length);
+}
+
+/** Returns the troubles of each instance of one name. Of two that are `failing`, the first and the second instance get one each. */
+function dealOut(troubles: readonly Trouble[] = []): (at: number) => readonly Trouble[] {
+  const kinds = [...groupBy(troubles, ({ namespace, status }) => `${namespace} ${status}`).values()];
+  return (at) => kinds.flatMap((same) => same[at] ?? []);
 }
 
 export function countStatuses(rows: readonly ReaderRow[]): StatusCounts {

@@ -12,7 +12,7 @@ import { toEntry } from '../../services/rows.ts';
 import { type KnownSubscriber, type Subscribers, mergeSubscribers } from '../../services/streams/subscribers.ts';
 import { getEntry } from '../entries/get-entry.ts';
 import type { RolloutServices } from '../rollouts/runtime.ts';
-import { type Layers, countStatuses, describeClients, gatherTroubles } from './client-status.ts';
+import { type Layers, countStatuses, describeClients, gatherTroubles, instanceCount } from './client-status.ts';
 import {
   type ReadersSelection,
   type RelayedLayers,
@@ -69,10 +69,12 @@ export async function listReaders(services: RolloutServices, readers: Subscriber
   const countSet = async (set: readonly string[], at: number): Promise<NonNullable<ReaderList['totals']>[number]> => {
     const [only, parts] = [onlyOf(set), lists.flatMap((list) => list.totals?.[at] ?? [])];
     // A reader that several nodes know counts once.
-    const { size: count } = new Set([...namesOf(set), ...parts.flatMap(({ names }) => names)]);
-    if (only === undefined) return { count };
+    const { size } = new Set([...namesOf(set), ...parts.flatMap(({ names }) => names)]);
+    if (only === undefined) return { count: size };
+    const layers = layersOf(only, null, parts);
+    const count = layers.readers.reduce((sum, reader) => sum + instanceCount(reader) - 1, size);
     try {
-      const { rows, states, rollouts, sources } = await describeClients(services, call, layersOf(only, null, parts), troubles, null);
+      const { rows, states, rollouts, sources } = await describeClients(services, call, layers, troubles, null);
       return { count, states, statuses: states && countStatuses(rows), rollouts, sources };
     } catch (error) {
       // The other namespaces and the count do not depend on this one's group.

@@ -63,7 +63,7 @@ async function fetchFromNode(
 }
 
 export function toSubscriber(row: RelayedRow): KnownSubscriber {
-  const { name, told, has, reports, reportedAt, connected, unaffected, lockedOut, rejected, reported } = row;
+  const { name, told, has, reports, reportedAt, connected, processes, unaffected, lockedOut, rejected, reported } = row;
   return {
     name,
     told: told === null ? [] : parseToken(told),
@@ -71,6 +71,7 @@ export function toSubscriber(row: RelayedRow): KnownSubscriber {
     reports: reports.map(({ version, at }) => ({ state: parseToken(version), atMs: Date.parse(at) })),
     reportedAtMs: reportedAt === null ? null : Date.parse(reportedAt),
     connected,
+    processes,
     unaffected,
     lockedOut,
     rejected,
@@ -99,7 +100,7 @@ export function toRow({ name, told, has, reportedAtMs, connected, lockedOut, rej
 
 export function toRelayedRow(reader: KnownSubscriber): RelayedRow {
   const reports = reader.reports.map(({ state, atMs }) => ({ version: formatToken(state), at: new Date(atMs).toISOString() }));
-  return { ...toRow(reader), reports, unaffected: reader.unaffected, reported: reader.running };
+  return { ...toRow(reader), reports, processes: reader.processes?.slice(), unaffected: reader.unaffected, reported: reader.running };
 }
 
 /** Of a reader's reports, only the first decides whether it has stalled. */

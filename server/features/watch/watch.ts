@@ -125,7 +125,7 @@ async function watch(
   const { namespace, instance, links } = input;
   const { consumer, isOutdated } = links ?? {};
   const filter = { namespacePrefix: namespace, subtree: input.subtree, keyPrefix: input.prefix, values: input.values };
-  const reader = readers.follow(input.reader, input, consumer);
+  const reader = readers.follow(input.reader, input, consumer, instance?.process ?? instance?.instance);
   const groups = groupsOfNamespace(services.map, namespace, input.subtree);
   const subscription = new Subscription(services, call, start, sink, { filter, groups, kind: 'watch', tracker: reader, isOutdated });
   const offers = instance === undefined || namespace === null ? null : new Offers(services, call, subscription, namespace, instance);

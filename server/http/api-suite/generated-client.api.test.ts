@@ -76,7 +76,6 @@ export async function callAll(baseUrl: string, key: string, namespace: string, c
   await api.reopenChangeRequest(namespace, request, {});
   await api.previewRollout(namespace);
   await api.getRestarts({ namespace });
-  await api.releaseRestarts(namespace, {});
   await api.listStops({ prefix: namespace });
   await api.compareStops(namespace, { operations: [{ op: 'delete', key: 'k' }] });
   await refused(api.recordStops(namespace, { values: [{ key: 'k', revision: 999 }] }));

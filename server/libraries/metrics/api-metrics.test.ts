@@ -7,7 +7,7 @@ test('the first scrape has the delays of the event loop already, though nothing 
   const text = await new ApiMetrics({
     rollouts: () => [],
     webhooks: () => [],
-    restarts: () => ({ holds: 0, counts: {} }),
+    restarts: () => ({}),
     waiters: none,
     blockingQueries: none,
     readCache: () => ({ hits: 0, misses: 0, items: 0, bytes: 0, bytesMax: 0 }),

@@ -54,6 +54,8 @@ export interface StreamTracker {
   readonly token: string | null;
   /** The consumer for which it resolves inherited values; undefined if it takes own entries only. */
   readonly consumer: string | undefined;
+  /** The id of the process, if it is an instance. */
+  readonly process: string | undefined;
   /** Records that everything up to a token was sent. */
   sent(token: string): void;
   end(): void;
@@ -76,6 +78,8 @@ export interface KnownSubscriber {
   readonly reports: readonly Confirmation[];
   readonly reportedAtMs: number | null;
   readonly connected: boolean;
+  /** The ids of the connected instances that have this name. */
+  readonly processes?: readonly string[] | undefined;
   /** Number of its Consul blocking queries, at least 1 if it makes any; 0 for a watcher. */
   readonly pollers?: number | undefined;
   /** Whether it is disconnected because it may not read a restricted key. */
@@ -92,10 +96,12 @@ export class Subscribers {
   static readonly #Stream = class implements StreamTracker {
     token: string | null = null;
     readonly consumer: string | undefined;
+    readonly process: string | undefined;
     readonly #subscribers: Subscribers;
     readonly #ensureRow: Row;
 
-    constructor(subscribers: Subscribers, row: Row, consumer: string | undefined) {
+    constructor(subscribers: Subscribers, row: Row, consumer: string | undefined, process: string | undefined) {
+      this.process = process;
       this.consumer = consumer;
       this.#subscribers = subscribers;
       this.#ensureRow = row;
@@ -142,9 +148,9 @@ export class Subscribers {
   }
 
   /** Records that a stream has begun. */
-  follow(name: string, { namespace, subtree, prefix = '' }: Scope, consumer?: string): StreamTracker {
+  follow(name: string, { namespace, subtree, prefix = '' }: Scope, consumer?: string, process?: string): StreamTracker {
     const row = this.#open(name, { namespace, subtree, prefix });
-    const stream = new Subscribers.#Stream(this, row, consumer);
+    const stream = new Subscribers.#Stream(this, row, consumer, process);
     row.isRefused = false;
     (row.streams ??= new Set()).add(stream);
     this.#recordChange(row);
@@ -331,6 +337,7 @@ function subscriberOf(row: Row, key: string | null): KnownSubscriber {
     reports,
     reportedAtMs,
     connected: open > 0,
+    processes: [...new Set(Array.from(row.streams ?? [], ({ process }) => process ?? []).flat())],
     pollers,
     rejected: row.rejected,
     running: row.running,
@@ -363,6 +370,7 @@ function mergeSubscriber(a: KnownSubscriber, b: KnownSubscriber): KnownSubscribe
     reports,
     reportedAtMs,
     connected,
+    processes: [...new Set([...(a.processes ?? []), ...(b.processes ?? [])])],
     pollers,
     unaffected,
     lockedOut,

@@ -81,7 +81,7 @@ describe.each([{ driver: 'render' }, { driver: 'agent', drains: true }] as const
   test('and does not uncover the bad write that the candidate fixes', async () =>
     scripted(setting, async (sim) => {
       await sim.write('bad', { harm: {} });
-      await sim.listed('waiting', 1);
+      await sim.pass(40_000);
       const waiting = sim.pods.find((pod) => !sim.reachedBy('bad').includes(pod))!;
       await sim.start('fix');
       await sim.accepted(2);
@@ -98,7 +98,7 @@ describe.each([{ driver: 'render' }, { driver: 'agent', drains: true }] as const
       await sim.start('v1');
       await sim.accepted(2);
       await sim.write('waits', { key: 'pool' });
-      await sim.listed('waiting', 1);
+      await sim.pass(40_000);
       if (state === 'published') await sim.cli('advance');
       await sim.rollout((rollout) => rollout.state === state);
       await sim.pass(1000);

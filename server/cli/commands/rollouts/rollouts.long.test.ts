@@ -1,7 +1,6 @@
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { createClient } from '../../../../lib/client/create-client.ts';
 import type { SubscribeOptions } from '../../../../lib/client/view/options.ts';
-import type { Permit } from '../../../../lib/contract/schemas/restarts.ts';
 import type { Rollout } from '../../../../lib/contract/schemas/rollouts.ts';
 import { type RolloutFixture, rolloutFixture } from '../../../features/rollouts/testing/rollout-fixture.ts';
 import { type CliResult, TestWorkspace, captureIo } from '../../testing/test-io.ts';
@@ -168,50 +167,16 @@ test('shows a paced rollback, and forces it', async () => {
   await eventually(r, 'rollout status NS').not.toContain('still on the candidate');
 });
 
-test('shows holds and fallbacks, and releases a hold', async () => {
+test('shows the instances that have fallen back from a paced write', async () => {
   const r = await prepared({ rollout: { paceWrites: true } });
   const apply: SubscribeOptions['apply'] = ({ entries }) => {
     if (entries.get('a')?.value === 'bad') throw new Error('bad');
   };
   for (const name of ['web-1', 'web-2']) await subscribe(r, name, { service: 'web', apply, fallback: true });
   await eventually(r, 'rollout status NS').toContain('connected instances: 2');
-  expect((await cli(r, 'rollout release NS')).stdout).toContain('nothing was released');
   await cli(r, 'put NS a bad');
-  await eventually(r, 'status').toMatch(
-    /rollout release \S+ --service web\n1 instance on last known good.*apply failed.*\n1 instance held back/,
-  );
-  expect((await cli(r, 'clients NS')).stdout).toMatch(/web-\d +held back/);
-  expect((await cli(r, 'rollout status NS')).stdout).toMatch(/^\S+: a direct write is on hold\n/);
-  expect((await cli(r, 'rollout rollback NS')).stderr).toMatch(
-    /a direct write is on hold\n.*\n +Undo the write: \.\/confman revert .*\n +Write a fix/,
-  );
-  expect((await cli(r, 'rollout release NS --service web')).stdout).toContain('released 1 hold');
-  await eventually(r, 'rollout status NS').toContain('2 instances on last known good values');
-});
-
-test('a hold that stops nobody causes no warning, and no advice to undo', async () => {
-  const r = await prepared({ rollout: { paceWrites: true } });
-  await subscribe(r, 'web-1', { service: 'web', apply: () => undefined });
-  await eventually(r, 'rollout status NS').toContain('connected instances: 1');
-  await cli(r, 'put NS a good');
-  let sequence = 0;
-  const report = async (status: string, more: object = {}): Promise<unknown> => {
-    const revisions = [{ namespace: r.ns.name, key: 'a', previous: 1, revision: 2 }];
-    const body = { sequence: ++sequence, status, values: 'good', namespaces: [{ namespace: r.ns.name, keys: ['a'] }], revisions, ...more };
-    const headers = { ...r.headers('instance-2'), 'x-confman-service': 'web' };
-    return (await r.ns.fixture.apis.apps[1]?.inject({ method: 'POST', url: '/api/v1/permits', headers, body }))?.json<Permit>().state;
-  };
-  await expect.poll(async () => report('requested'), { timeout: 20_000 }).toBe('granted');
-  await report('switching');
-  await report('healthy');
-  await eventually(r, 'clients NS').toMatch(/web-1 +up to date/);
-  await report('failed', { failure: { source: 'program', exitCode: 1 }, healthyMs: 60_000 });
-  await report('failing');
-  await eventually(r, 'rollout status NS').toMatch(/has a hold.*\n +Undo the write/);
-  await report('ready');
-  await eventually(r, 'rollout status NS').toMatch(/has a hold.*\n +The hold stops no instance.*rollout release \S+ --service web\n/);
-  expect((await cli(r, 'rollout status NS')).stdout).not.toContain('Undo');
-  expect(await cli(r, 'put NS other 1')).toMatchObject({ code: 0, stderr: '' });
+  await eventually(r, 'status').toMatch(/2 instances on last known good.*apply failed/);
+  expect((await cli(r, 'clients NS')).stdout).toMatch(/web-\d +on last known good values/);
 });
 
 test('progress numbers the stages that run', async () => {

@@ -1,4 +1,4 @@
-/** Commands about a consumer, whose instances a rollout or a hold of its source affects. */
+/** Commands about a consumer, whose instances a rollout or a paced write of its source affects. */
 import { afterAll, expect, test } from 'vitest';
 import { EventReader } from '../../../http/testing/sse.ts';
 import { type RolloutFixture, rolloutFixture } from '../../../features/rollouts/testing/rollout-fixture.ts';
@@ -70,7 +70,7 @@ test('the progress of a source says why its first stage bakes twice', async () =
   expect(written).toMatch(/^stage 1 of 2: 1 of 4 instances\n.*\n {2}a shared value bakes on one instance first/);
 });
 
-test('name the source that holds back their service, and no other consumer', async () => {
+test('name the source for whose write their instances wait, and no other consumer', async () => {
   const r = await shared();
   const [web, api] = [await consumerOf(r, 'web'), await consumerOf(r, 'api')];
   let sequence = 0;
@@ -85,17 +85,13 @@ test('name the source that holds back their service, and no other consumer', asy
     return response?.json<{ state: string }>().state;
   };
   await expect.poll(async () => report('web-first', 'requested'), { timeout: 20_000 }).toBe('granted');
-  await report('web-first', 'failed', { source: 'program', exitCode: 3 });
-  await expect.poll(async () => report('web-second', 'requested')).toBe('held');
-  const waiting = report('web-second', 'held');
-  await expect.poll(async () => web.cli('clients NS')).toMatch(new RegExp(`web-second +held back in ${r.ns.name}`));
-  expect(await web.cli('clients NS')).toMatch(new RegExp(`web-first +failed with the values of ${r.ns.name}`));
-  for (const line of ['rollout status NS', 'rollout release NS', 'clients NS']) {
-    expect(await web.cli(line)).toContain(`confman rollout release ${r.ns.name} --service web`);
+  await report('web-first', 'failing', { source: 'program', exitCode: 3 });
+  const waiting = report('web-second', 'waiting');
+  await expect.poll(async () => web.cli('clients NS')).toMatch(new RegExp(`web-second +waiting to restart in ${r.ns.name}`));
+  for (const line of ['rollout status NS', 'clients NS']) {
+    expect(await web.cli(line)).toContain(`waiting to restart in the source ${r.ns.name}: web-second`);
     expect(await api.cli(line)).not.toContain('web');
   }
-  // A release knows the instances only as they were before it.
-  expect(await web.cli('rollout release NS')).not.toContain('held back in the source');
-  await r.ns.fixture.api.post(`${r.ns.path}/restarts/release`, {});
-  await waiting;
+  for (const status of ['healthy', 'ready']) await report('web-first', status);
+  expect(await waiting).toBe('granted');
 });

@@ -24,7 +24,7 @@ interface Gone {
   readonly process: string;
   readonly name: string;
   readonly atMs: number;
-  /** Whether it has stopped renewing its permit. Its stream may still seem open, as when its host has lost power. */
+  /** Whether an open stream does not bring it back. That of a host which has lost power seems open for a while. */
   readonly isSilent: boolean;
   isReplaced: boolean;
 }
@@ -89,7 +89,11 @@ export class Vanished {
   /** Takes every request, which shows that its process is alive, and may show that it replaces another. @returns the pools with room */
   noteRequest({ request, slots, lastSeenMs: atMs }: Ticket): readonly Pool[] {
     const { instance: process, name, service, status, failure, healthyMs } = request;
-    if (status === 'stopped' && failure !== undefined) return [];
+    if (status === 'stopped' && failure !== undefined) {
+      // Unless its program has crashed, somebody has stopped it on purpose. `exits.ts` counts it for a short time.
+      if (failure.source !== 'program') for (const { pool } of slots) this.#excuse(pool, { process, name, atMs });
+      return [];
+    }
     const isStart = status === 'proven' && healthyMs === undefined;
     return slots.flatMap(({ pool }) => {
       const isBack = this.#byPool.get(pool.key)?.gone.delete(process) === true;
@@ -112,6 +116,11 @@ export class Vanished {
     const turnover = this.#byPool.get(key) ?? { namespace, gone: new Map<string, Gone>(), starts: [] };
     this.#byPool.set(key, turnover);
     return turnover;
+  }
+
+  #excuse({ namespace, service }: Pool, one: Pick<Gone, 'process' | 'name' | 'atMs'>): void {
+    const { gone } = this.#turnoverOf(namespace, service);
+    if (gone.size < PER_POOL_MAX) gone.set(one.process, { ...one, isSilent: true, isReplaced: true });
   }
 
   /** The replacement may have started before the census has found the gap. */
