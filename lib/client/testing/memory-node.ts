@@ -18,8 +18,6 @@ export class MemoryNode {
   atLimit = false;
   /** Time that such a response takes. */
   permitMs = 0;
-  /** Requests with this status do not arrive. */
-  lostStatus: PermitRequest['status'] | null = null;
   /** Number of the next reports that get no response, as from a frozen node behind a load balancer. */
   unansweredReports = 0;
   readonly #streams = new Set<(text: string) => void>();
@@ -109,7 +107,6 @@ export class MemoryNode {
       this.availabilities.push(request);
       return this.#respond(200, { state: 'none' });
     }
-    if (request.status === this.lostStatus) throw new TypeError('fetch failed');
     this.permits.push(request);
     // A real node keeps these requests open.
     if (request.status === 'waiting') await new Promise((resolve) => void setTimeout(resolve, 1000));

@@ -157,7 +157,7 @@ describe('pacing', () => {
     expect([applied, node.permits.at(-1)]).toMatchObject([['good', 'bad', 'good'], { status: 'failed', failure: { source: 'apply' } }]);
   });
 
-  test('withdraws a failure when the program recovers with the same values', async () => {
+  test('counts as down until the program recovers with the same values', async () => {
     let passes = true;
     await open({ healthy: () => passes });
     passes = false;
@@ -166,7 +166,7 @@ describe('pacing', () => {
     expect(node.permits.at(-1)).toMatchObject({ status: 'failed' });
     passes = true;
     await pass(5000);
-    expect(node.permits.at(-1)).toMatchObject({ status: 'healthy' });
+    expect(node.availabilities.map(({ status }) => status).slice(-2)).toEqual(['failing', 'ready']);
   });
 
   test.each([{ paced: false }, { autoAccept: false }, { rollouts: false }])('is off with %o', async (options) => {
@@ -203,20 +203,6 @@ describe('pacing', () => {
     await pass(20_000);
     await opened;
     expect(node.availabilities.map(({ status }) => status)).toEqual(['unready', 'ready', 'proven']);
-  });
-
-  test('does not retry the report of a success after that of a failure, which it would withdraw', async () => {
-    let passes = true;
-    await open({ healthy: () => passes });
-    node.lostStatus = 'healthy';
-    node.write('new', true);
-    await pass(1000);
-    passes = false;
-    await pass(15_000);
-    expect(switches()).toEqual(['requested', 'switching', 'failed']);
-    node.lostStatus = null;
-    await pass(10_000);
-    expect(switches()).not.toContain('healthy');
   });
 
   test('leaves no timer behind', async () => {

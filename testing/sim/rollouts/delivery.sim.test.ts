@@ -78,18 +78,6 @@ describe('a reloaded program returns to the variables that it had', () => {
 describe.each([{ driver: 'render' }, { driver: 'agent', drains: true }] as const)('$driver stops following during a rollout', (service) => {
   const setting = { ...service, size: 2, restarts: false, plan: { stages: [100], bake: 'manual' } };
 
-  test('and does not uncover the bad write that the candidate fixes', async () =>
-    scripted(setting, async (sim) => {
-      await sim.write('bad', { harm: {} });
-      await sim.pass(40_000);
-      const waiting = sim.pods.find((pod) => !sim.reachedBy('bad').includes(pod))!;
-      await sim.start('fix');
-      await sim.accepted(2);
-      sim.web.remove(waiting);
-      await sim.until('it has exited', () => waiting.exits > 0);
-      expect(sim.starts[waiting.number - 1]).toBe('v0 fix v0');
-    }));
-
   test.each([
     ['running', 'v0'],
     ['published', 'v1'],
@@ -98,7 +86,7 @@ describe.each([{ driver: 'render' }, { driver: 'agent', drains: true }] as const
       await sim.start('v1');
       await sim.accepted(2);
       await sim.write('waits', { key: 'pool' });
-      await sim.pass(40_000);
+      await sim.listed('waiting', 1);
       if (state === 'published') await sim.cli('advance');
       await sim.rollout((rollout) => rollout.state === state);
       await sim.pass(1000);

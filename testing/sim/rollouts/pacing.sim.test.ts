@@ -32,6 +32,14 @@ describe.each([
   );
 });
 
+test('a fix that is rolled out in one stage reaches all instances', async () =>
+  scripted({ plan: { stages: [100], bake: '15s' } }, async (sim) => {
+    await writeBad(sim, 'errors');
+    await sim.start('fix');
+    expect(await sim.rollout()).toMatchObject({ state: 'published' });
+    await sim.serve('fix');
+  }));
+
 test('with a fallback, instances try a bad write in turn, and all go on serving', async () =>
   scripted({ fallback: true }, async (sim) => {
     await sim.write('v1', CRASH);
