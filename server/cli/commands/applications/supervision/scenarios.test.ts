@@ -206,9 +206,8 @@ const SCENARIOS: readonly (readonly [string, string, string, string?])[] = [
   ['a fallback follows a failed apply', 'fallback, paced bad, 10', 'good bad good | good | - | failed | ready'],
   ['a fallback follows a failed check', 'fallback, paced sick, 80', 'good sick good | good | - | failed | ready'],
   [
-    'only a view reports a failed check at a shutdown after the trial',
+    'a failed check at a shutdown after the trial is not blamed on the switch',
     'paced new, 60, ill, 5, leave, 1',
-    'good new | new | - | failed | stopped',
     'good new | new | - | healthy | stopped',
   ],
   ['a fix ends a fallback', 'fallback, write bad, 10, write new, 10', 'good bad good new | new | - | - | ready'],
