@@ -1,6 +1,6 @@
 import type { ReactElement } from 'react';
 import { phaseOf } from '../../lib/contract/life-cycle.ts';
-import type { ChangeRequest, RequestSummary } from '../../lib/contract/schemas/change-requests.ts';
+import type { RequestSummary } from '../../lib/contract/schemas/change-requests.ts';
 import { STATE_LOOKS, stateOf } from '../rollouts/state-tone.ts';
 import { Badge } from '../ui/badge.tsx';
 
@@ -31,7 +31,7 @@ export function hasCurrentRollout(request: RequestSummary): boolean {
 }
 
 /** The one state of a change request that matters most. */
-export function RequestBadge({ request }: { readonly request: RequestSummary & Pick<ChangeRequest, 'reverted'> }): ReactElement {
+export function RequestBadge({ request }: { readonly request: RequestSummary }): ReactElement {
   if (request.reverted?.isPartial === false) return <Badge>Reverted</Badge>;
   const { label, tone } = STATE_LOOKS[stateOf(request)];
   return <Badge tone={tone}>{label}</Badge>;

@@ -5,7 +5,7 @@ import type { ConsoleApi } from '../shell/queries/console-api.ts';
 import { keys } from '../shell/queries/keys.ts';
 import { changesRequests, dependsOn } from '../shell/queries/depends-on.ts';
 
-/** Query for the latest request that reverts a published one and is not closed; null if there is none. */
+/** Query for the latest request that reverts a published one and is neither closed nor reverted itself; null if there is none. */
 export function revertQuery(api: ConsoleApi, { namespace, number }: RequestName): UseQueryOptions<RequestSummary | null> {
   return {
     queryKey: keys.revert(namespace, number),
@@ -13,7 +13,9 @@ export function revertQuery(api: ConsoleApi, { namespace, number }: RequestName)
     queryFn: async ({ signal }) => {
       const listing = api.client.changeRequests.list({ ...api.options(), namespace, limit: 200, signal });
       for await (const { data } of listing.pages()) {
-        const found = data.items.find(({ reverts, state }) => reverts === number && state !== 'closed');
+        const found = data.items.find(
+          ({ reverts, state, reverted }) => reverts === number && state !== 'closed' && reverted?.isPartial !== false,
+        );
         if (found !== undefined || data.items.some((one) => one.number <= number)) return found ?? null;
       }
       return null;

@@ -2,7 +2,7 @@
 
 import type { ReactElement } from 'react';
 import { groupText, stopGroups } from '../../lib/changes/stops.ts';
-import { isFailure } from '../../lib/contract/stops.ts';
+import { isFailure, isOrdinary } from '../../lib/contract/stops.ts';
 import { useStops } from '../rollouts/use-stops.ts';
 import { paths } from '../shell/paths.ts';
 import { Link } from '../ui/link.tsx';
@@ -11,8 +11,10 @@ import type { RequestProps } from './use-request-step.ts';
 
 /** Says whether a user has stopped a request, or the keys of an open one, and what that means for its pipeline. */
 export function StopNote({ request }: Pick<RequestProps, 'request'>): ReactElement | null {
-  const { namespace, number, state, keys = [] } = request;
-  const stops = useStops(state === 'open' || state === 'closed' ? [namespace] : [])?.filter(({ cause }) => !isFailure(cause));
+  const { namespace, number, state, origin, keys = [] } = request;
+  const stops = useStops(state === 'open' || state === 'closed' ? [namespace] : [])?.filter(
+    (stop) => !isFailure(stop.cause) && (origin === 'apply' || !isOrdinary(stop)),
+  );
   if (stops === undefined) return null;
   const [own] = stopGroups(stops.filter((stop) => stop.request === number));
   const [other] = stopGroups(stops.filter((stop) => stop.request !== number && keys.includes(stop.key)));

@@ -2,10 +2,10 @@
 
 import { OctagonX } from 'lucide-react';
 import { type ReactElement, Suspense, useState } from 'react';
-import { type StopGroup, stopGroups, groupText, stoppedKeys } from '../../lib/changes/stops.ts';
+import { type StopGroup, byUrgency, stopGroups, groupText, stoppedKeys } from '../../lib/changes/stops.ts';
 import type { Stop } from '../../lib/contract/schemas/stops.ts';
 import { leafOf } from '../../lib/contract/stages.ts';
-import { isFailure } from '../../lib/contract/stops.ts';
+import { isFailure, isOrdinary } from '../../lib/contract/stops.ts';
 import { paths } from '../shell/paths.ts';
 import { useHasRole } from '../shell/permissions.ts';
 import { useOpenRequests } from '../shell/queries/use-open-requests.ts';
@@ -25,11 +25,11 @@ interface StopListProps {
   readonly service: string;
 }
 
-/** The stopped keys of a page's namespaces. Users' stops come first, and of each kind the newest. */
+/** The stopped keys of a page's namespaces. The most urgent come first, and of each kind the newest. */
 export function StopList({ stops, service }: StopListProps): ReactElement {
   const [showsAll, setShowsAll] = useState(false);
   const [lifted, setLifted] = useState<StopGroup | null>(null);
-  const groups = stopGroups(stops).toSorted(([a], [b]) => Number(isFailure(a.cause)) - Number(isFailure(b.cause)));
+  const groups = stopGroups(stops).toSorted(byUrgency);
   return (
     <section aria-label="Stopped keys" className="scroll-thin max-h-[25dvh] shrink-0 overflow-y-auto border-t bg-ground px-4 text-sm">
       <ul>
@@ -58,7 +58,7 @@ function StopRow({ group, onLift }: { readonly group: StopGroup; readonly onLift
       : ['Show request', seesRequest ? paths.request({ namespace, number: request }) : undefined];
   return (
     <li className="flex min-h-8 items-center gap-2 py-1">
-      <OctagonX className={cx('size-3.5 shrink-0', isFailure(cause) ? 'text-ink-soft' : 'text-warn')} aria-hidden />
+      <OctagonX className={cx('size-3.5 shrink-0', isFailure(cause) || isOrdinary(group[0]) ? 'text-ink-soft' : 'text-warn')} aria-hidden />
       <p className="min-w-0 grow wrap-anywhere">
         <span className="font-medium">{leafOf(namespace)}</span>: {groupText(group)}{' '}
         <span className="text-ink-soft">

@@ -90,7 +90,7 @@ export function ConsoleProvider({
           fetch: watchSession(reads.send, () => setEnded(true)),
           onNotice: (notice) => {
             if (notice.type === 'version-dropped') setDropped((before) => [...before, notice]);
-            if (notice.type === 'warning') toast({ title: 'Saved, but not for all instances', detail: notice.message, variant: 'bad' });
+            if (notice.type === 'warning') toast({ title: 'Saved, with a warning', detail: notice.message, variant: 'bad' });
           },
         }),
       ),

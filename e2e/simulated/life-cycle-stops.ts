@@ -16,13 +16,13 @@ export interface Value {
 interface Written extends Value {
   readonly change?: string | undefined;
   readonly timeMs?: number;
+  /** Whether a user has written it, and not the pipeline. */
+  readonly isByHand?: boolean;
 }
 
 /** Its `value` is the one that was stopped or written. The stop covers every value of the key. */
 export interface Stop extends Written {
-  /** Whether the pipeline has made it itself, with an emergency. */
-  readonly isOwn?: boolean;
-  readonly cause: 'rollback' | 'pause' | 'cancellation' | 'emergency' | 'undo' | 'blame';
+  readonly cause: 'rollback' | 'pause' | 'cancellation' | 'emergency' | 'write' | 'undo' | 'blame';
   readonly request?: ChangeRequest;
 }
 
@@ -57,16 +57,14 @@ export const isPublished = (moment: Pick<Moment, 'published'>, value: Value): bo
 
 /** The stops that keep a pipeline from changing a key to a value. */
 export function stopsOf(moment: Pick<Moment, 'published' | 'stops'>, value: Value, isEmergency = false): Stop[] {
-  return isPublished(moment, value)
-    ? []
-    : moment.stops.filter((one) => isSameKey(one, value) && one.isOwn !== true && (isEmergency || one.cause !== 'blame'));
+  return isPublished(moment, value) ? [] : moment.stops.filter((one) => isSameKey(one, value) && (isEmergency || one.cause !== 'blame'));
 }
 
 export class StopModel {
   readonly moments: Moment[] = [];
   readonly violations: string[] = [];
   /** The entries with which runs of the pipeline have agreed, and when. */
-  readonly agreements: Required<Omit<Written, 'change'>>[] = [];
+  readonly agreements: (Value & { readonly timeMs: number })[] = [];
   published: readonly Written[];
   stops: readonly Stop[] = [];
   readonly #open = new Set<ChangeRequest>();
@@ -88,6 +86,7 @@ export class StopModel {
         const request = this.#requests.get(requestOf(event));
         const lift = event.action === 'stop.lifted' ? lifts.findLast(({ startedMs }) => startedMs <= timeMs) : undefined;
         if (event.action === 'stop.lifted' && event.actor === PIPELINE) this.#agree(event);
+        else if (event.action === 'stop.lifted' && event.actor === 'confman') this.#settle(event);
         else if (lift !== undefined)
           this.#end((one) => one.namespace === event.namespace && [one.key, one.change].includes(lift.changeOrKey));
         else if (event.action === 'stop.recorded') this.#record(event, request);
@@ -119,10 +118,24 @@ export class StopModel {
     this.#end((stop) => values.some((one) => isSameKey(one, stop)));
   }
 
+  /** The leader ends a stop only if an open request of the pipeline proposes the published value. */
+  #settle({ namespace, message }: AuditEvent): void {
+    const proposed = [...this.#open].filter(({ author }) => author.name === PIPELINE).flatMap(valuesOf);
+    for (const key of keysAfter('agree with ', message)) {
+      const entry = entryOf(this, { namespace: namespace ?? '', key, value: null });
+      if (!proposed.some((one) => isSame(one, entry))) this.violations.push(`no request had ${textOf(entry)}, whose stop has ended`);
+      this.#end((stop) => isSameKey(stop, entry));
+    }
+  }
+
   /** An undo with nothing to publish. */
   #record({ namespace, message }: AuditEvent, request: ChangeRequest | undefined): void {
     const values = keysAfter('may not change ', message).map((key) => ({ namespace: namespace ?? '', key, value: null }));
-    if (request === undefined) this.#replace(values.map((one) => ({ ...one, cause: 'undo' })));
+    if (request === undefined)
+      this.#replace(
+        values.map((one) => ({ ...one, cause: 'undo' })),
+        ['undo'],
+      );
     else
       this.#stop(
         request,
@@ -138,9 +151,10 @@ export class StopModel {
     this.stops = [...this.stops, ...changed.map((value) => ({ ...value, cause, request, change: request.change }))];
   }
 
-  /** Adds the stops of an undo or an emergency in place of earlier ones. */
-  #replace(stops: readonly Stop[]): void {
-    this.#end((stop) => (stop.request === undefined || stop.cause === 'emergency') && stops.some((one) => isSameKey(one, stop)));
+  /** Adds the stops of an undo or a write in place of earlier ones with some causes. */
+  #replace(stops: readonly Stop[], causes: readonly Stop['cause'][] = ['undo', 'emergency', 'write']): void {
+    const isReplaced = ({ cause, request }: Stop): boolean => causes.includes(cause) && (request === undefined || cause === 'emergency');
+    this.#end((stop) => isReplaced(stop) && stops.some((one) => isSameKey(one, stop)));
     this.stops = [...this.stops, ...stops];
   }
 
@@ -173,14 +187,25 @@ export class StopModel {
   #publish(request: ChangeRequest, { action, time }: AuditEvent, command: readonly AuditEvent[]): void {
     const timeMs = Date.parse(time);
     const values = valuesOf(request);
-    const written = values.filter((one) => !isPublished(this, one)).map((one) => ({ ...one, change: request.change, timeMs }));
+    const isByHand = request.author.name !== PIPELINE;
+    const stored = values.filter(({ key }) => command.some((one) => one.action.startsWith('config.') && one.key === key));
+    const written = stored.map((one) => ({ ...one, change: request.change, timeMs, isByHand }));
     this.published = [...this.published.filter((entry) => !written.some((one) => isSameKey(one, entry))), ...written];
     const isTested = command.some((one) => one.action === 'rollout.published');
     this.#end((stop) => stop.request === request || (isTested && stop.cause === 'blame' && values.some((one) => isSameKey(one, stop))));
-    const isOwn = request.author.name === PIPELINE;
-    if (request.author.name === UNDOER) this.#replace((this.#replaced.get(request) ?? []).map((one) => ({ ...one, cause: 'undo' })));
-    else if (action === 'request.emergency')
-      this.#replace((isOwn ? written : values).map((one) => ({ ...one, cause: 'emergency', request, change: request.change, isOwn })));
+    if (!isByHand) this.#end((stop) => values.some((one) => isSameKey(one, stop)));
+    else if (request.author.name === UNDOER) {
+      this.#replace((this.#replaced.get(request) ?? []).map((one) => ({ ...one, cause: 'undo' })));
+      // The pipeline has overtaken the undo for these keys.
+      const applied = values.filter((one) => entryOf(this, one).isByHand !== true);
+      this.#end((stop) => stop.cause === 'undo' && stop.request === undefined && applied.some((one) => isSameKey(one, stop)));
+    } else if (action === 'request.emergency')
+      this.#replace(values.map((one) => ({ ...one, cause: 'emergency', request, change: request.change })));
+    else
+      this.#replace(
+        written.map((one) => ({ ...one, cause: 'write' })),
+        ['write'],
+      );
     this.#open.delete(request);
     this.#underWay.delete(request);
   }
@@ -222,14 +247,18 @@ export class StopModel {
       this.violations.push(`the leader has cancelled ${nameOf(request)} without a cause`);
   }
 
-  /** An emergency leaves no request under way for its keys. A request that joins the queue leaves none there with another value. */
+  /**
+   * An emergency leaves no request under way for its keys, apart from a waiting one of the pipeline with its values.
+   * A request that joins the queue leaves none there with another value.
+   */
   #checkQueue(command: readonly AuditEvent[]): void {
     const emergency = this.#subjectOf(command, 'request.emergency');
     const subject = emergency ?? this.#subjectOf(command, 'request.auto-publish-on');
     if (subject === undefined) return;
-    const isRival = emergency === undefined ? contradicts : isSameKey;
-    for (const rival of this.#underWay.keys())
+    for (const [rival, phase] of this.#underWay) {
+      const isRival = emergency === undefined || (phase === 'waiting' && rival.author.name === PIPELINE) ? contradicts : isSameKey;
       if (rival !== subject && valuesOf(rival).some((a) => valuesOf(subject).some((b) => isRival(a, b))))
         this.violations.push(`${nameOf(subject)} has left ${nameOf(rival)} under way for the same key`);
+    }
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Mixes commits, old jobs, proposals, approvals, pauses, rollbacks, undos, emergencies, lifts, stopped services and elections in seeded
+ * Mixes commits, old jobs, edits by hand, approvals, pauses, rollbacks, undos, emergencies, lifts, stopped services and elections in seeded
  * orders, under required rollouts, with and without review. `CONFMAN_SEEDS=50` runs more seeds. `stops-model.long.test.ts` of the CLI
  * has the other kinds of pipelines and values.
  */
@@ -145,6 +145,12 @@ class Team {
     await this.#write(WRITER, `${random.pick([`put ${namespace} ${key} ${value}`, `set ${namespace} ${key}=${value}`])} ${how}`, [wanted]);
   }
 
+  /** Gives a key of the pipeline a value that its files lack. */
+  async #editByHand(): Promise<void> {
+    const wanted = this.#newValue(this.#random.pick(this.#commits[0].filter(({ namespace }) => namespace !== SOURCE)));
+    await this.#write(WRITER, `put ${wanted.namespace} ${wanted.key} ${wanted.value} ${WAIT}`, [wanted]);
+  }
+
   /** Overwrites a key that is under way, with the value that it has or with a new one. */
   async #putInEmergency(): Promise<void> {
     const request = await this.#pick(UNDER_WAY);
@@ -241,6 +247,7 @@ class Team {
           ? this.#control(OPERATOR, 'requests close REQUEST', UNDER_WAY)
           : this.#control(OPERATOR, 'requests request-changes REQUEST --message no', ['running', 'paused']),
       async () => this.#putInEmergency(),
+      async () => this.#editByHand(),
     ];
     const others = [
       async () => this.#put(WAIT),
@@ -366,4 +373,5 @@ test.each(SEEDS)('requests end in their turn, stopped keys stay stopped, and exi
 test('pipelines have met stops of several kinds in these seeds', () => {
   expect(met.length).toBeGreaterThanOrEqual(SEEDS.length);
   expect(new Set(met.flat()).size).toBeGreaterThan(1);
+  expect(met.flat()).toContain('write');
 });

@@ -13,6 +13,7 @@ import { type BatchOptions, type WriteResponse, writeBatch } from './send-batch.
 import { type NamespaceChange, type PlannedChange, type Step, nextStep, pendingBatches } from './steps.ts';
 import { type Refusal, isRefusal, refusalsIn, validateBatch } from './validate-batches.ts';
 import { inWaves } from './write-order.ts';
+import type { APPLY_SOURCE } from '../contract/stops.ts';
 
 export type DoneStep = Step &
   ({ readonly response: WriteResponse; readonly request?: undefined } | { readonly response?: undefined; readonly request: OpenedRequest });
@@ -49,9 +50,6 @@ interface Run extends RunOptions, PlannedChange {
   readonly refusals: Map<string, Refusal[]>;
   isStopped: boolean;
 }
-
-/** The start of the request ids of `confman apply`. */
-export const APPLY_SOURCE = 'cli-apply';
 
 /** Belongs to one change. It remembers what it has sent, so another `run` continues where the last one has ended. */
 export class ChangeExecutor {
@@ -135,8 +133,7 @@ export class ChangeExecutor {
     error: ConfmanError,
     options: BatchOptions,
   ): Promise<Batches> {
-    // A stop excludes its whole namespace.
-    const skipsKeys = run.skip === 'keys' && error.code !== 'value-stopped';
+    const skipsKeys = run.skip === 'keys';
     // A write names one refused key, and a dry run all of them.
     const found = skipsKeys && operations.length > 1 ? await validateBatch(this.#client, namespace, operations, options) : [];
     const refusals = found.length > 0 ? found : refusalsIn(error, operations);

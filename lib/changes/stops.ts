@@ -3,7 +3,7 @@ import type { ConfmanClient } from '../client/create-client.ts';
 import type { Answer, ReadOptions, WriteOptions } from '../client/types.ts';
 import { isWithin } from '../contract/hierarchy.ts';
 import type { LiftedStops, Stop, StopLift } from '../contract/schemas/stops.ts';
-import { stopText } from '../contract/stops.ts';
+import { isFailure, isOrdinary, stopText } from '../contract/stops.ts';
 import { commonPrefix } from '../kernel/common-prefix.ts';
 import { mapConcurrently } from '../kernel/concurrently.ts';
 import { groupBy } from '../kernel/group-by.ts';
@@ -52,6 +52,13 @@ export function stopGroups(stops: readonly Stop[]): readonly StopGroup[] {
   return [...groups.values()]
     .flatMap(([first, ...others]): StopGroup[] => (first === undefined ? [] : [[first, ...others]]))
     .toSorted(([a], [b]) => Number(a.time < b.time) - Number(a.time > b.time));
+}
+
+const rankOf = ([stop]: StopGroup): number => (isFailure(stop.cause) ? 2 : Number(isOrdinary(stop)));
+
+/** Sorts the stops of incidents first, then those of ordinary writes, then those of failed rollouts. */
+export function byUrgency(a: StopGroup, b: StopGroup): number {
+  return rankOf(a) - rankOf(b);
 }
 
 const keysOf = (stops: readonly Stop[]): readonly string[] => [...new Set(stops.map(({ key }) => key))];

@@ -20,6 +20,12 @@ export function keyArgument(text: string | undefined): string {
   return text ?? '';
 }
 
+/** Reads `NAMESPACE[:KEY]`. A namespace has no colon, but a key may. */
+export function placeArgument(text: string): { readonly namespace: string; readonly key: string | undefined } {
+  const [namespace, ...key] = text.split(':');
+  return { namespace: namespaceArgument(namespace), key: key.length === 0 ? undefined : keyArgument(key.join(':')) };
+}
+
 export function numberArgument(text: string, label: string, min: number, max = Number.MAX_SAFE_INTEGER): number {
   const number = /^\d{1,15}$/.test(text) ? Number(text) : Number.NaN;
   if (!(number >= min && number <= max))

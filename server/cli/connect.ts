@@ -1,6 +1,6 @@
 /** Creates the client of a command from the settings, the defaults of a local cluster, and the versions that earlier commands have seen. */
 import { hash } from 'node:crypto';
-import type { BatchLimits, ReadLimits } from '../../lib/changes/batches.ts';
+import type { BatchLimits } from '../../lib/changes/batches.ts';
 import { type ConfmanClient, createClient } from '../../lib/client/create-client.ts';
 import { orderEndpoints } from '../../lib/client/endpoint-order.ts';
 import { ConfmanError } from '../../lib/client/errors.ts';
@@ -37,11 +37,15 @@ export type Flags = Readonly<Record<string, string>>;
 
 export type ClientValues = Values<typeof clientTable>;
 
+export interface Capabilities extends BatchLimits {
+  readonly hasManagedNamespaces?: boolean | undefined;
+}
+
 export interface Connection {
   /** All its writes and change requests are one change. */
   readonly client: ConfmanClient;
   /** Asks the cluster once, so that a plan is validated and written with the same limits. Refuses a cluster that is too old. */
-  readonly capabilities: ReadLimits;
+  readonly capabilities: () => Promise<Capabilities>;
   /** Returns a client with the same credentials and session for another address. */
   readonly clientAt: (endpoint: string) => ConfmanClient;
   readonly endpoints: readonly string[];
@@ -145,7 +149,7 @@ export async function connect(run: Caller, subscriber: Subscriber | null = null)
   };
   const client = createClient(options).withChange();
   const capabilityOptions = { ...(kind === 'read' || kind === 'update' ? reads.read : callOptions(values, io)), session: false };
-  let capabilities: Promise<BatchLimits> | undefined;
+  let capabilities: Promise<Capabilities> | undefined;
   return {
     client,
     capabilities: async () => (capabilities ??= readCapabilities(client, capabilityOptions)),

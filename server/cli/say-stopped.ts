@@ -1,8 +1,9 @@
-/** Tells a user which keys their command has stopped, and that git has to follow. */
+/** Tells a user which keys their command has stopped, and whether git has to follow. An ordinary direct write gets that from its node. */
 import { stoppedKeys, stopsIn } from '../../lib/changes/stops.ts';
 import type { RequestName } from '../../lib/client/resources/change-requests.ts';
+import type { ChangeRequest } from '../../lib/contract/schemas/change-requests.ts';
 import type { Stop } from '../../lib/contract/schemas/stops.ts';
-import { isFailure } from '../../lib/contract/stops.ts';
+import { isFailure, stoppedNotice } from '../../lib/contract/stops.ts';
 import { groupBy } from '../../lib/kernel/group-by.ts';
 import { joinTruncated } from '../../lib/kernel/truncate.ts';
 import type { Connection } from './connect.ts';
@@ -10,15 +11,20 @@ import type { Run } from './declaration.ts';
 import { printable } from './text-table.ts';
 
 const KEYS_NAMED_MAX = 5;
-const ADVICE = 'If git manages this, make the files agree too';
 
-type KeyName = Pick<Stop, 'namespace' | 'key'>;
+export type KeyName = Pick<Stop, 'namespace' | 'key'>;
 
 interface Subjects {
   readonly keys?: readonly KeyName[];
   readonly requests?: readonly RequestName[];
   /** Keys of an undo that may still await its publication. */
   readonly proposed?: readonly KeyName[];
+}
+
+/** The keys that a publication may have stopped. An undo that is no emergency names its own. */
+export function stoppedBy(request: ChangeRequest | null | undefined): readonly KeyName[] {
+  if (request?.state !== 'published' || (request.emergency === null && (request.origin === 'apply' || request.isUndo === true))) return [];
+  return request.changes.flatMap(({ op, key }) => (op === 'describe' ? [] : { namespace: request.namespace, key }));
 }
 
 /** The command has done its work, so a failure of this read must not fail it. */
@@ -42,7 +48,12 @@ export async function sayStopped(
   const lines = [
     ...Array.from(
       groupBy(stops, ({ namespace }) => namespace),
-      ([namespace, some]) => `${namespace}: stopped for pipelines: ${stoppedKeys(some)}. ${ADVICE}`,
+      ([namespace, some]) =>
+        stoppedNotice(
+          namespace,
+          stoppedKeys(some),
+          some.some(({ fromApply }) => fromApply === true),
+        ),
     ),
     ...Array.from(
       groupBy(pending, ({ namespace }) => namespace),
@@ -51,7 +62,7 @@ export async function sayStopped(
           some.map(({ key }) => key),
           KEYS_NAMED_MAX,
         );
-        return `${namespace}: stopped for pipelines once the undo is published: ${names}. ${ADVICE}`;
+        return `${namespace}: stopped for pipelines once the undo is published: ${names}`;
       },
     ),
   ];

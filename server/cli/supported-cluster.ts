@@ -1,14 +1,13 @@
 /** Refuses a cluster that is too old for this CLI. */
-import type { BatchLimits } from '../../lib/changes/batches.ts';
 import type { ConfmanClient } from '../../lib/client/create-client.ts';
 import type { ReadOptions } from '../../lib/client/types.ts';
-import type { Connection } from './connect.ts';
+import type { Capabilities, Connection } from './connect.ts';
 import type { Run } from './declaration.ts';
 import { CommandError, EXIT } from './exit.ts';
 import { hint } from './hints.ts';
 
-/** Reads the limits from the session. Any role may. @throws CommandError if the cluster is older than a finalized 0.10.0 */
-export async function readCapabilities({ signIn }: ConfmanClient, options: ReadOptions): Promise<BatchLimits> {
+/** Reads the capabilities from the session. Any role may. @throws CommandError if the cluster is older than a finalized 0.10.0 */
+export async function readCapabilities({ signIn }: ConfmanClient, options: ReadOptions): Promise<Capabilities> {
   const { capabilities } = (await signIn.whoAmI(options)).data;
   if (capabilities?.hasKeyStops === true) return capabilities;
   throw new CommandError(

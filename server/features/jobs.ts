@@ -1,6 +1,7 @@
 /** The background jobs of all features. */
 import type { EventLog } from '../../lib/contract/log-line.ts';
 import { AutoPublishJob } from './change-requests/job.ts';
+import { SettleJob } from './change-requests/settle-job.ts';
 import { WebhookJob } from './webhooks/job.ts';
 import type { MoveProgress } from './shards/move-attempt.ts';
 import { ShardJob } from './shards/job.ts';
@@ -40,6 +41,7 @@ export function startJobs(services: RolloutServices, log: EventLog, stopSignal: 
     'moves-failed': shards,
     'rewrite-failed': new EncryptionJob(engine, groupClient),
     'auto-publish-failed': new AutoPublishJob(services, stagedPublisher(services), stopSignal, logFailure('auto-publish-failed')),
+    'settle-failed': new SettleJob(services, stopSignal),
   };
   const gated = (job: Job): Job => ({ leads: () => job.leads(), step: async () => levelGate.isOpen && job.step() });
   const schedulers = Object.entries(jobs).map(([event, job]) => new JobScheduler(engine, gated(job), logFailure(event), sources));

@@ -67,11 +67,7 @@ export async function waitForLevel(
   return true;
 }
 
-/**
- * Whether the group of a namespace has a level. For a group without a replica here, `default` stands in.
- *
- * @public unused while no level is above the floor
- */
+/** Whether the group of a namespace has a level. For a group without a replica here, `default` stands in. */
 export function hasLevel({ engine, map, remote }: Services, namespace: string, level: number): boolean {
   const group = map.groupOf(namespace);
   return engine.view(remote.isHere(group) ? group : DEFAULT_GROUP).level >= level;
@@ -81,7 +77,6 @@ export function hasLevel({ engine, map, remote }: Services, namespace: string, l
  * Waits for a level in `default`, and in the group of the namespace that a command is about.
  *
  * @throws ServiceError `level-too-low`
- * @public unused while no level is above the floor
  */
 export async function requireCommandLevel(services: Services, call: Call, level: number, namespace?: string): Promise<void> {
   const { engine, lag, map, remote } = services;

@@ -5,6 +5,7 @@ import { type Edit, editId } from '../../../lib/changes/edit.ts';
 import { groupText, stopGroups } from '../../../lib/changes/stops.ts';
 import type { RequestName } from '../../../lib/client/resources/change-requests.ts';
 import { type Phase, phaseOf } from '../../../lib/contract/life-cycle.ts';
+import { isOrdinary } from '../../../lib/contract/stops.ts';
 import { QueueNotice, RequestLinks } from '../../rollouts/queue-notice.tsx';
 import { RolloutNotices, type RolloutPreviews } from '../../rollouts/rollout-notice.tsx';
 import { useStops } from '../../rollouts/use-stops.ts';
@@ -44,10 +45,11 @@ export function OverlapNotice({
   );
 }
 
-/** Names the stops of the edited keys. They bind only pipelines, and a save ends none. */
+/** Names the stops of the edited keys. They bind only pipelines, and a save ends none. An earlier ordinary write is no reason to warn. */
 export function StopsNotice({ edits }: { readonly edits: readonly Edit[] }): ReactElement | null {
   const ids = new Set(edits.map(editId));
-  const stops = useStops([...new Set(edits.map(({ namespace }) => namespace))])?.filter((stop) => ids.has(editId(stop))) ?? [];
+  const stops =
+    useStops([...new Set(edits.map(({ namespace }) => namespace))])?.filter((stop) => ids.has(editId(stop)) && !isOrdinary(stop)) ?? [];
   if (stops.length === 0) return null;
   return (
     <Notice variant="warn" title="This changes stopped keys. Pipelines still leave them alone afterwards.">

@@ -33,7 +33,7 @@ export class Stops extends Resource {
     return this.write('POST', `${namespacePath(namespace)}/stops`, { body, options, expects: 'ended', repeatable: 'hedged' });
   }
 
-  /** Ends the stops with which the files of a pipeline agree, unless they or their entries have changed. */
+  /** Ends the stops with which the files of a pipeline agree, unless they or their entries have changed. `manages` marks the namespace. */
   async agree(namespace: string, body: StopAgreement, options: WriteOptions = {}): Promise<Answer<LiftedStops>> {
     return this.write('POST', `${namespacePath(namespace)}/stops/agree`, { body, options, expects: 'keys', repeatable: 'hedged' });
   }

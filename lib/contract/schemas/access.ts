@@ -128,6 +128,10 @@ export const Session = z
           .boolean()
           .optional()
           .meta({ description: 'Emergencies stop keys, writes take `unlessStopped`, and files can agree with stops' }),
+        hasManagedNamespaces: z
+          .boolean()
+          .optional()
+          .meta({ description: '`apply` marks its namespaces, and other writes there stop their keys. Absent until command level 14' }),
       })
       .optional()
       .meta({ description: 'What the whole cluster supports. Absent at a node that serves no requests before an upgrade is finalized' }),

@@ -278,6 +278,10 @@ export const RequestSummary = z
     publishedVersion: Version.nullable(),
     unchanged: z.literal(true).optional().meta({ description: 'When it was published, its entries were as proposed already' }),
     emergency: z.object({ reason: z.string(), acknowledgedBy: Actor.nullable() }).nullable(),
+    reverted: z
+      .object({ by: Actor, time: Time, isPartial: z.boolean().meta({ description: 'Some of its writes were not undone' }) })
+      .optional()
+      .meta({ description: 'The last undo of a published request, unless that was undone too, as long as its revisions are kept' }),
     reverts: z.int().nullable().meta({ description: 'Number of the request that this one reverts' }),
     change: z.string().optional().meta({ description: 'Id of the change that the request belongs to' }),
     publishMode: PublishMode.optional(),
@@ -373,10 +377,6 @@ export const ChangeRequest = RequestSummary.extend({
   changes: z.array(RequestChange),
   changedIn: z.int().min(1).optional().meta({ description: 'Of an edited request: the last iteration that edited its changes' }),
   steps: z.array(RequestStep),
-  reverted: z
-    .object({ by: Actor, time: Time, isPartial: z.boolean().meta({ description: 'Some of its writes were not undone' }) })
-    .optional()
-    .meta({ description: 'The last undo of a published request, as long as its revisions are kept' }),
   schemaErrors: z
     .array(ProblemDetailError)
     .meta({ description: 'Why the current schemas would refuse the publication; pointers are into `changes`' }),

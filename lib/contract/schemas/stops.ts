@@ -1,4 +1,4 @@
-/** Schemas of stops: keys that a pipeline does not change. */
+/** Schemas of stops: keys that `apply` does not change. */
 import * as z from 'zod';
 import { BATCH_OPERATIONS_MAX } from '../batch-limits.ts';
 import { CHANGE_ID } from '../change-key.ts';
@@ -13,14 +13,21 @@ export const Stop = z
     id: z.int().meta({ description: 'For an agreement. It changes when the stop is recorded again, or its namespace moves' }),
     cause: z.enum(STOP_CAUSES).meta({
       description:
-        '`overwritten`: by an emergency write. From `rejected` on, a rollout has failed, which binds only runs without a rollout',
+        '`overwritten`: by an emergency write or, without `request`, by an ordinary one. From `rejected` on, a rollout has failed, which binds only runs without a rollout',
     }),
     by: Actor,
     time: Time,
     request: z.int().optional().meta({ description: 'Number of the stopped change request, or of the emergency' }),
     revision: z.int().optional().meta({ description: 'The first revision that an undo has taken back' }),
     change: z.string().optional().meta({ description: 'Id of the change whose stops are lifted together' }),
-    own: z.literal(true).optional().meta({ description: "It is that of the caller's own `apply --emergency`, and does not bind them" }),
+    own: z
+      .literal(true)
+      .optional()
+      .meta({ description: "It is that of the caller's own `apply --emergency` before command level 14, and does not bind them" }),
+    fromApply: z
+      .literal(true)
+      .optional()
+      .meta({ description: 'The replaced value, or the stopped request, is known to come from `apply`' }),
   })
   .meta({ id: 'Stop' });
 export type Stop = z.infer<typeof Stop>;
@@ -89,9 +96,17 @@ export const StopAgreement = z
           revision: z.int().min(0).meta({ description: 'Revision of the entry with which the files agree; 0 for no entry' }),
         }),
       )
-      .min(1)
       .max(STOPPED_AT_ONCE_MAX),
+    manages: z
+      .literal(true)
+      .optional()
+      .meta({ description: 'Marks the namespace as managed by `apply`. Needs the capability `hasManagedNamespaces`' }),
+    overwrites: z
+      .literal(true)
+      .optional()
+      .meta({ description: 'For the audit log: the files differ, and are about to replace the entries' }),
   })
+  .refine(({ stops, manages }) => stops.length > 0 || manages === true, 'send `stops`, `manages` or both')
   .meta({ id: 'StopAgreement' });
 export type StopAgreement = z.infer<typeof StopAgreement>;
 

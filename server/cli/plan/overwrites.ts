@@ -1,6 +1,6 @@
 /** Names the writes that a plan overwrites, such as a fix by hand that the files do not have yet. Those of `apply` and the caller's own are left out. */
-import { APPLY_SOURCE } from '../../../lib/changes/executor.ts';
 import { isConfmanError } from '../../../lib/client/errors.ts';
+import { isApplyId } from '../../../lib/contract/stops.ts';
 import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
@@ -14,7 +14,9 @@ const KEYS_NAMED_MAX = 5;
 const MESSAGE_CHARS = 60;
 const READS_AT_ONCE = 16;
 
-type LastWrite = Readonly<Record<'namespace' | 'key' | 'version' | 'author' | 'message' | 'time', string>>;
+type LastWrite = Readonly<Record<'namespace' | 'key' | 'version' | 'author' | 'message' | 'time', string>> & {
+  readonly mayBeEqual?: boolean;
+};
 
 /** The audit log has the request id of a write, and for a publication that of the call which opened its request. */
 async function isFromApply({ client, compare }: Connection, { namespace, key, version, time }: LastWrite): Promise<boolean> {
@@ -26,7 +28,7 @@ async function isFromApply({ client, compare }: Connection, { namespace, key, ve
       change === undefined || request === undefined
         ? []
         : await client.audit({ ...compare, namespace, change, action: 'request.opened' }).all();
-    return (openings.find((event) => event.request === request) ?? write)?.requestId.startsWith(`${APPLY_SOURCE}-`) === true;
+    return isApplyId((openings.find((event) => event.request === request) ?? write)?.requestId ?? '');
   } catch (error) {
     if (isConfmanError(error, 'forbidden')) return false;
     throw error;
@@ -54,7 +56,7 @@ export async function overwriteNotes(connection: Connection, { changes }: Plan):
     const { now } = change;
     return now === null || keepsValue(change)
       ? []
-      : { ...now, key: isUncompared(change) ? `${now.key} (if it differs)` : now.key, author: now.updatedBy, time: now.updatedAt };
+      : { ...now, mayBeEqual: isUncompared(change), author: now.updatedBy, time: now.updatedAt };
   });
   const overwritten = [...replaced, ...(await undoneDeletions(connection, changes))];
   if (overwritten.length === 0) return [];
@@ -67,7 +69,7 @@ export async function overwriteNotes(connection: Connection, { changes }: Plan):
   );
   return writes.flatMap((entries) => {
     const keys = joinTruncated(
-      entries.map(({ key }) => key),
+      entries.map(({ key, mayBeEqual }) => (mayBeEqual === true ? `${key} (if it differs)` : key)),
       KEYS_NAMED_MAX,
     );
     return entries.slice(0, 1).map(({ namespace, version, author, message }) => ({

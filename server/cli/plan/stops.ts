@@ -1,21 +1,23 @@
-/** Reads the stops that a plan meets, says what they mean, and ends those with which it agrees. */
+/** Reads the stops that a plan of `apply` meets, says what they mean, ends those with which it agrees, and marks its namespaces. */
+import { editId } from '../../../lib/changes/edit.ts';
 import { type StopGroup, groupText, stopGroups, stopsIn } from '../../../lib/changes/stops.ts';
 import { isConfmanError } from '../../../lib/client/errors.ts';
-import type { PolicyOf } from '../../../lib/contract/policy.ts';
 import { rolloutInForce } from '../../../lib/contract/rollouts.ts';
-import type { Stop } from '../../../lib/contract/schemas/stops.ts';
-import { STOPPED_AT_ONCE_MAX, isFailure } from '../../../lib/contract/stops.ts';
+import type { Stop, StopAgreement } from '../../../lib/contract/schemas/stops.ts';
+import { STOPPED_AT_ONCE_MAX, isFailure, isOrdinary } from '../../../lib/contract/stops.ts';
+import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
+import { hasSameData } from '../../../lib/values/same-data.ts';
 import type { Connection } from '../connect.ts';
 import { CommandError, EXIT } from '../exit.ts';
 import { hint, keyedWords } from '../hints.ts';
-import { printable } from '../text-table.ts';
-import { type CoveringPlan, type Plan, keepsValue } from './plan.ts';
-import { type CoveredStop, type Intent, type Skipped, coveredStops, skippedFor } from './skipped.ts';
-import type { Note } from './source.ts';
 import type { Io } from '../io.ts';
 import type { Publishing } from '../publishing.ts';
+import { printable } from '../text-table.ts';
+import { type Change, type CoveringPlan, NAMESPACES_AT_ONCE, type Plan, keepsValue } from './plan.ts';
+import { type CoveredStop, type Intent, type Outcome, type Skipped, coveredBySaved, coveredStops, skippedFor } from './skipped.ts';
+import type { Note } from './source.ts';
 
 const NAMED_MAX = 5;
 
@@ -25,67 +27,115 @@ export interface PlanStops {
   readonly covered: readonly CoveredStop[];
 }
 
-/** Whether a command publishes some keys of a namespace through a rollout. */
-export function rollsOut({ kind }: Publishing, policyOf: PolicyOf, namespace: string, keys: readonly string[]): boolean {
-  return kind === 'rollout' || (kind !== 'emergency' && rolloutInForce(namespace, policyOf, keys).requiredBy !== null);
+/** A namespace, or one of its keys. */
+export type Place = Readonly<{ namespace: string; key: string | undefined }>;
+
+interface StopOptions {
+  readonly publishing: Publishing;
+  /** Where the files win over ordinary writes. */
+  readonly overwrite: readonly Place[];
+  /** The stops that a saved plan has read. */
+  readonly saved?: readonly CoveredStop[] | undefined;
 }
 
-function intentOf(publishing: Publishing, { namespaces, changes, after, coverage, linked }: CoveringPlan): Intent {
+function kindOf(change: Change): Outcome['kind'] {
+  const { operation, now, isEncrypted } = change;
+  if (keepsValue(change)) return 'equal';
+  if (operation.op !== 'put' || now?.value === undefined || isEncrypted === true) return 'changed';
+  return hasSameData({ type: operation.type ?? now.type, value: operation.value }, { type: now.type, value: now.value })
+    ? 'respelled'
+    : 'changed';
+}
+
+function intentOf({ namespaces, changes, after, coverage, linked }: CoveringPlan, { publishing, overwrite, saved }: StopOptions): Intent {
   const changesIn = new Map(
     Array.from(
       groupBy(changes, ({ namespace }) => namespace),
       ([name, some]) => [name, new Map(some.map((one) => [one.operation.key, one]))],
     ),
   );
+  const { kind } = publishing;
   const rollouts = new Set(
-    [...changesIn].flatMap(([name, some]) => (rollsOut(publishing, linked.policyOf, name, [...some.keys()]) ? name : [])),
+    [...changesIn].flatMap(([name, some]) =>
+      kind === 'rollout' || (kind !== 'emergency' && rolloutInForce(name, linked.policyOf, [...some.keys()]).requiredBy !== null)
+        ? name
+        : [],
+    ),
   );
-  const outcomeOf: Intent['outcomeOf'] = (namespace, key) => {
+  const outcomes = new Map<string, Outcome | undefined>();
+  const findOutcome: Intent['outcomeOf'] = (namespace, key) => {
     const [change, planned] = [changesIn.get(namespace)?.get(key), namespaces.get(namespace)];
-    if (change !== undefined && !keepsValue(change)) return 'changed';
-    const revision = planned?.current.get(key)?.revision;
-    if (change !== undefined || planned?.desired.get(key)?.isEqual === true) return revision;
-    const isAbsent = planned !== undefined && revision === undefined && !coverage.has(namespace, key);
-    return isAbsent && coverage.covers(namespace, key) ? 0 : undefined;
+    const revision = planned?.current.get(key)?.revision ?? 0;
+    if (change !== undefined) return { kind: kindOf(change), revision };
+    if (planned?.desired.get(key)?.isEqual === true) return { kind: 'equal', revision };
+    // A new plan has read every namespace that it covers, unless that does not exist.
+    const isAbsent = (planned !== undefined || saved === undefined) && revision === 0 && !coverage.has(namespace, key);
+    return isAbsent && coverage.covers(namespace, key) ? { kind: 'equal', revision } : undefined;
   };
-  return { outcomeOf, hasRollout: (namespace) => rollouts.has(namespace), after };
+  const outcomeOf: Intent['outcomeOf'] = (namespace, key) => {
+    const id = editId({ namespace, key });
+    if (!outcomes.has(id)) outcomes.set(id, findOutcome(namespace, key));
+    return outcomes.get(id);
+  };
+  const overwrites: Intent['overwrites'] = (namespace, key) =>
+    overwrite.some((one) => one.namespace === namespace && (one.key ?? key) === key);
+  return { outcomeOf, overwrites, hasRollout: (namespace) => rollouts.has(namespace), after };
 }
 
-export async function readStops({ client, compare }: Connection, namespaces: readonly string[], intent: Intent): Promise<PlanStops> {
-  const all = namespaces.length === 0 ? [] : (await stopsIn(client, namespaces, compare)).data;
-  return { all, skipped: skippedFor(all, intent), covered: coveredStops(all, intent) };
+/** A pruned prefix also covers the namespaces below it that were deleted. */
+async function readStops({ client, compare }: Connection, { namespaces, coverage }: CoveringPlan): Promise<readonly Stop[]> {
+  const { prefix } = coverage.saved;
+  const others = [...namespaces.keys()].filter((namespace) => prefix === null || !namespace.startsWith(`${prefix}/`));
+  return [
+    ...(prefix === null ? [] : await client.stops.list({ ...compare, prefix: `${prefix}/`, limit: 1000 }).all()),
+    ...(others.length === 0 ? [] : (await stopsIn(client, others, compare)).data),
+  ];
 }
 
-/** @param saved the stops that a saved plan has read. It ends no others */
-export async function stopsOfPlan(
-  publishing: Publishing,
-  connection: Connection,
-  plan: CoveringPlan,
-  saved?: readonly CoveredStop[],
-): Promise<PlanStops> {
-  const intent = intentOf(publishing, plan);
-  const stops = await readStops(connection, [...plan.namespaces.keys()], intent);
-  return saved === undefined
-    ? stops
-    : { ...stops, covered: saved.flatMap((one) => (one.revision === undefined ? coveredStops([one], intent) : one)) };
+export async function stopsOfPlan(connection: Connection, plan: CoveringPlan, options: StopOptions): Promise<PlanStops> {
+  const intent = intentOf(plan, options);
+  const all = await readStops(connection, plan);
+  const current = coveredStops(all, intent);
+  const covered = options.saved === undefined ? current : coveredBySaved(options.saved, current);
+  return { all, covered, skipped: skippedFor(all, covered, intent) };
 }
 
-/** Ends the stops with which the files agree. Where the caller may not write, they stay. */
-export async function agree(io: Io, { client, write }: Connection, { covered }: PlanStops): Promise<void> {
-  const agreed = covered.flatMap(({ revision, ...stop }) => (revision === undefined ? [] : { ...stop, revision }));
-  for (const [namespace, some] of groupBy(agreed, (one) => one.namespace)) {
-    const ended = new Set<string>();
-    try {
-      for (let at = 0; at < some.length; at += STOPPED_AT_ONCE_MAX) {
-        const stops = some.slice(at, at + STOPPED_AT_ONCE_MAX).map(({ key, id, revision }) => ({ key, id, revision }));
-        for (const key of (await client.stops.agree(namespace, { stops }, { ...write, idempotencyKey: undefined })).data.keys)
+/** Returns the keys whose stops have ended; none where the caller may not write. */
+async function send({ client, write }: Connection, namespace: string, body: StopAgreement): Promise<readonly string[]> {
+  try {
+    return (await client.stops.agree(namespace, body, { ...write, idempotencyKey: undefined })).data.keys;
+  } catch (error) {
+    if (isConfmanError(error, 'forbidden') || isConfmanError(error, 'level-too-low')) return [];
+    throw error;
+  }
+}
+
+/** Marks the namespaces that a plan covers. The cluster writes only the marks that it lacks. */
+export async function markNamespaces(connection: Connection, { namespaces, coverage }: CoveringPlan): Promise<void> {
+  if ((await connection.capabilities()).hasManagedNamespaces !== true) return;
+  const covered = new Set(
+    [...coverage.saved.files, ...coverage.saved.spared].map(({ namespace }) => namespace).concat([...namespaces.keys()]),
+  );
+  await mapConcurrently(
+    [...covered].filter((namespace) => coverage.reaches(namespace)),
+    NAMESPACES_AT_ONCE,
+    async (namespace) => send(connection, namespace, { stops: [], manages: true }),
+  );
+}
+
+/** Ends the stops with which the files agree, and those that the run is about to overwrite. */
+export async function agree(io: Io, connection: Connection, { covered, skipped }: PlanStops): Promise<void> {
+  for (const overwrites of [undefined, true] as const) {
+    const ending = covered.filter((one) => one.overwrites === overwrites && !(overwrites && skipped.namespaces.has(one.namespace)));
+    for (const [namespace, some] of groupBy(ending, (one) => one.namespace)) {
+      const stops = some.flatMap(({ key, id, revision }) => (revision === undefined ? [] : { key, id, revision }));
+      const ended = new Set<string>();
+      for (let at = 0; at < stops.length; at += STOPPED_AT_ONCE_MAX)
+        for (const key of await send(connection, namespace, { stops: stops.slice(at, at + STOPPED_AT_ONCE_MAX), overwrites }))
           ended.add(key);
-      }
-    } catch (error) {
-      if (!isConfmanError(error, 'forbidden')) throw error;
+      const text = `this run ${overwrites ? 'overwrites' : 'agrees with'} ${joinTruncated([...ended], NAMED_MAX)}, so the stop has ended`;
+      if (ended.size > 0) await io.stderr.write(`confman: ${namespace}: ${printable(text)}\n`);
     }
-    const text = `${namespace}: this run agrees with ${joinTruncated([...ended], NAMED_MAX)}, so the stop has ended`;
-    if (ended.size > 0) await io.stderr.write(`confman: ${text}\n`);
   }
 }
 
@@ -107,10 +157,12 @@ export function stopNotes({ stops }: Skipped): readonly Note[] {
 }
 
 function waysOn(group: StopGroup): readonly string[] {
+  const [stop] = group;
   return [
-    'to keep it as it is: revert the commit, or make the source agree',
-    ...(isFailure(group[0].cause) ? ['to try a correction: add --rollout'] : []),
-    'for another value, or a secret that this job cannot read: merge the fix, then lift the stop, then run this again',
+    `to keep it as it is: ${stop.cause === 'overwritten' ? 'make the same change in the files' : 'revert the change in the files'}`,
+    ...(isFailure(stop.cause) ? ['to try a correction: add --rollout'] : []),
+    ...(isOrdinary(stop) ? [`to let the files win there: add --overwrite ${stop.namespace}`] : []),
+    'for another value, or a secret that this job cannot read: correct the files, then lift the stop, then run this again',
     `to lift it: ${liftCommand(group)}`,
   ];
 }

@@ -9,6 +9,8 @@ import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { canReveal, withRestricted } from '../../services/reveal-permission.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
+import { hasLevel } from '../../services/levels.ts';
+import { MANAGED_LEVEL } from '../../state/levels.ts';
 import type { Compatible, PublishBody, StepBody, Terms } from '../../state/types.ts';
 import { requestsUnderWay } from '../stops/under-way.ts';
 import { checkStops } from './check-stops.ts';
@@ -50,6 +52,21 @@ async function compatibleOf(services: Services, call: Call, request: FoundReques
   });
 }
 
+/** The changes of waiting requests of `apply` that are known to equal those of an emergency. */
+async function equalsOf(services: Services, call: Call, emergency: FoundRequest): Promise<Compatible | undefined> {
+  if (!hasLevel(services, emergency.namespace, MANAGED_LEVEL)) return undefined;
+  const own = new Map(emergency.changes.map((change) => [change.key, contentOf(services, emergency, change)]));
+  const rivals = await requestsUnderWay(services, call, emergency.namespace, new Set(own.keys()), emergency.number);
+  return rivals
+    .filter(({ origin }) => origin === 'apply')
+    .flatMap(({ number, ...rival }) => {
+      const proposed = { ...rival, terms: { reveals: rival.reveals } };
+      return rival.changes
+        .filter((theirs) => compareValues(contentOf(services, proposed, theirs), own.get(theirs.key) ?? { op: 'none' }) === 'equal')
+        .map(({ key }) => ({ number, key }));
+    });
+}
+
 /** Returns the command with the results. @throws ServiceError `value-stopped` */
 export async function withComparisons(
   services: Services,
@@ -64,8 +81,10 @@ export async function withComparisons(
   const own = heedsStops === true ? await checkStops(services, call, body, request) : [];
   const found = settledOf(services, request);
   const settled = found.length === 0 ? undefined : found;
-  if (body.type === 'publish-change')
-    return { ...body, settled, terms: heedsStops && { heedsStops }, ownEmergencies: own.length === 0 ? undefined : own };
+  if (body.type === 'publish-change') {
+    const compatible = body.emergency === null ? undefined : await equalsOf(services, call, request);
+    return { ...body, settled, compatible, terms: heedsStops && { heedsStops }, ownEmergencies: own.length === 0 ? undefined : own };
+  }
   const { step } = body;
   const compatibleIf = async (isNeeded: boolean): Promise<Compatible | undefined> =>
     isNeeded ? compatibleOf(services, call, request) : undefined;

@@ -27,7 +27,9 @@ import { requireVisibleDependencies } from './dependencies.ts';
 import { type RequestName, outOfDateError } from './errors.ts';
 import { findRequest } from './read.ts';
 import { type SubmitResult, stepBody, submit } from './submit.ts';
-import { withRestricted } from '../../services/reveal-permission.ts';
+import { canReveal, withRestricted } from '../../services/reveal-permission.ts';
+import { hasLevel } from '../../services/levels.ts';
+import { MANAGED_LEVEL } from '../../state/levels.ts';
 
 type LiveEntry = QueryResult<'entryHeads'>[number];
 
@@ -142,7 +144,8 @@ export async function createRequest(services: Services, call: WriteCall, namespa
   const aliases = new Approvals(services).aliasesOf(call.principal);
   const part = input.part === undefined ? undefined : { ...input.part, follows: input.part.follows ?? null };
   const content = { title, description, dependsOn, changes };
-  const step = { kind: 'create', ...content, draft, reverts: null, aliases, origin, part, publishMode, forEmergency } as const;
+  const reveals = (origin === 'apply' && hasLevel(services, namespace, MANAGED_LEVEL) && canReveal(call, namespace)) || undefined;
+  const step = { kind: 'create', ...content, draft, reverts: null, aliases, origin, part, publishMode, forEmergency, reveals } as const;
   return submit(services, call, stepBody({ namespace, number: 0 }, 0, step), 'write');
 }
 

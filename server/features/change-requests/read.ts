@@ -124,13 +124,7 @@ export async function getRequest(services: Services, call: Call, name: RequestNa
   const summary = summaryOf(services, approvals, call.principal, row, awaited);
   const requirements = await withEligible(services, call, approvals, row, summary);
   const violations = (asOf ?? row.iteration) === row.iteration ? await violationsOf(services, call, row, awaited.length > 0) : null;
-  const reverted = row.reverted && {
-    by: toActor({ id: row.reverted.actorId, name: row.reverted.actor }),
-    time: timeOf(row.reverted.timeMs),
-    isPartial: row.reverted.isPartial,
-  };
-  const revertedText = reverted === undefined ? '' : ` ${reverted.isPartial ? 'Partly reverted' : 'Reverted'} by ${reverted.by.name}.`;
-  const { schemaErrors = [], status = summary.status + revertedText } = violations ?? {};
+  const { schemaErrors = [], status = summary.status } = violations ?? {};
   const steps = row.steps.map(({ step, kind, iteration, actorId, actor, timeMs, subject, text, cause }) => ({
     step,
     kind,
@@ -152,8 +146,6 @@ export async function getRequest(services: Services, call: Call, name: RequestNa
       changes: changesWithFacts(row),
       changedIn: row.changedIn,
       steps,
-      reverted,
-      allowed: summary.allowed.filter((action) => action !== 'revert' || reverted?.isPartial !== false),
       schemaErrors,
     },
   };

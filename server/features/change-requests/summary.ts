@@ -87,7 +87,7 @@ function allowedActions({ rules }: Pick<Services, 'rules'>, approvals: Approvals
     acknowledge: isUnacknowledged(row) && canReview && row.published?.by.id !== keyId,
     close: canEdit,
     reopen: canWrite && state === 'closed' && row.superseded !== true,
-    revert: canWrite && state === 'published',
+    revert: canWrite && state === 'published' && row.reverted?.isPartial !== false,
   };
   return (Object.keys(allowed) as Action[]).filter((action) => allowed[action]);
 }
@@ -113,6 +113,16 @@ function isWaitingForCaller(
   return approvalStatus.requirements.some(
     (one) => one.given < one.required && isApprover(approvals.membershipById(keyId), one.approvers, row.namespace),
   );
+}
+
+function undoText({ reverted, isInForceAgain }: RequestRow): string {
+  if (reverted !== undefined) return ` ${reverted.isPartial ? 'Partly reverted' : 'Reverted'} by ${reverted.actor}.`;
+  return isInForceAgain === true ? ' It is in force again, because its revert was reverted.' : '';
+}
+
+function revertedOf({ reverted }: RequestRow): RequestSummary['reverted'] {
+  if (reverted === undefined) return undefined;
+  return { by: toActor({ id: reverted.actorId, name: reverted.actor }), time: timeOf(reverted.timeMs), isPartial: reverted.isPartial };
 }
 
 function emergencyOf({ published }: RequestRow): RequestSummary['emergency'] {
@@ -183,13 +193,14 @@ export function summaryOf(
     requirements: approvalStatus.requirements,
     approved: state === 'open' && approvalStatus.missing.length === 0,
     outOfDate: [...row.outOfDate],
-    status: statusText(row, approvalStatus, awaited, progress),
+    status: statusText(row, approvalStatus, awaited, progress) + undoText(row),
     whenApproved: row.whenApproved === null ? null : toActor(row.whenApproved),
     ...progress,
     publishedVersion: published === null ? null : formatVersion(published.at.group, published.at),
     unchanged: published?.wasSettled,
     emergency: emergencyOf(row),
     reverts,
+    reverted: revertedOf(row),
     change: row.change,
     publishMode: row.publishMode,
     isUndo: row.isUndo,

@@ -14,6 +14,7 @@ import { toNamespace, timeOf } from '../../services/rows.ts';
 import type { PrefixQuery } from '../../../lib/contract/schemas/queries.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
 import { writeOrThrow } from '../../services/write/refusals.ts';
+import { withStopWarning } from '../stops/warning.ts';
 
 export async function listNamespaces(
   services: Services,
@@ -86,5 +87,10 @@ export async function deleteNamespace(services: Services, call: WriteCall, names
   const written = await writeOrThrow(services, call, { namespace, body: { type: 'delete-namespace', namespace }, frees: true });
   const { data } = written;
   if (data.kind !== 'namespace-deleted') throw new TypeError(`the deletion of a namespace was answered with ${data.kind}`);
-  return { ...written, data: { version: formatVersion(written.group, written.position), namespace, entriesDeleted: data.entriesDeleted } };
+  const warnings = data.stopped === undefined ? written.warnings : withStopWarning(written, namespace, null, data.stopped);
+  return {
+    ...written,
+    warnings,
+    data: { version: formatVersion(written.group, written.position), namespace, entriesDeleted: data.entriesDeleted },
+  };
 }

@@ -10,7 +10,8 @@ import type {
 } from '../../state/types.ts';
 import type { WriteCall, WriteResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
-import { ownEmergenciesOf, stopsOfWrite } from '../stops/enforce.ts';
+import { changedKeys, ownEmergenciesOf, stopsOfWrite } from '../stops/enforce.ts';
+import { withStopWarning } from '../stops/warning.ts';
 import { type PutInput, revalidatePut, validatePut, withoutValue } from './validate-put.ts';
 import { refusalOf } from '../../services/write/refusals.ts';
 import { writeCommand, writeDeadline } from '../../services/write/write-command.ts';
@@ -25,6 +26,9 @@ export interface EntriesWritten {
 
 /** Maximum number of attempts at a command whose puts have to be validated again because the type of an entry has changed. */
 const ATTEMPTS_MAX = 4;
+
+const nameOf = (change: Change): { op: string; key: string } =>
+  change.op === 'delete' ? change : { op: change.op, key: change.entry.key };
 
 /**
  * Writes all entries or none.
@@ -50,7 +54,11 @@ export async function writeEntries(
     const written = await writeCommand(services, call, { namespace, body, frees: freesSpace, pointerTo }, deadlineMs);
     const { data } = written;
     if (data.kind === 'written') {
-      const { group, position, replayed, clock, clockIgnored, change, warnings } = written;
+      const { group, position, replayed, clock, clockIgnored, change } = written;
+      const warnings =
+        data.stopped === undefined
+          ? written.warnings
+          : withStopWarning(written, namespace, changedKeys(data.changes.map(nameOf)), data.stopped);
       return { data, group, position, replayed, clock, clockIgnored, change, warnings };
     }
     if (data.kind !== 'refused') throw new TypeError(`a write was answered with ${data.kind}`);

@@ -15,5 +15,6 @@ test('the session reports every capability that clients of this release and of 0
     hasMetricWindows: true,
     hasStops: true,
     hasKeyStops: true,
+    hasManagedNamespaces: true,
   });
 });

@@ -16,6 +16,7 @@ import { timeOf } from '../../services/rows.ts';
 import { mutableGrant } from './access-rules.ts';
 import type { SignInLinks } from '../../auth/sign-in-links.ts';
 import { BATCH_OPERATIONS_MAX } from '../../../lib/contract/batch-limits.ts';
+import { MANAGED_LEVEL } from '../../state/levels.ts';
 
 export interface SessionTools {
   readonly authenticator: Authenticator;
@@ -38,7 +39,7 @@ export function groupsOf({ engine }: Services, { by, keyId }: Principal): string
 }
 
 /** A node that does not serve promises nothing: its caller goes on with other nodes, which have a lower level. */
-function capabilitiesOf({ levelGate, settings }: Services): Session['capabilities'] {
+function capabilitiesOf({ engine, levelGate, settings }: Services): Session['capabilities'] {
   if (levelGate.obstacle() !== null) return undefined;
   return {
     batchOperationsMax: BATCH_OPERATIONS_MAX,
@@ -54,6 +55,7 @@ function capabilitiesOf({ levelGate, settings }: Services): Session['capabilitie
     // Without the first, the CLI of 0.10.0 refuses the cluster. Without the second, it does not ask nodes to enforce stops.
     hasStops: true,
     hasKeyStops: true,
+    hasManagedNamespaces: engine.view(CLUSTER_GROUP).level >= MANAGED_LEVEL || undefined,
   };
 }
 

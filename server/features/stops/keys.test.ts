@@ -1,11 +1,13 @@
 /** Stops without a rollout: undos, emergencies and agreements, and keys that are restricted, encrypted, moved or purged. */
 import { expect, test } from 'vitest';
 import type { Stop } from '../../../lib/contract/schemas/stops.ts';
+import { KEY_STOPS_LEVEL } from '../../state/levels.ts';
 import { type TestNamespace, put, reviewFixture } from '../change-requests/testing/review-fixture.ts';
 import { EncryptionFixture, OLD_KEY } from '../encryption/testing/encryption-fixture.ts';
 import { batch, listed, pipelineWrite, stopsOf, writeAndUndo } from './testing/stops.ts';
 
 const make = reviewFixture();
+const makeUnfinalized = reviewFixture({ level: KEY_STOPS_LEVEL });
 
 async function emergency(ns: TestNamespace, who: string, operations: readonly object[], isApply = false): Promise<unknown> {
   const { number } = (await ns.propose(who, operations, isApply ? { origin: 'apply' } : {})).json;
@@ -73,8 +75,8 @@ test('an emergency stops the keys that it names, without any policy', async () =
   expect(await pipelineWrite(ns, [{ op: 'delete', key: 'new' }], 'ada')).toBe('value-stopped');
 });
 
-test('the stops of an apply in an emergency bind everybody but its author, also after the rotation of a key', async () => {
-  const ns = await make({});
+test('at level 13, the stops of an apply in an emergency bind everybody but its author, also after the rotation of a key', async () => {
+  const ns = await makeUnfinalized({});
   const keyOf = async (name: string): Promise<string> =>
     String((await ns.fixture.api.post('/api/v1/keys', { name, role: 'admin' })).json['secret']);
   const [ci, rotated, other] = [await keyOf('ci'), await keyOf('ci'), await keyOf('other')];

@@ -34,7 +34,7 @@ export async function stopsOfKeys(
 export function describeStops(services: Services, rows: readonly StopRow[], authorOf: (accounts: Accounts) => Author): readonly Stop[] {
   const accounts = rows.some(({ appliedBy }) => appliedBy !== undefined) ? new Accounts(services) : undefined;
   const author = accounts && authorOf(accounts);
-  return rows.map(({ id, namespace, key, cause, actorId, actor, timeMs, number, revision, change, appliedBy }) => ({
+  return rows.map(({ id, namespace, key, cause, actorId, actor, timeMs, number, revision, change, appliedBy, fromApply }) => ({
     id,
     namespace,
     key,
@@ -45,6 +45,7 @@ export function describeStops(services: Services, rows: readonly StopRow[], auth
     request: number || undefined,
     revision: revision || undefined,
     change: change ?? undefined,
+    fromApply,
     own: (author && appliedBy && accounts.hasAuthor(appliedBy, author)) || undefined,
   }));
 }

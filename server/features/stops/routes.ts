@@ -14,7 +14,7 @@ import { BATCH_BODY_BYTES_MAX } from '../../http/limits.ts';
 import { readResponse, writeResponse } from '../../http/response.ts';
 import { route } from '../../http/route.ts';
 import { recordStops } from './record.ts';
-import { agreeWithStops, compareStops, liftStops, listStops } from './service.ts';
+import { agreeWithStops, compareStops, findAgreed, liftStops, listStops } from './service.ts';
 
 export const stopRoutes = [
   route<StopsQuery>({
@@ -76,10 +76,15 @@ export const stopRoutes = [
     right: 'write',
     kind: 'write',
     summary: 'End the stops with which files agree',
-    description: 'For pipelines. A stop stays if it, or its entry, is no longer the named one.',
+    description:
+      'For `apply`. A stop stays if it, or its entry, is no longer the named one. With only `manages`, a marked namespace gets no write.',
     body: StopAgreement,
     responses: { 200: { description: 'The keys whose stops have ended', schema: LiftedStops } },
-    handle: async ({ api, writeCall, params, body }) =>
-      writeResponse(await agreeWithStops(api.services, writeCall(), params.namespace, body), 200),
+    handle: async ({ api, call, writeCall, params, body }) => {
+      const agreed = await findAgreed(api.services, call, params.namespace, body);
+      return agreed === null
+        ? writeResponse(await agreeWithStops(api.services, writeCall(), params.namespace, body), 200)
+        : readResponse(agreed);
+    },
   }),
 ];

@@ -10,6 +10,8 @@ import { GroupsOfNamespaces } from '../../services/lists/needed-groups.ts';
 import { writeOrThrow } from '../../services/write/refusals.ts';
 import type { AgreeBody, LiftBody, Query, StopSortKey } from '../../state/types.ts';
 import { describeStops, sortKeyOf, stopsOfKeys } from './read.ts';
+import { requireCommandLevel } from '../../services/levels.ts';
+import { MANAGED_LEVEL } from '../../state/levels.ts';
 
 function isSortKey(value: unknown): value is StopSortKey {
   return Array.isArray(value) && value.length === 5 && value.every((one, at) => (at < 2 ? isText(one) : isRevision(one)));
@@ -76,12 +78,28 @@ export async function liftStops(
   return endStops(services, call, { type: 'lift-stops', namespace, change: input.change ?? null, key: input.key ?? null });
 }
 
+/** The mark of a namespace needs a write only once. @returns null if there is something to write */
+export async function findAgreed(
+  services: Services,
+  call: Call,
+  namespace: string,
+  { stops }: StopAgreement,
+): Promise<ReadResult<LiftedStops> | null> {
+  requireNamespace(call.principal, 'write', namespace);
+  if (stops.length > 0) return null;
+  await requireCommandLevel(services, call, MANAGED_LEVEL, namespace);
+  const query = { type: 'stops', namespace, prefix: '', scope: null, keys: null, after: null, rowsMax: 0 } as const;
+  const read = await services.reads.read(namespace, query, call);
+  return read.data.isMarked === true ? { ...read, data: { namespace, keys: [] } } : null;
+}
+
 export async function agreeWithStops(
   services: Services,
   call: WriteCall,
   namespace: string,
-  { stops }: StopAgreement,
+  { stops, manages, overwrites }: StopAgreement,
 ): Promise<WriteResult<LiftedStops>> {
   requireNamespace(call.principal, 'write', namespace);
-  return endStops(services, call, { type: 'agree-stops', namespace, stops });
+  if ((manages ?? overwrites) !== undefined) await requireCommandLevel(services, call, MANAGED_LEVEL, namespace);
+  return endStops(services, call, { type: 'agree-stops', namespace, stops, manages, overwrites });
 }

@@ -5,7 +5,7 @@
 import type { StoppedValue } from '../../../lib/contract/schemas/stops.ts';
 import type { UndoRequest, UndoStop } from '../../../lib/contract/schemas/undo.ts';
 import { compareValues } from '../../../lib/contract/compare-values.ts';
-import { isFailure } from '../../../lib/contract/stops.ts';
+import { isFailure, isOrdinary } from '../../../lib/contract/stops.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
 import { cliCommand, sentence } from '../../../lib/contract/sentence.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
@@ -120,7 +120,8 @@ export async function planStops(planner: Planner, { values }: Unpublished, steps
     const keys = some.map(({ value }) => value.key);
     const known = new Set<string>();
     for (const { key, number, cause } of (await stopsOfKeys(services, call, namespace, keys)).data)
-      if (!isFailure(cause)) known.add(`${number} ${key}`);
+      // `--overwrite` lifts the stop of an ordinary write, so that does not replace one of an undo.
+      if (!isFailure(cause) && !isOrdinary({ cause, request: number || undefined })) known.add(`${number} ${key}`);
     const missing = some.map(({ value }) => value).filter((value) => !known.has(`${'request' in value ? value.request : 0} ${value.key}`));
     if (missing.length === 0) continue;
     const own = new Set(missing.flatMap((value) => ('request' in value ? value.request : [])));

@@ -94,6 +94,8 @@ export class ApplyContext {
   #rolloutNamespaces: ReadonlySet<string> | null = null;
   /** Whether a namespace may have stops in force, for those that were written since the last change of a stop. */
   readonly #hasStops = new Map<string, boolean>();
+  /** The namespaces that have had the mark of `apply` in this group. */
+  #everMarked: Set<string> | null = null;
 
   /** Maximum number of entries that the deletion of a namespace deletes in one step. */
   readonly endedAtOnceMax: number;
@@ -166,6 +168,10 @@ export class ApplyContext {
 
   get actor(): Actor {
     return this.#actor;
+  }
+
+  get requestId(): string {
+    return this.#requestId;
   }
 
   /** Milliseconds of the stamp, which is the only time that commands know. */
@@ -274,7 +280,8 @@ export class ApplyContext {
   storeCells(table: string, cells: Readonly<Record<string, Cell>>): void {
     this.progress.lastRowId += 1;
     if (table === 'rollouts') this.#rolloutNamespaces = null;
-    if (table === 'stops') this.#hasStops.clear();
+    if (table === 'stops') this.#hasStops.delete(cells['namespace'] as string);
+    if (table === 'managed_namespaces') this.#everMarked?.add(cells['namespace'] as string);
     must(this.statements.namespaceTables.get(table), `${table} moves with its namespace`).put({ ...cells, id: this.progress.lastRowId });
   }
 
@@ -292,6 +299,13 @@ export class ApplyContext {
     const found = this.statements.stops.ofNamespace.get({ namespace }) !== undefined;
     this.#hasStops.set(namespace, found);
     return found;
+  }
+
+  /** When `apply` marked a namespace; null if it has no mark. Writes to other namespaces need no query. */
+  markedSinceMs(namespace: string): number | null {
+    const { stops } = this.statements;
+    this.#everMarked ??= new Set(stops.everMarked.all().map((row) => row.namespace));
+    return this.#everMarked.has(namespace) ? (stops.mark.get({ namespace })?.sinceMs ?? null) : null;
   }
 
   namespaceExists(namespace: string): boolean {

@@ -6,6 +6,7 @@ import { FIRST_CHANGE } from '../genesis.ts';
 import type { CommandBody, CommandResult } from '../types.ts';
 import { recoverFromAudit } from '../identity/users/from-audit.ts';
 import { recordEarlierStops } from '../stops/from-steps.ts';
+import { endOutdatedStops } from '../stops/outdated.ts';
 import type { ApplyContext } from './context.ts';
 
 export function applyRaiseLevel(context: ApplyContext, body: Extract<CommandBody, { type: 'raise-level' }>): CommandResult {
@@ -25,8 +26,10 @@ export function applyRaiseLevel(context: ApplyContext, body: Extract<CommandBody
     if (progress.level < IDENTITY_LEVEL && body.level >= IDENTITY_LEVEL) recoverFromAudit(context);
     if (progress.level < MANAGED_LEVEL && body.level >= MANAGED_LEVEL) statements.holds.clear.run();
     const gainsStops = progress.level < STOPS_LEVEL && body.level >= STOPS_LEVEL;
+    const formerLevel = progress.level;
     progress.level = body.level;
     if (gainsStops) recordEarlierStops(context);
+    if (formerLevel < MANAGED_LEVEL && body.level >= MANAGED_LEVEL) endOutdatedStops(context, formerLevel);
     statements.markFormat(body.level);
     context.audit({ action: 'cluster.level-raised', message: `to level ${body.level}` });
   }

@@ -23,6 +23,7 @@ import { prepareValueTables } from '../encryption/value-tables.ts';
 import { prepareRedact } from '../redaction/texts.ts';
 import { prepareDescriptionHistory } from '../descriptions/history.ts';
 import { prepareHoldStore } from '../holds/schema.ts';
+import { prepareIsApplied } from '../stops/applied.ts';
 import { prepareStopStore } from '../stops/store.ts';
 import { preparePurgeStore } from '../purge/schema.ts';
 import { entryStatements, namespaceStatements } from '../entries/statements.ts';
@@ -133,6 +134,7 @@ export function prepareStatements(connection: Connection) {
     holds: () => prepareHoldStore(db),
     rollouts: () => prepareRolloutStore(db),
     stops: () => prepareStopStore(db),
+    isApplied: () => prepareIsApplied(db),
     namespaceTables: () => prepareNamespaceTables(connection),
   });
 }

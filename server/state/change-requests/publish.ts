@@ -24,6 +24,7 @@ import type { PublishBody, RequestHead, RequestRefusal } from './types.ts';
 import { updateRollout, findRollout, refuseInProgress, isRolling } from '../rollouts/record.ts';
 import { bindingStop, hasUnseenStop } from '../stops/enforce.ts';
 import { endFailures, endOwnStops, isAtKeyStopsLevel, isAtStopsLevel, stopEmergency, stopRevisions } from '../stops/record.ts';
+import { afterPublication, appliedKeys, hasNothingLeft } from '../stops/writes.ts';
 import { valueFields } from '../stored-value.ts';
 import { CHANGES_LEVEL, batchOperationsMaxAt } from '../levels.ts';
 import { isTypeFromFile } from '../../../lib/contract/text-v06.ts';
@@ -112,6 +113,7 @@ function updateStops(
   head: RequestHead,
   body: PublishBody,
   changes: readonly StoredChange[],
+  written: readonly Change[],
   decided: ReadonlySet<string>,
 ): void {
   endOwnStops(context, head);
@@ -125,12 +127,20 @@ function updateStops(
       keys.map(({ key }) => key),
     );
   const isStoppedAsUndo = ({ undoes }: StoredChange): boolean => undoes !== null && undoes !== '[]';
-  if (body.emergency !== null)
-    stopEmergency(
-      context,
-      head,
-      keys.filter((one) => decided.has(one.key) && !isStoppedAsUndo(one)).map(({ key }) => key),
-    );
+  const applied = appliedKeys(context, head, changes);
+  const stopped = keys.filter((one) => isStoppedAsUndo(one) || (body.emergency !== null && decided.has(one.key) && !applied.has(one.key)));
+  stopEmergency(
+    context,
+    head,
+    stopped.flatMap((one) => (isStoppedAsUndo(one) ? [] : one.key)),
+  );
+  afterPublication(
+    context,
+    head,
+    changes,
+    written,
+    stopped.map(({ key }) => key),
+  );
 }
 
 /** Marks the rollout of a request as published, if it has one in progress. */
@@ -154,7 +164,8 @@ export function applyPublish(context: ApplyContext, body: PublishBody): CommandR
   const rolling = body.rollout === undefined ? head : findRollout(head, body.rollout);
   if ('kind' in rolling) return rolling;
   if (isRolling(head) && body.rollout === undefined && emergency === null) return refuseInProgress(head);
-  const refusal = checkPublishable(context, head, emergency === null ? body.approvals : null, body.settled);
+  const needsApprovals = emergency === null && !hasNothingLeft(context, head, body.settled);
+  const refusal = checkPublishable(context, head, needsApprovals ? body.approvals : null, body.settled);
   if (refusal !== null) return refusal;
   const changes = context.statements.requests.changes(head);
   const operations = operationsOf(context, head, changes, body.settled);
@@ -179,7 +190,7 @@ export function applyPublish(context: ApplyContext, body: PublishBody): CommandR
   });
   if (written.kind !== 'written') return written;
   const decided = decidedKeys(head, changes, written.changes);
-  updateStops(context, head, body, changes, decided);
+  updateStops(context, head, body, changes, written.changes, decided);
   const overruled = emergency !== null && isAtStopsLevel(context) ? endOverruled(context, head, decided, body.compatible ?? []) : [];
   const terms = emergency !== null && isAtKeyStopsLevel(context) ? { terms: body.terms } : {};
   const published = {

@@ -156,6 +156,10 @@ export function prepareRequestReads(
     };
   }
 
+  function undoOf(head: RequestHead): ReturnType<typeof revertedOf> {
+    return head.published === null ? {} : revertedOf(head, store.changes(head), history, stops);
+  }
+
   function changesOf(head: RequestHead, withBases: boolean, point: ReadPoint, asOf?: number): readonly RequestChangeRow[] {
     let baseBytes = 0;
     return store.changes(head, asOf).map((change) => {
@@ -192,11 +196,11 @@ export function prepareRequestReads(
         steps: detail === 'all' ? store.steps.all({ namespace, number }) : [],
         ...(head.iteration > 1 ? { changedIn: store.changedIn(head) } : {}),
         ...(asOf === undefined ? {} : { asOf }),
-        ...(detail === 'all' && { reverted: revertedOf(head, store.changes(head), history, stops) }),
+        ...(detail === 'all' && undoOf(head)),
       };
     },
 
-    changeRequests: (query, point) => listRequests(pages, store, query, point, (head) => rowOf(head, point)),
+    changeRequests: (query, point) => listRequests(pages, store, query, point, (head) => ({ ...rowOf(head, point), ...undoOf(head) })),
 
     entryHeads: ({ namespace, keys }, point) =>
       keys.flatMap((key) => {

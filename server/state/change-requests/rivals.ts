@@ -4,6 +4,7 @@ import { commandFor } from '../../../lib/contract/change-requests.ts';
 import { isUnderWay } from '../../../lib/contract/life-cycle.ts';
 import type { ApplyContext } from '../apply/context.ts';
 import { isRolling, rollBack } from '../rollouts/record.ts';
+import { isAtManagedLevel } from '../stops/marks.ts';
 import { isAtKeyStopsLevel, stopRequest, stopperOf } from '../stops/record.ts';
 import { recordStep, refuse } from './record.ts';
 import type { Compatible, RequestHead, RequestRefusal, RequestResult } from './types.ts';
@@ -77,7 +78,10 @@ export function endOverruled(
   keys: ReadonlySet<string>,
   compatible: Compatible,
 ): readonly number[] {
-  const rivals = rivalsOf(context, emergency, keys, compatible);
+  // A waiting request of `apply` goes on if the emergency has written the values that it proposes.
+  const goesOn = ({ head, differing }: Rival): boolean =>
+    isAtManagedLevel(context) && head.origin === 'apply' && !isRolling(head) && differing.length === 0;
+  const rivals = rivalsOf(context, emergency, keys, compatible).filter((rival) => !goesOn(rival));
   for (const { head, differing } of isAtKeyStopsLevel(context) ? [] : rivals)
     if (isRolling(head) || isSetToRollOut(head)) stopRequest(context, head, stopperOf(context, 'overwritten'), new Set(differing));
   const textOf = ({ shared }: Rival): string => `${context.actor.name} wrote ${shared[0]} in an emergency`;

@@ -10,6 +10,7 @@ import { guardSecret } from '../identity/apply/documents.ts';
 import { applyRolloutStep } from '../rollouts/apply.ts';
 import { refuseInProgress, isRolling } from '../rollouts/record.ts';
 import { storeWait } from '../rollouts/wait.ts';
+import { mark } from '../stops/marks.ts';
 import { endOwnStops, isAtKeyStopsLevel, stopRequest, stopperOf } from '../stops/record.ts';
 import { leaveBlocks, takeBlocks } from './blocks.ts';
 import { removeRequest } from './retention.ts';
@@ -132,6 +133,7 @@ function startIteration(context: ApplyContext, head: RequestHead, step: StepOf<'
     dependsOn: step.dependsOn ?? head.dependsOn,
     change: leavesChange ? undefined : head.change,
     terms: undefined,
+    reveals: step.kind === 'create' ? step.reveals : undefined,
     isUndo: isUndo(context.statements.requests.changes(head)) || undefined,
   };
   return recordStep(context, next, { kind: step.kind, action: head.isPrivate ? 'request.opened' : 'request.edited' });
@@ -173,6 +175,7 @@ function create(context: ApplyContext, namespace: string, step: StepOf<'create'>
   };
   const refusal = checkPart(context, emptyHead) ?? (step.forEmergency === true ? null : checkOpenLimit(context, namespace));
   const result = refusal ?? startIteration(context, emptyHead, step, !step.draft);
+  if (result.kind === 'request' && step.origin === 'apply') mark(context, namespace);
   if (result.kind === 'request' && newest?.state === 'expired') removeRequest(context, { namespace, number: newest.number });
   return result;
 }

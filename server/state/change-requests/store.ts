@@ -20,6 +20,8 @@ type RequestName = Pick<RequestHead, 'namespace' | 'number'>;
 /** A change without its value. */
 export interface StoredChange extends Pick<RequestChangeRow, 'op' | 'key' | 'revision' | 'type' | 'description'> {
   readonly id: number;
+  /** The one that has last set it. */
+  readonly iteration: number;
   readonly bytes: number;
   readonly isPurged: boolean;
   readonly keepResolvedAt: string | null;

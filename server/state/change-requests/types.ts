@@ -31,7 +31,7 @@ import type { Authorship, Participant } from './authorship.ts';
 import { ENDS_STOPS, OWN_EMERGENCIES, TERMS, type Terms, UNDOES } from '../stops/types.ts';
 import { BASIS, COMPATIBLE, PLAN, ROLLOUT_STEPS, type RolloutHead, SETTLED, UNTESTED, WAIT, WAIT_STEP } from '../rollouts/types.ts';
 import type { Plan, RolloutCause, Wait } from '../../../lib/contract/rollouts.ts';
-import { CHANGES_LEVEL, KEY_STOPS_LEVEL, QUEUE_LEVEL } from '../levels.ts';
+import { CHANGES_LEVEL, KEY_STOPS_LEVEL, MANAGED_LEVEL, QUEUE_LEVEL } from '../levels.ts';
 
 export const PUT_CONDITIONS = {
   /** The key must be restricted. The proposer checks that, under the epoch of the command. */
@@ -96,6 +96,8 @@ const CREATE_FIELDS = {
   publishMode: addedAtLevel(CHANGES_LEVEL, oneOf(PUBLISH_MODES)),
   /** It is about to be published, so it does not count as one more open request. */
   forEmergency: addedAtLevel(KEY_STOPS_LEVEL, setFlag),
+  /** It is a request of `apply`, and its proposer may reveal restricted values. */
+  reveals: addedAtLevel(MANAGED_LEVEL, setFlag),
 };
 
 const SUPERSEDE_FIELDS = {
@@ -180,7 +182,7 @@ export const PUBLISH_FIELDS = {
   terms: TERMS,
   settled: SETTLED,
   endsStops: ENDS_STOPS,
-  /** With `emergency`, at level 12. */
+  /** With `emergency`, at level 12 and from level 14 on. */
   compatible: COMPATIBLE,
   ownEmergencies: OWN_EMERGENCIES,
   /** With `rollout`: no instance uses the changed keys. */
@@ -244,6 +246,8 @@ export interface RequestHead extends Authorship {
   readonly rollout?: RolloutHead | undefined;
   readonly reverts: number | null;
   readonly origin?: RequestOrigin | undefined;
+  /** Of an unedited request of `apply`: set if its restricted values may be compared with the entries. */
+  readonly reveals?: true | undefined;
   readonly part?: Part | undefined;
   /** Id of the change that the request belongs to. */
   readonly change?: string | undefined;
@@ -281,6 +285,10 @@ export interface RequestRow extends RequestHead {
   readonly stop?: Pick<StepRow, 'kind' | 'actorId' | 'actor' | 'text'> | undefined;
   /** With `stop`: set while it has a user's stop in force. */
   readonly isStoppedByUser?: true | undefined;
+  /** Of a published request, in lists and with `all`: the last undo of its writes that still has its effect. */
+  readonly reverted?: (Pick<StepRow, 'actorId' | 'actor' | 'timeMs'> & { readonly isPartial: boolean }) | undefined;
+  /** Set instead if its undos have been undone in turn. */
+  readonly isInForceAgain?: true | undefined;
 }
 
 export interface RequestChangeRow extends ProposedChange {
@@ -329,8 +337,6 @@ export interface RequestQueries {
           /** Of an edited request: the last iteration that edited its changes. */
           readonly changedIn?: number | undefined;
           readonly asOf?: number | undefined;
-          /** With `all`, of a published request: the last undo of its writes. */
-          readonly reverted?: (Pick<StepRow, 'actorId' | 'actor' | 'timeMs'> & { readonly isPartial: boolean }) | undefined;
         })
       | null;
   };

@@ -126,8 +126,13 @@ export type Change =
     }
   | { readonly op: 'delete'; readonly key: string; readonly revision: number; readonly previousRevision: number };
 
+/** Says that an ordinary write has stopped its keys, and whether it has replaced a value from `apply`. */
+export interface OrdinaryStops {
+  readonly fromApply: boolean;
+}
+
 export type EntryResult =
-  | { readonly kind: 'written'; readonly namespaceCreated: boolean; readonly changes: readonly Change[] }
+  | { readonly kind: 'written'; readonly namespaceCreated: boolean; readonly changes: readonly Change[]; readonly stopped?: OrdinaryStops }
   | {
       readonly kind: 'namespace';
       readonly created: boolean;
@@ -137,7 +142,7 @@ export type EntryResult =
       readonly updatedAtMs: number;
       readonly entries: number;
     }
-  | { readonly kind: 'namespace-deleted'; readonly entriesDeleted: number }
+  | { readonly kind: 'namespace-deleted'; readonly entriesDeleted: number; readonly stopped?: OrdinaryStops }
   | { readonly kind: 'refused'; readonly code: 'version-conflict'; readonly operation: number; readonly current: EntryState | null }
   | { readonly kind: 'refused'; readonly code: 'description-conflict'; readonly operation: number }
   | { readonly kind: 'refused'; readonly code: 'namespace-conflict'; readonly exists: boolean }

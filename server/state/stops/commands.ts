@@ -5,6 +5,7 @@ import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import { endCarriers } from '../change-requests/rivals.ts';
 import type { Commands } from '../commands/declaration.ts';
 import { liveRevision } from '../entries/apply/entries.ts';
+import { mark } from './marks.ts';
 import { end, isAtKeyStopsLevel, stopRequest, stopRevisions, stopperOf } from './record.ts';
 import { AGREE_FIELDS, LIFT_FIELDS, STOP_FIELDS } from './types.ts';
 
@@ -52,7 +53,8 @@ export const STOP_COMMANDS: Commands<'stop-values' | 'lift-stops' | 'agree-stops
     level: KEY_STOPS_LEVEL,
     scope: 'namespace',
     fields: AGREE_FIELDS,
-    apply: (context, { namespace, stops }) => {
+    apply: (context, { namespace, stops, manages, overwrites }) => {
+      if (manages === true) mark(context, namespace);
       const agreed = stops.flatMap(({ key, id, revision }) =>
         liveRevision(context, namespace, key) === revision
           ? context.statements.stops.ofKey.all({ namespace, key }).filter((stop) => stop.id === id)
@@ -60,7 +62,7 @@ export const STOP_COMMANDS: Commands<'stop-values' | 'lift-stops' | 'agree-stops
       );
       for (const stop of agreed) end(context, stop);
       const keys = [...new Set(agreed.map((stop) => stop.key))];
-      const message = `the files agree with ${joinTruncated(keys, KEYS_NAMED_MAX)}`;
+      const message = `the files ${overwrites === true ? 'overwrite' : 'agree with'} ${joinTruncated(keys, KEYS_NAMED_MAX)}`;
       if (keys.length > 0) context.audit({ action: 'stop.lifted', namespace, count: keys.length, message });
       return { kind: 'stops-lifted', keys };
     },

@@ -2,7 +2,9 @@
 import { binds } from '../../../lib/contract/stops.ts';
 import type { ApplyContext } from '../apply/context.ts';
 import type { RequestHead } from '../change-requests/types.ts';
+import { findHead } from '../entries/apply/entries.ts';
 import type { CommandResult } from '../types.ts';
+import { isMarked } from './marks.ts';
 import { isAtKeyStopsLevel, isAtStopsLevel } from './record.ts';
 import type { StoredStop } from './store.ts';
 import type { StopName } from './types.ts';
@@ -18,6 +20,9 @@ export function bindingStop(
   changes: Changes,
   { hasRollout, ownEmergencies = [] }: { readonly hasRollout: boolean; readonly ownEmergencies?: readonly number[] | undefined },
 ): StoredStop | undefined {
+  // A key of a deleted namespace gets its stop together with its deletion, which may be pending.
+  if (context.deletions.of(namespace).length > 0 && isMarked(context, namespace))
+    for (const { key } of changes) findHead(context, namespace, key);
   if (!context.mayHaveStops(namespace)) return undefined;
   const isOwn = ({ cause, number }: StoredStop): boolean => cause === 'overwritten' && ownEmergencies.includes(number);
   return changes

@@ -36,7 +36,7 @@ export function end(context: ApplyContext, stop: StoredStop | undefined): void {
   if (stop?.isEnded === 0) context.store(stops, { ...stop, isEnded: 1 });
 }
 
-/** An undo or an emergency takes the place of the earlier ones of its key, so that they do not pile up where no pipeline ends them. */
+/** An undo or an emergency takes the place of the earlier undos and writes of its key, so that they do not pile up where no pipeline ends them. */
 function endReplaced(context: ApplyContext, namespace: string, key: string, isWritten = true): void {
   for (const stop of context.statements.stops.ofKey.all({ namespace, key }))
     if (stop.revision !== 0 || (isWritten && stop.cause === 'overwritten')) end(context, stop);
@@ -84,7 +84,7 @@ export function stopRevisions(
     const row = statements.revision.get({ namespace, key, revision });
     if (row === undefined && !isOfKey) continue;
     const id = row?.origin === null ? entryIdsAtLevel(row.positionIndex, progress.level).first : null;
-    const change = (id === null ? null : statements.stops.changeOfEvent.get({ id })?.change) ?? context.change;
+    const change = (id === null ? null : statements.stops.event.get({ id })?.change) ?? context.change;
     const name = { namespace, key, number: 0, iteration: 0, revision };
     const live = isOfKey && isWritten ? findHead(context, namespace, key)?.revision : statements.stops.named.get(name)?.live;
     if (isOfKey) endReplaced(context, namespace, key, isWritten);

@@ -1,7 +1,7 @@
-/** The table of stops. A key has a row for each request that stops it, and one for its last undo. */
+/** The tables of stops. A key has a row for each request that stops it, one for its last undo, and one for its last ordinary write. */
 import { sql } from 'drizzle-orm';
 import { index, integer, sqliteTable, text, uniqueIndex } from 'drizzle-orm/sqlite-core';
-import { STOPS_LEVEL } from '../levels.ts';
+import { MANAGED_LEVEL, STOPS_LEVEL } from '../levels.ts';
 import type { StopCause } from '../../../lib/contract/stops.ts';
 import type { TableDeclaration } from '../tables/declaration.ts';
 
@@ -11,12 +11,12 @@ export const stops = sqliteTable(
     id: integer('id').primaryKey(),
     namespace: text('namespace').notNull(),
     key: text('key').notNull(),
-    /** Of the request; both are 0 for a revision. */
+    /** Of the request; both are 0 for an undo and for an ordinary write. */
     number: integer('number').notNull(),
     iteration: integer('iteration').notNull(),
-    /** The first revision that an undo has taken back; 0 for a request. */
+    /** The first revision that an undo has taken back; 0 for any other stop. */
     revision: integer('revision').notNull(),
-    /** The revision that the entry had when a request was stopped or, from level 13 on, that an undo has written; 0 for none. */
+    /** The revision that the entry had when a request was stopped or, from level 13 on, that an undo or a user has written; 0 for none. */
     live: integer('live').notNull(),
     /** Nothing reads it, but it is part of the state of level 12. */
     reveals: integer('is_vouched').$type<0 | 1>().notNull(),
@@ -43,4 +43,23 @@ export const STOPS_TABLE: TableDeclaration = {
   key: [stops.namespace, stops.number, stops.key, stops.iteration, stops.revision],
   move: 'with-namespace',
   retention: 'ended ones with their request or revision',
+};
+
+export const managedNamespaces = sqliteTable(
+  'managed_namespaces',
+  {
+    id: integer('id').primaryKey(),
+    namespace: text('namespace').notNull(),
+    /** When `apply` marked it. Null once the mark has ended, because a move copies no deletions. */
+    sinceMs: integer('since_ms'),
+  },
+  (t) => [uniqueIndex('managed_namespaces_by_name').on(t.namespace)],
+);
+
+export const MANAGED_NAMESPACES_TABLE: TableDeclaration = {
+  table: managedNamespaces,
+  since: MANAGED_LEVEL,
+  key: [managedNamespaces.namespace],
+  move: 'with-namespace',
+  retention: 'one row for each namespace that `apply` has ever covered',
 };

@@ -1,9 +1,9 @@
 /** Statements on the table of stops, for the writer and for readers. */
-import { and, eq, lt, sql } from 'drizzle-orm';
+import { and, desc, eq, gt, lt, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { KEY_STOPS_LEVEL } from '../levels.ts';
 import { audit } from '../schema.ts';
-import { stops } from './schema.ts';
+import { managedNamespaces, stops } from './schema.ts';
 
 const p = sql.placeholder;
 
@@ -34,7 +34,10 @@ export function prepareStopStore(db: BetterSQLite3Database) {
     ofNamespace: select().where(and(inNamespace, isInForce)).orderBy(key, number, iteration, revision).prepare(),
     ofKey: select().where(and(ofKey, isInForce)).orderBy(number, iteration, revision).prepare(),
     /** Ended ones too. */
-    undosOfKey: select().where(and(ofKey, isUndo)).orderBy(revision).prepare(),
+    undosOfKey: select()
+      .where(and(ofKey, isUndo, gt(revision, 0)))
+      .orderBy(revision)
+      .prepare(),
     after: select().where(and(isInForce, isAfter)).orderBy(namespace, key, number, iteration, revision).limit(STOP_PAGE_ROWS).prepare(),
     dropBelow: db
       .delete(stops)
@@ -44,8 +47,21 @@ export function prepareStopStore(db: BetterSQLite3Database) {
       .delete(stops)
       .where(and(inNamespace, eq(number, p('number')), mayExpire))
       .prepare(),
-    changeOfEvent: db
-      .select({ change: audit.change })
+    mark: db
+      .select({ sinceMs: managedNamespaces.sinceMs })
+      .from(managedNamespaces)
+      .where(eq(managedNamespaces.namespace, p('namespace')))
+      .prepare(),
+    everMarked: db.select({ namespace: managedNamespaces.namespace }).from(managedNamespaces).prepare(),
+    lastRise: db
+      .select({ hlc: audit.hlc })
+      .from(audit)
+      .where(sql`${audit.action} = 'cluster.level-raised'`)
+      .orderBy(desc(audit.id))
+      .limit(1)
+      .prepare(),
+    event: db
+      .select({ change: audit.change, actorId: audit.actorId })
       .from(audit)
       .where(eq(audit.id, p('id')))
       .prepare(),

@@ -1,5 +1,5 @@
 /** Commands and queries of stops, from command level 12 on. They are part of the contract in `../types.ts`. */
-import { KEY_STOPS_LEVEL, STOPS_LEVEL } from '../levels.ts';
+import { KEY_STOPS_LEVEL, MANAGED_LEVEL, STOPS_LEVEL } from '../levels.ts';
 import type { StopCause } from '../../../lib/contract/stops.ts';
 import type { Authorship } from '../change-requests/authorship.ts';
 import { type Infer, type InferShape, addedAtLevel, count, flag, list, nullable, object, setFlag, text } from '../commands/fields.ts';
@@ -51,8 +51,15 @@ export interface LiftResult {
   readonly keys: readonly string[];
 }
 
-/** Each names a stop by its id, and the revision that its entry must still have (0: none). */
-export const AGREE_FIELDS = { namespace: text, stops: list(object({ key: text, id: count, revision: count })) };
+export const AGREE_FIELDS = {
+  namespace: text,
+  /** Each names a stop by its id, and the revision that its entry must still have (0: none). */
+  stops: list(object({ key: text, id: count, revision: count })),
+  /** Marks the namespace. */
+  manages: addedAtLevel(MANAGED_LEVEL, setFlag),
+  /** The files differ, and are about to replace the entries. */
+  overwrites: addedAtLevel(MANAGED_LEVEL, setFlag),
+};
 export type AgreeBody = { readonly type: 'agree-stops' } & InferShape<typeof AGREE_FIELDS>;
 
 export interface StopRow extends StopName {
@@ -66,6 +73,8 @@ export interface StopRow extends StopName {
   readonly change: string | null;
   /** Of the stop of an `apply --emergency`: who has opened its request. */
   readonly appliedBy?: Authorship | undefined;
+  /** Set if the replaced value, or the stopped request, is known to come from `apply`. */
+  readonly fromApply?: true | undefined;
 }
 
 /** Lists of stops are in ascending order of this key. */
@@ -84,6 +93,7 @@ export interface StopQueries {
       readonly after: StopSortKey | null;
       readonly rowsMax: number;
     };
-    readonly a: { readonly rows: readonly StopRow[]; readonly more: boolean };
+    /** `isMarked`: the query names a namespace, and `apply` has marked that. */
+    readonly a: { readonly rows: readonly StopRow[]; readonly more: boolean; readonly isMarked?: true };
   };
 }

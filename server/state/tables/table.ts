@@ -12,7 +12,7 @@ import { LOCAL_USERS_TABLE, USER_REMOVALS_TABLE } from '../identity/users/schema
 import { ROLLOUT_TABLES } from '../rollouts/schema.ts';
 import { ENCRYPTION_TABLE } from '../encryption/schema.ts';
 import { HOLDS_TABLE } from '../holds/schema.ts';
-import { STOPS_TABLE } from '../stops/schema.ts';
+import { MANAGED_NAMESPACES_TABLE, STOPS_TABLE } from '../stops/schema.ts';
 import { PURGES_TABLE } from '../purge/schema.ts';
 
 const GROUP_DATA = { stays: 'describes the group itself' };
@@ -130,4 +130,5 @@ export const TABLES: readonly TableDeclaration[] = [
   DESCRIPTION_HISTORY_TABLE,
   STOPS_TABLE,
   PASSING_BLOCKS_TABLE,
+  MANAGED_NAMESPACES_TABLE,
 ];

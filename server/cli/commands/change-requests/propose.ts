@@ -5,7 +5,7 @@ import { isActive } from '../../../../lib/contract/rollouts.ts';
 import type { RequestReceipt, RequestSummary } from '../../../../lib/contract/schemas/change-requests.ts';
 import type { BatchOperation } from '../../../../lib/contract/schemas/entries.ts';
 import type { RolloutPlan } from '../../../../lib/contract/schemas/rollouts.ts';
-import { APPLY_SOURCE, ChangeExecutor, type DoneStep } from '../../../../lib/changes/executor.ts';
+import { ChangeExecutor, type DoneStep } from '../../../../lib/changes/executor.ts';
 import type { NamespaceChange } from '../../../../lib/changes/steps.ts';
 import { isRefusal, needsRequest, refusalsIn } from '../../../../lib/changes/validate-batches.ts';
 import { confirmOption, flagOption, textOption } from '../../arguments.ts';
@@ -21,6 +21,7 @@ import type { ReusedRequest, SupersedeResult } from './supersede.ts';
 import type { OpenedRequest } from '../../../../lib/changes/proposal.ts';
 import type { RequestName } from '../../../../lib/client/resources/change-requests.ts';
 import { covers } from '../../../../lib/contract/scope.ts';
+import { APPLY_SOURCE } from '../../../../lib/contract/stops.ts';
 import { dependenciesOf } from '../../../../lib/contract/text-v06.ts';
 import { joinTruncated } from '../../../../lib/kernel/truncate.ts';
 import { absentOf, reportNewInRequest } from '../../new-namespace.ts';
@@ -34,7 +35,7 @@ interface ProposeOptions {
   /** What `apply` has done with the requests of its earlier runs. */
   readonly earlier?: Omit<SupersedeResult, 'overtaken'>;
   readonly plan?: Plan;
-  /** Of a command that heeds stops: where it proposes nothing. */
+  /** Where `apply` proposes nothing, because of stops. */
   readonly skipped?: Skipped | undefined;
   /** Used without `--message`. */
   readonly title?: string | undefined;
@@ -110,7 +111,7 @@ async function openRequests(
     if (!isRefusal(failure.cause)) throw unpublishedError(publishing, receipt, failure.cause);
     // The next run of `apply` takes up its request. Any other would stay behind, and be out of date soon.
     const isStopped = isConfmanError(failure.cause, 'value-stopped');
-    const isOutrun = earlier === undefined && (isStopped || isConfmanError(failure.cause, 'key-queued'));
+    const isOutrun = earlier === undefined && isConfmanError(failure.cause, 'key-queued');
     const isClosed = kept === undefined && (await closeRefused(publishing, connection, receipt, isOutrun));
     if (isClosed) requests.pop();
     if (isStopped)
@@ -220,7 +221,7 @@ export async function propose(
   connection: Connection,
   namespace: string,
   operations: readonly BatchOperation[],
-  options: Pick<ProposeOptions, 'title' | 'skipped'> = {},
+  options: Pick<ProposeOptions, 'title'> = {},
 ): Promise<void> {
   const { client, write, print } = connection;
   // Refuses a cluster that is too old, although the command may be a plain one such as `put`.

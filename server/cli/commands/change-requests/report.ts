@@ -13,7 +13,7 @@ import { NAMESPACES_AT_ONCE } from '../../plan/plan.ts';
 import { printable } from '../../text-table.ts';
 import type { Skipped } from '../../plan/skipped.ts';
 import { skippedData } from '../../plan/stops.ts';
-import { sayStopped } from '../../say-stopped.ts';
+import { type KeyName, sayStopped, stoppedBy } from '../../say-stopped.ts';
 import { watchOrDetach } from '../rollouts/wait.ts';
 import { type Attempt, type Ending, isUnchanged, nameOf } from '../rollouts/attempt.ts';
 import { type Followed, failureOf, followRequests } from '../rollouts/follow.ts';
@@ -124,11 +124,11 @@ function changeOf(requests: readonly ProposedRequest[], receipts: readonly Recei
 
 async function resultOf(run: Run, connection: Connection, { requests, errors }: Proposed, isFollowing: boolean): Promise<Result> {
   const accepted = requests.filter(({ isRefused }) => isRefused !== true);
-  const stopped: Record<'namespace' | 'key', string>[] = [];
+  const stopped: KeyName[] = [];
   const lines = await mapConcurrently(accepted, NAMESPACES_AT_ONCE, async (one): Promise<readonly [Receipt, string]> => {
     if (one.isJoined === true) return [one.receipt, ''];
     const request = await detailsOf(connection, one);
-    if (request?.emergency) stopped.push(...request.changes.map(({ key }) => ({ namespace: request.namespace, key })));
+    stopped.push(...stoppedBy(request));
     const outcome = request !== undefined && isUnchanged(request) ? 'unchanged' : 'published';
     const receipt: Receipt = one.receipt.state === 'published' ? { ...one.receipt, outcome } : one.receipt;
     return [receipt, receiptText(run, receipt, request, one.hasOwnPlan) + endedText(receipt)];
@@ -141,6 +141,7 @@ async function resultOf(run: Run, connection: Connection, { requests, errors }: 
   if (attempts.length > 0 && errors.length > 0)
     await run.io.stderr.write(`confman: ${explain(errors[0])}\nwaiting for the other requests\n`);
   const followed = await followRequests(run, connection, attempts);
+  await sayStopped(run, connection, { keys: followed.flatMap(({ request }) => stoppedBy(request)) });
   const byName = new Map(followed.map((one) => [nameOf(one), one]));
   const receipts = opened.map((one) => finalReceipt(one, byName.get(nameOf(one))));
   return { receipts, change: changeOf(requests, receipts), text: '', errors: [...errors, failureOf(run, followed) ?? []].flat() };

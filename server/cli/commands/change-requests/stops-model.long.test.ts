@@ -1,5 +1,5 @@
 /**
- * Mixes commits, direct and proposing pipelines, saved plans, undos, emergencies and lifts in seeded orders, on scalars, maps, whole files
+ * Mixes commits, direct and proposing pipelines, saved plans, edits by hand, imports, undos, emergencies and lifts in seeded orders, on scalars, maps, whole files
  * and secrets. The search in `e2e/simulated` adds rollouts and concurrency.
  */
 import { expect, test } from 'vitest';
@@ -34,7 +34,7 @@ class Team {
   /** `ci` cannot read secrets. */
   readonly #job: 'ci' | 'root';
   readonly #files = new Map(NAMESPACES.flatMap((one) => Object.entries(FIRST).map(([key, value]) => [`${one} ${key}`, value])));
-  /** Whether each stop is that of the pipeline's own emergency. */
+  /** Whether a key has only the stop of an ordinary write. */
   readonly #stops = new Map<string, boolean>();
   #published: Values = new Map();
   #count = 0;
@@ -96,7 +96,7 @@ class Team {
   }
 
   /** Runs the pipeline. A saved plan may be overtaken by an emergency. */
-  async #run(kind: 'apply' | 'import' | 'saved plan' | 'emergency', overtaken?: string): Promise<number> {
+  async #run(kind: 'apply' | 'overwrite' | 'saved plan' | 'emergency', overtaken?: string): Promise<number> {
     this.#commit();
     // Pruning spares a secret that the job cannot read.
     const isChanged = (id: string): boolean => (this.#isUnread(id) ? this.#files.has(id) : this.#files.get(id) !== this.#published.get(id));
@@ -105,18 +105,24 @@ class Team {
     const how = kind === 'emergency' ? '--emergency outage' : this.#hasReview ? '--when-approved' : '';
     if (kind === 'saved plan') await pipeline.ok(this.#job, `plan ${this.#source} --out saved.plan`);
     if (overtaken !== undefined) await this.#emergency(overtaken);
-    const line = kind === 'saved plan' ? 'apply saved.plan' : `${kind === 'import' ? kind : 'apply'} ${this.#source} --yes`;
+    const line =
+      kind === 'saved plan' ? 'apply saved.plan' : `apply ${this.#source} --yes${kind === 'overwrite' ? ' --overwrite shop/dev' : ''}`;
     const { code, stderr } = await pipeline.run(this.#job, `${line} ${how}`.trim());
     if (overtaken !== undefined && changed.includes(overtaken)) {
       expect(code, stderr).toBe(4);
       return code;
     }
-    const blocking = changed.filter((id) => this.#stops.get(id) === false);
+    const isOverwritten = (id: string): boolean => kind === 'overwrite' && namespaceOf(id) === 'shop/dev' && this.#stops.get(id) === true;
+    const blocking = changed.filter((id) => this.#stops.has(id) && !isOverwritten(id));
     expect(code, stderr).toBe(blocking.length > 0 ? 7 : 0);
-    for (const id of blocking) met.add(kind).add(keyOf(id));
+    for (const id of blocking)
+      met
+        .add(kind)
+        .add(keyOf(id))
+        .add(this.#stops.get(id) === true ? 'edit by hand' : 'incident');
     for (const id of agreed) this.#stops.delete(id);
     const written = changed.filter((id) => !blocking.some((one) => namespaceOf(one) === namespaceOf(id)));
-    if (kind === 'emergency') for (const id of written) this.#stops.set(id, true);
+    for (const id of written) this.#stops.delete(id);
     if (how === '--when-approved') await this.#review(written);
     else this.#publish(written);
     return code;
@@ -147,6 +153,23 @@ class Team {
     await pipeline.ok('root', `put ${id} - --emergency outage${id.endsWith('.json') ? ' --type json' : ''}`, { stdin: value });
     this.#published = new Map(this.#published).set(id, value);
     this.#stops.set(id, false);
+  }
+
+  /** An editor writes or deletes a key in one of the ordinary ways. */
+  async #edit(): Promise<void> {
+    const id = this.#random.pick(IDS);
+    const deletes = keyOf(id) === 'flag' && this.#published.has(id) && this.#random.chance(0.5);
+    const value = this.#edited(id, this.#published);
+    const imports = `import - --from env -n ${namespaceOf(id)} --yes`;
+    const [line, stdin] =
+      keyOf(id) === 'pool' && this.#random.chance(0.5)
+        ? [imports, `pool=${value}`]
+        : [`put ${id} -${id.endsWith('.json') ? ' --type json' : ''}`, value];
+    await pipeline.ok('root', `${deletes ? `rm ${id}` : line}${this.#hasReview ? ' --when-approved' : ''}`, { stdin });
+    for (const request of (await pipeline.open()).filter(({ whenApproved }) => whenApproved !== null)) await pipeline.approve(request);
+    await pipeline.untilNone(({ whenApproved }) => whenApproved !== null);
+    this.#published = new Map([...this.#published].filter(([one]) => one !== id).concat(deletes ? [] : [[id, value]]));
+    this.#stops.set(id, this.#stops.get(id) ?? true);
   }
 
   async #undo(): Promise<void> {
@@ -184,11 +207,13 @@ class Team {
         if (keyOf(id) === 'flag' && random.chance(0.5)) this.#files.delete(id);
         else this.#files.set(id, this.#edited(id, this.#files));
       }
-      const kind = random.pick(['apply', 'import', 'saved plan', ...(this.#job === 'root' ? (['emergency'] as const) : [])] as const);
+      const kind = random.pick(['apply', 'overwrite', 'saved plan', ...(this.#job === 'root' ? (['emergency'] as const) : [])] as const);
       return this.#run(kind, kind === 'saved plan' && random.chance(0.4) ? random.pick(IDS) : undefined);
     };
     const users = [
       async () => this.#undo(),
+      async () => this.#edit(),
+      async () => this.#edit(),
       async () => this.#emergency(random.pick(IDS)),
       async () => this.#follow(),
       async () => this.#stops.size > 0 && this.#lift(random.pick([...this.#stops.keys()])),
@@ -207,5 +232,7 @@ test.each(modelSeeds(4, 12))('no pipeline changes a stopped key, and files that 
 });
 
 test('every kind of run, and every kind of value, has met a stop in these seeds', () => {
-  expect([...met]).toEqual(expect.arrayContaining(['apply', 'import', 'saved plan', 'emergency', ...Object.keys(FIRST)]));
+  expect([...met]).toEqual(
+    expect.arrayContaining(['apply', 'overwrite', 'saved plan', 'emergency', 'edit by hand', 'incident', ...Object.keys(FIRST)]),
+  );
 });

@@ -27,6 +27,8 @@ async function rollingOut(): Promise<Pipeline> {
   return { p, other, commit };
 }
 
+const planOf = (line: string): string => line.replace('apply', 'plan').replace(' --yes', '');
+
 async function openNumbers({ r }: Publishing): Promise<readonly number[]> {
   return r.ns.listed('root', '?state=open');
 }
@@ -46,10 +48,7 @@ test.each([
 ])('after "%s", the next commit leaves the namespace alone, publishes the others, and fails', async (line, reason) => {
   const { p, other, commit } = await rollingOut();
   const stopping = await p.run(line, { user: line.includes('emergency') ? 'ada' : 'bob' });
-  expect([stopping.code, stopping.stderr]).toEqual([
-    0,
-    expect.stringContaining(`${p.name}: stopped for pipelines: a. If git manages this`),
-  ]);
+  expect([stopping.code, stopping.stderr]).toEqual([0, expect.stringContaining(`${p.name}: stopped for pipelines: a`)]);
   const before = await openNumbers(p);
   const { code, stderr } = await p.run(`${commit('a: bad\nb: new', 'x: "1"')} --when-approved`);
   expect([code, stderr]).toEqual([7, expect.stringContaining(`${p.name} was left alone: a is stopped, because ${reason}`)]);
@@ -142,41 +141,31 @@ async function undone(): Promise<Publishing> {
   const p = await prepared();
   await p.ok('requests close NS 1');
   const { change } = JSON.parse(await p.ok('put NS a bad -o json')) as { change: string };
-  expect((await p.run(`revert NS ${change} --yes`, { user: 'bob' })).stderr).toContain('stopped for pipelines: a.');
+  expect((await p.run(`revert NS ${change} --yes`, { user: 'bob' })).stderr).toContain('stopped for pipelines: a\n');
   return p;
 }
 
-const PIPELINES: Readonly<Record<string, (p: Publishing, a: string) => Promise<string>>> = {
-  apply: async (p, a) => p.apply({ [p.name]: `a: "${a}"\nb: new` }),
-  import: async (p, a) => p.apply({ [p.name]: `a: "${a}"\nb: new` }).replace('apply', 'import'),
-};
-
-describe.each(Object.entries(PIPELINES))('%s', (name, lineOf) => {
-  test.each(['', ' --when-approved'])('%s changes no stopped key, and ends the stop only when it really runs and agrees', async (how) => {
+test.each(['', ' --when-approved'])(
+  'apply%s changes no stopped key, and ends the stop only when it really runs and agrees',
+  async (how) => {
     const p = await undone();
-    const { code, stderr } = await p.run(`${await lineOf(p, 'other')}${how}`);
+    const lineOf = (a: string): string => p.apply({ [p.name]: `a: "${a}"\nb: new` });
+    const { code, stderr } = await p.run(`${lineOf('other')}${how} --overwrite NS`);
     expect([code, stderr]).toEqual([7, expect.stringContaining(`${p.name} was left alone: a is stopped, because bob has undone a change`)]);
-    const line = await lineOf(p, '0');
-    await p.ok(name === 'apply' ? line.replace('apply', 'plan').replace(' --yes', '') : `${line} --dry-run`);
+    await p.ok(planOf(lineOf('0')));
     expect([await p.r.ns.entries(), await stopsOf(p.r.ns)]).toEqual([['a=0@3'], ['a undone bob']]);
-    await p.ok(line + how);
+    await p.ok(lineOf('0') + how);
     expect([await p.r.ns.entries(), await stopsOf(p.r.ns)]).toEqual([['a=0@3', 'b=new@1'], []]);
-  });
-});
+  },
+);
 
-test('a promotion without keys changes no stopped key, and ends a stop only after it has written', async () => {
+test('import and promote neither obey nor end a stop', async () => {
   const p = await undone();
   const { name } = await p.sibling({});
-  const promote = async (options: string, ...typed: string[]): Promise<number> =>
-    (await p.run(`promote ${name} NS${options}`, { terminal: true, typed })).code;
-  await p.ok(`set ${name} a=other b=new`);
-  expect(await promote('', 'y', 'y', 'y')).toBe(7);
-  await p.ok(`set ${name} a=0`);
-  const codes = [await promote(' --dry-run'), await promote(' --yes'), await promote('', 'n'), await promote('', 'y', 'n')];
-  expect([...codes, await promote(' --propose', 'y', 'y')]).toEqual([0, 2, 0, 1, 0]);
-  expect([await p.r.ns.entries(), await stopsOf(p.r.ns)]).toEqual([['a=0@3'], ['a undone bob']]);
-  expect(await promote('', 'y', 'y')).toBe(0);
-  expect([await p.r.ns.entries(), await stopsOf(p.r.ns)]).toEqual([['a=0@3', 'b=new@1'], []]);
+  for (const text of ['a: "0"\nb: new', 'a: imported']) await p.ok(p.apply({ [p.name]: text }).replace('apply', 'import'));
+  await p.ok(`set ${name} a=promoted b=new`);
+  await p.ok(`promote ${name} NS`, { terminal: true, typed: ['y', 'y'] });
+  expect([await p.r.ns.entries(), await stopsOf(p.r.ns)]).toEqual([['a=promoted@5', 'b=new@1'], ['a undone bob']]);
 });
 
 test('commands that name a stopped key pass, and end no stop', async () => {
@@ -187,14 +176,13 @@ test('commands that name a stopped key pass, and end no stop', async () => {
   expect([await p.r.ns.entries(), await stopsOf(p.r.ns)]).toEqual([['a=promoted@6'], ['a undone bob']]);
 });
 
-test('files agree with a deleted key only if they are pruned, and never with an entry that they refuse', async () => {
+test('files agree with a deleted key only if they are pruned', async () => {
   const p = await prepared();
   const { change } = JSON.parse(await p.ok('set NS b=bad c=bad -o json')) as { change: string };
   await p.ok(`revert NS ${change} --yes`, { user: 'bob' });
   await p.ok('put NS c 1 --type number');
   const files = (text: string): string => p.apply({ [p.name]: text }).replace(' --documents', `/${p.name}.yaml -n NS`);
   await p.ok(files('a: "0"'));
-  await p.run(`${files('a: "0"\nc: text').replace('apply', 'import')} --skip-refused`);
   expect(await stopsOf(p.r.ns)).toEqual(['b undone bob', 'c undone bob']);
   expect((await p.run(`${files('a: "0"')} --prune`)).code).toBe(7);
   expect(await stopsOf(p.r.ns)).toEqual(['c undone bob']);

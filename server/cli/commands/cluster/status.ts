@@ -4,6 +4,7 @@ import { EXIT } from '../../exit.ts';
 import type { Table } from '../../print.ts';
 import { sizeText, textTable } from '../../text-table.ts';
 import { linesText } from '../rollouts/coverage.ts';
+import { countsLine, readCounts } from '../rollouts/overview.ts';
 import { restartLines, restartsOf } from '../rollouts/restarts.ts';
 import type { ClusterStatus, GroupStatus, LogStore } from '../../../../lib/contract/cluster.ts';
 import type { Connection } from '../../connect.ts';
@@ -34,8 +35,9 @@ export async function status(run: Run): Promise<number> {
   const connection = await run.connect();
   const data = await readStatusWithOptions(run, connection);
   const restarts = data.cluster.verdict === 'unavailable' ? undefined : await restartsOf(connection);
-  const lines = restartLines(restarts, true);
-  await connection.print({ ...data, restarts }, () => describe(data) + (lines.length === 0 ? '' : `\n${linesText(lines)}`));
+  const counts = await readCounts(connection);
+  const lines = [...restartLines(restarts, true), countsLine(counts)];
+  await connection.print({ ...data, restarts, counts }, () => `${describe(data)}\n${linesText(lines)}`);
   return flagOption(run, 'check') ? CHECK_EXIT[data.cluster.verdict] : EXIT.ok;
 }
 

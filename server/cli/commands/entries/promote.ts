@@ -1,6 +1,6 @@
 import { ChangeExecutor } from '../../../../lib/changes/executor.ts';
 import { operationOf } from '../../../../lib/changes/operation.ts';
-import { type ComparedRow, isPromotable, promotionEdits, secrecyOfRow, skipReason } from '../../../../lib/changes/promotion.ts';
+import { type ComparedRow, isPromotable, promotionEdits, secrecyOfRow } from '../../../../lib/changes/promotion.ts';
 import { mapConcurrently } from '../../../../lib/kernel/concurrently.ts';
 import { countOf } from '../../../../lib/kernel/count-of.ts';
 import { maskedHints } from '../../../../lib/values/masked-hints.ts';
@@ -15,7 +15,6 @@ import { requireOneBatch } from '../../plan/batches.ts';
 import { hazardsOf } from '../../plan/hazards.ts';
 import { readPreview } from '../../plan/preview.ts';
 import { previewText } from '../../plan/show-preview.ts';
-import { type PlanStops, agree, readStops, rollsOut, skippedError, stopNotes } from '../../plan/stops.ts';
 import { readPolicies } from '../../read-policies.ts';
 import { printable } from '../../text-table.ts';
 import { awaitDryRun, propose } from '../change-requests/propose.ts';
@@ -38,8 +37,6 @@ const READS_AT_ONCE = 16;
 /** The differences to promote. */
 interface Choice {
   readonly rows: readonly ComparedRow[];
-  /** null if the user has named the keys, which no stop binds. */
-  readonly stops: PlanStops | null;
   /** Whether the user has chosen each row on the terminal, and so has seen its values. */
   readonly wasAsked: boolean;
 }
@@ -60,33 +57,15 @@ export async function promote(run: Run, args: readonly string[]): Promise<void> 
       throw new CommandError(
         `${to} inherits ${inherited.key} from ${inherited.right?.origin}, so it can be deleted only there; nothing was changed`,
       );
-    return promoteRows(run, comparison, { rows: differences, stops: null, wasAsked: false });
+    return promoteRows(run, comparison, { rows: differences, wasAsked: false });
   }
   const wasAsked = !fillsEmptyTarget(run, comparison);
   if (wasAsked) {
     if (!flagOption(run, 'dryRun')) requireTerminal(run, comparison, differences);
-    await noteStops(run, await stopsOf(run, comparison, differences));
     if (flagOption(run, 'dryRun')) return printComparison(comparison, differences);
   }
   const rows = await (wasAsked ? askForKeys(run, comparison, differences) : selectAll(run, comparison));
-  await promoteRows(run, comparison, { rows, stops: await stopsOf(run, comparison, rows), wasAsked });
-}
-
-/** Besides the chosen keys, a promotion covers the equal ones that "Select all" would select if they differed. */
-async function stopsOf(run: Run, { connection, to, rows, policyOf }: Comparison, chosen: readonly ComparedRow[]): Promise<PlanStops> {
-  const changed = new Set(chosen.map(({ key }) => key));
-  const equal = new Map(rows.filter(({ state }) => state === 'same').map((row) => [row.key, row]));
-  const outcomeOf = (_: string, key: string): number | 'changed' | undefined => {
-    if (changed.has(key)) return 'changed';
-    const row = equal.get(key);
-    return row !== undefined && skipReason({ ...row, state: 'value' }) === null ? row.right?.revision : undefined;
-  };
-  const hasRollout = rollsOut(run.publishing, policyOf, to, [...changed]);
-  return readStops(connection, [to], { outcomeOf, hasRollout: () => hasRollout });
-}
-
-async function noteStops({ io }: Run, { skipped }: PlanStops): Promise<void> {
-  for (const note of stopNotes(skipped)) await io.stderr.write(`confman: ${note.text}\n`);
+  await promoteRows(run, comparison, { rows, wasAsked });
 }
 
 /** Reads the value that a row promotes, if it is restricted. A link grants no history, so an inherited one has to be unchanged. */
@@ -123,7 +102,7 @@ async function prepareBatch(run: Run, { connection, from, to }: Comparison, rows
   return { operations, preview: hints.join('') + previewText(resolved) };
 }
 
-async function promoteRows(run: Run, comparison: Comparison, { rows, stops, wasAsked }: Choice): Promise<void> {
+async function promoteRows(run: Run, comparison: Comparison, { rows, wasAsked }: Choice): Promise<void> {
   const { connection, from, to } = comparison;
   const { client, write, output, print } = connection;
   const isDryRun = flagOption(run, 'dryRun');
@@ -131,27 +110,23 @@ async function promoteRows(run: Run, comparison: Comparison, { rows, stops, wasA
     await run.io.stderr.write(`confman: nothing to promote from ${from} to ${to}\n`);
     return isDryRun ? undefined : print({ change: null }, () => '');
   }
-  const stopped = stops && skippedError(stops.skipped);
-  if (stopped !== null && !isDryRun) throw stopped;
   const { operations, preview } = await prepareBatch(run, comparison, rows);
   const message = textOption(run, 'message') ?? `From ${from}`;
   const confirm = confirmOption(run, to);
   if (!wasAsked) await requireSecretConsent(run, comparison, rows);
   if (isDryRun) {
-    if (stops !== null) await noteStops(run, stops);
     await printComparison(comparison, rows);
     await ((output ?? 'table') === 'table' ? run.io.stdout : run.io.stderr).write(preview);
     return awaitDryRun(run, client.config.dryRunBatch(to, { operations, message }, { ...write, confirm }));
   }
   const changes = (wasAsked ? keyLines(rows) : rowsText(comparison, rows)) + preview;
   await requirePromotionConsent(run, comparison, changes);
-  if (isProposing(run)) return propose(run, connection, to, operations, { title: message, skipped: stops?.skipped });
+  if (isProposing(run)) return propose(run, connection, to, operations, { title: message });
   const summary = `${to}: ${countOf(operations.length, 'key')} promoted from ${from}`;
   await new ChangeExecutor(client, 'cli', connection.capabilities).run(
     { namespaces: [{ namespace: to, operations, confirm }], message },
     {
       write,
-      unlessStopped: stops === null ? undefined : true,
       afterStep: async ({ response }) => {
         if (response?.data.namespaceCreated === true) await reportCreated(run, [to]);
         await print(
@@ -161,6 +136,4 @@ async function promoteRows(run: Run, comparison: Comparison, { rows, stops, wasA
       },
     },
   );
-  // Only now, so that a promotion that writes nothing ends no stop.
-  if (stops !== null) await agree(run.io, connection, stops);
 }

@@ -10,7 +10,7 @@ import type { ChangeRequest, RequestSummary } from '../../../../lib/contract/sch
 import type { BatchOperation } from '../../../../lib/contract/schemas/entries.ts';
 import type { UndoPlan, UndoRequest, UndoTarget } from '../../../../lib/contract/schemas/undo.ts';
 import { shellWord } from '../../../../lib/kernel/shell-word.ts';
-import { flagOf, flagOption, keyArgument, listOption, namespaceArgument, textOption } from '../../arguments.ts';
+import { flagOf, flagOption, keyArgument, listOption, placeArgument, textOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
 import { CommandError, EXIT, UsageError, exitCodeOf, explain, withHint } from '../../exit.ts';
@@ -50,13 +50,8 @@ export function keysOf(run: Run): string[] | undefined {
   return keys.length === 0 ? undefined : keys;
 }
 
-/** A namespace has no colon, but a key may. */
 function keepOf(run: Run): UndoTarget['keep'] {
-  const places = listOption(run, 'keepIn').map((text) => {
-    const [namespace, ...key] = text.split(':');
-    return { namespace: namespaceArgument(namespace), key: key.length === 0 ? undefined : key.join(':') };
-  });
-  return [...listOption(run, 'keep').map((key) => ({ key })), ...places];
+  return [...listOption(run, 'keep').map((key) => ({ key })), ...listOption(run, 'keepIn').map(placeArgument)];
 }
 
 /** The commands that give secrets their earlier values back. */

@@ -1,9 +1,10 @@
 /** Has a plan validated or written, and turns the refusals into errors at its files. */
-import { type APPLY_SOURCE, ChangeExecutor, type DoneStep } from '../../../../lib/changes/executor.ts';
+import { ChangeExecutor, type DoneStep } from '../../../../lib/changes/executor.ts';
 import { editId } from '../../../../lib/changes/edit.ts';
 import { type Refusal, errorsByKey, needsRequest, validateOperations } from '../../../../lib/changes/validate-batches.ts';
 import { inWaves } from '../../../../lib/changes/write-order.ts';
 import { versionOf } from '../../../../lib/client/token-check.ts';
+import { APPLY_SOURCE } from '../../../../lib/contract/stops.ts';
 import { EMPTY_TOKEN, REGISTRY_GROUP, type Token, formatToken, mergeTokens } from '../../../../lib/contract/token.ts';
 import { confirmOption, textOption } from '../../arguments.ts';
 import { mapConcurrently } from '../../../../lib/kernel/concurrently.ts';
@@ -27,9 +28,8 @@ export interface ApplyMode {
   readonly atomic: boolean;
   /** Whether a batch may be halved if the cluster finds it too large. */
   readonly split: boolean;
-  /** Of a command that heeds stops: the namespaces that it leaves alone. */
+  /** Only `apply` has this: the namespaces that it leaves alone because of stops. */
   readonly skipped?: Skipped | undefined;
-  readonly source?: typeof APPLY_SOURCE;
 }
 
 export interface AppliedPlan extends Plan {
@@ -94,7 +94,7 @@ export async function applyPlan(
   run: Run,
   connection: Connection,
   whole: Plan,
-  { atomic, split, skipped, source }: ApplyMode,
+  { atomic, split, skipped }: ApplyMode,
 ): Promise<AppliedPlan> {
   const plan = skipped === undefined ? whole : withoutSkipped(whole, skipped);
   const progress = new Progress(run.io, 'writing', plan.changes.length);
@@ -110,7 +110,7 @@ export async function applyPlan(
   let changeId: string | null = null;
   const warnOfSplit = async (namespace: string): Promise<void> =>
     run.io.stderr.write(`confman: ${namespace}: the cluster takes only smaller batches, so this is not atomic\n`);
-  const { refusals } = await new ChangeExecutor(connection.client, source ?? 'cli', connection.capabilities)
+  const { refusals } = await new ChangeExecutor(connection.client, skipped === undefined ? 'cli' : APPLY_SOURCE, connection.capabilities)
     .run(
       { namespaces, after: plan.after, message: textOption(run, 'message') },
       {

@@ -1,15 +1,23 @@
 /** `plan` and `apply`: make the cluster equal to files. */
 import { resolve } from 'node:path';
 import { editId } from '../../../../lib/changes/edit.ts';
-import { APPLY_SOURCE } from '../../../../lib/changes/executor.ts';
 import type { RequestName } from '../../../../lib/client/resources/change-requests.ts';
 import type { RequestReceipt } from '../../../../lib/contract/schemas/change-requests.ts';
 import type { Skipped } from '../../plan/skipped.ts';
-import { type PlanStops, agree, skippedData, skippedError, stopNotes, stopsOfPlan } from '../../plan/stops.ts';
+import {
+  type PlanStops,
+  agree,
+  markNamespaces,
+  skippedData,
+  skippedError,
+  stopNotes,
+  stopsOfPlan,
+  withoutSkipped,
+} from '../../plan/stops.ts';
 import { excessesOf, warnOfSplits } from '../../plan/batches.ts';
 import { hasSecrets } from '../../plan/secrets.ts';
 import { overwriteNotes } from '../../plan/overwrites.ts';
-import { flagOption, refuseOptions, textOption } from '../../arguments.ts';
+import { flagOption, listOption, placeArgument, refuseOptions, textOption } from '../../arguments.ts';
 import { CommandError, ConsentError, EXIT, UsageError } from '../../exit.ts';
 import { confirm } from '../../confirm.ts';
 import { type AppliedPlan, type ApplyMode, applyPlan, operationsOf, warnOfNewNamespaces } from './apply-plan.ts';
@@ -92,6 +100,7 @@ async function makeValidatedPlan(
   mayPropose: boolean,
   knownRequests: readonly RequestName[],
 ): Promise<ValidatedPlan> {
+  const overwrite = listOption(run, 'overwrite').map(placeArgument);
   let listedRequests: readonly RequestName[] = [];
   const draft = await make(connection, async (names) => {
     listedRequests = await listOpenRequests(connection, names, saved?.seen?.until);
@@ -103,10 +112,14 @@ async function makeValidatedPlan(
   const published = requests.filter(({ request, isReplaced }) => isReplaced && request.state === 'published');
   if (saved !== null)
     append(plan.refused, [...requests.flatMap((one) => newerRunConflicts(saved, one)), ...resolutionConflicts(saved, draft)]);
-  const stops = await stopsOfPlan(run.publishing, connection, { ...draft, ...plan }, saved === null ? undefined : (saved.stops ?? []));
+  const options = { publishing: run.publishing, overwrite, saved: saved === null ? undefined : (saved.stops ?? []) };
+  const stops = await stopsOfPlan(connection, { ...draft, ...plan }, options);
   const notes = [
     ...plan.notes,
-    ...(await overwriteNotes(connection, plan)),
+    ...overwrite.flatMap(({ namespace }) =>
+      draft.coverage.reaches(namespace) ? [] : { path: `--overwrite ${namespace}`, text: 'the files do not cover this namespace' },
+    ),
+    ...(await overwriteNotes(connection, withoutSkipped(plan, stops.skipped))),
     ...open.map((one) => noteOf(one, stops.all)),
     ...stopNotes(stops.skipped),
   ];
@@ -159,7 +172,6 @@ export async function apply(run: Run, [path = '']: readonly string[]): Promise<v
   return writePlan(run, connection, plan, {
     split: flagOption(run, 'allowSplit'),
     skipped,
-    source: APPLY_SOURCE,
     superseded: earlier.superseded,
   });
 }
@@ -204,6 +216,7 @@ async function prepare(
       const batches = await batchesOf(run, connection, isProposing(run) ? operationsOf(plan) : []);
       await confirmPlan(run, connection, plan, saved === null && !flagOption(run, 'yes'), open);
       const { skipped } = stops;
+      await markNamespaces(connection, plan);
       const result = await supersede(run, connection, open, { batches, plan, skipped: skipped.namespaces });
       append(superseded, result.superseded);
       ({ overtaken } = result);

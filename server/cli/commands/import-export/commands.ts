@@ -58,6 +58,7 @@ const applyOptions = [
   ...sourceOptions,
   ['--prune', 'delete entries that the files lack; needs --prefix or --namespace'],
   ...pruneOptions,
+  repeatable('--overwrite <namespace[:key]>', 'replace ordinary writes there, but no undo, emergency or stopped request'),
   ['--secrets-from <path>', 'with a saved plan that has secrets: the file or folder that was planned'],
   ['--allow-split', 'write a namespace in several batches if it does not fit in one'],
 ] as const;

@@ -17,8 +17,6 @@ import { valueOptions, warnOfPruneOptions } from '../../plan-options.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
 import type { Origin } from '../../plan/source.ts';
-import { type Skipped, withDependents } from '../../plan/skipped.ts';
-import { agree, skippedData, skippedError, stopNotes, stopsOfPlan, withoutSkipped } from '../../plan/stops.ts';
 import { proposeAll } from '../change-requests/propose.ts';
 import { isProposing } from '../change-requests/proposing.ts';
 import { connectToSupported } from '../../supported-cluster.ts';
@@ -45,8 +43,6 @@ export async function importPath(run: Run, [path = '']: readonly string[]): Prom
     deletes: shouldDelete ? 'namespaces' : 'none',
   });
   await warnOfNewNamespaces(run, connection, draft);
-  const stops = await stopsOfPlan(run.publishing, connection, draft);
-  if (dryRun) append(draft.notes, stopNotes(stops.skipped));
   if (dryRun && (await connection.client.signIn.whoAmI({ ...connection.read, session: false })).data.role === 'viewer') {
     draft.notes.push({ path, text: 'you may not write, so the changes were validated only against the policies' });
     return report(run, connection, await checkPlan(run, connection, draft, 'local'));
@@ -62,25 +58,14 @@ export async function importPath(run: Run, [path = '']: readonly string[]): Prom
   if (dryRun) return report(run, connection, plan);
   if (plan.refused.some(({ isHazard }) => !allowsPartial || isHazard === true)) throw refusalError(plan, shouldDelete);
   await warnOfSplits(run.io, connection, operationsOf(plan));
-  // Only the validation finds the order of the namespaces.
-  const skipped = withDependents(stops.skipped.stops, plan.after);
-  await confirmImport(run, withoutSkipped(plan, skipped));
-  await agree(run.io, connection, stops);
+  await confirmImport(run, plan);
   if (isProposing(run)) {
-    await proposeAll(run, connection, operationsOf(plan), { plan, skipped });
+    await proposeAll(run, connection, operationsOf(plan), { plan });
     if (plan.refused.length > 0)
       throw new CommandError(`${plan.refused.length} refused, and not proposed\n${truncateLines(errorLines(plan))}`);
     return EXIT.ok;
   }
-  const exitCode = await report(
-    run,
-    connection,
-    await applyPlan(run, connection, plan, { atomic: !allowsPartial, split: true, skipped }),
-    skipped,
-  );
-  const stopped = skippedError(skipped);
-  if (stopped !== null) throw stopped;
-  return exitCode;
+  return report(run, connection, await applyPlan(run, connection, plan, { atomic: !allowsPartial, split: true }));
 }
 
 function refusalError(plan: Plan, shouldDelete: boolean): CommandError {
@@ -137,7 +122,7 @@ function countsText(plan: Plan): string {
   return `${added} new, ${changed} changed, ${plan.equal} equal${deleted === 0 ? '' : `, ${deleted} deleted`}`;
 }
 
-async function report(run: Run, { client, print }: Connection, plan: Plan | AppliedPlan, skipped?: Skipped): Promise<number> {
+async function report(run: Run, { client, print }: Connection, plan: Plan | AppliedPlan): Promise<number> {
   const dryRun = flagOption(run, 'dryRun');
   const byPath = (a: Origin, b: Origin): number => (a.path < b.path ? -1 : 1);
   const [refused, notes] = [plan.refused.toSorted(byPath), plan.notes.toSorted(byPath)];
@@ -159,7 +144,6 @@ async function report(run: Run, { client, print }: Connection, plan: Plan | Appl
     equal: plan.equal,
     refused,
     notes,
-    skipped: skippedData(skipped),
     token,
     change: 'change' in plan ? plan.change : null,
   };
@@ -175,6 +159,6 @@ async function report(run: Run, { client, print }: Connection, plan: Plan | Appl
     lines.push(`${countsText(plan)} (${dryRun ? 'would be imported' : 'imported'}), ${refused.length} refused`);
     return `${lines.map(printable).join('\n')}\n`;
   });
-  if (refused.length > 0) return refused.some(({ code }) => code === 'value-stopped') ? EXIT.rolledBack : EXIT.other;
+  if (refused.length > 0) return EXIT.other;
   return flagOption(run, 'exitCode') && plan.changes.length > 0 ? EXIT.drift : EXIT.ok;
 }

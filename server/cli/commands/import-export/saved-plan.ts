@@ -64,8 +64,18 @@ const SavedPlan = z.strictObject({
   coverage: SavedCoverage.optional(),
   /** The change requests that were open for these keys. */
   requests: z.array(z.strictObject({ namespace: NamespaceName, number: z.int() })).optional(),
-  /** The stops of its keys, each with the revision of the entry if the files agree with that. */
-  stops: z.array(z.strictObject({ namespace: NamespaceName, key: z.string(), id: z.int(), revision: z.int().optional() })).optional(),
+  /** The stops of its keys, each with the revision of the entry if the plan ends it. */
+  stops: z
+    .array(
+      z.strictObject({
+        namespace: NamespaceName,
+        key: z.string(),
+        id: z.int(),
+        revision: z.int().optional(),
+        overwrites: z.literal(true).optional(),
+      }),
+    )
+    .optional(),
   /** The planner saw the requests of `scope` (null: of all namespaces), and the newest of them was opened at `until` (empty: none). */
   seen: z.strictObject({ until: z.string(), scope: z.array(z.string()).nullable() }).optional(),
 });

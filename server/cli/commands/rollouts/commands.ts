@@ -45,13 +45,13 @@ export const rolloutCommands: readonly Declaration[] = [
       {
         usage: 'status <namespace> [number]',
         description:
-          'show a rollout and its instances, by default the latest one, and those that wait; for a service, in each of its namespaces',
+          'show a rollout and its instances, by default the latest one, and those that wait; for a service, in each of its namespaces; for "/", all rollouts and stops',
         kind: 'read',
         options: [
           ['--watch', 'wait for the end of the one that runs or waits; exit code 7 if it is rolled back'],
           waitOption('like --watch, for at most this long; exit code 9 if it is not finished').implies({ watch: true }),
         ],
-        examples: ['rollout status shop/prod', 'rollout status shop/prod --watch', 'rollout status shop'],
+        examples: ['rollout status shop/prod', 'rollout status shop/prod --watch', 'rollout status shop', 'rollout status /'],
         load: async () => (await import('./status.ts')).status,
       },
       {
@@ -100,7 +100,7 @@ export const rolloutCommands: readonly Declaration[] = [
       {
         usage: 'lift <namespace> <change-or-key>',
         description:
-          'let pipelines change a stopped key, or the keys of a change, in a namespace or a whole service; "rollout status" lists the stops',
+          'let apply change a stopped key, or the keys of a change, in a namespace or a whole service; "rollout status" lists the stops',
         kind: 'write',
         options: [repeatedOption('--only <key>', 'lift only the stop of this key of the change; may be given several times')],
         examples: ['rollout lift shop 2:39', 'rollout lift shop/prod 2:39 --only banner', 'rollout lift shop/prod db/pool'],

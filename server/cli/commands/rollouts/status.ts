@@ -1,4 +1,4 @@
-/** `rollout status`, for a namespace or a service. */
+/** `rollout status`, for a namespace, a service or the whole cluster. */
 import { instanceStatus, serviceProgress } from '../../../../lib/changes/rollout-text.ts';
 import { isConfmanError } from '../../../../lib/client/errors.ts';
 import type { RequestName } from '../../../../lib/client/resources/change-requests.ts';
@@ -8,11 +8,13 @@ import type { Rollout, RolloutInstance, RolloutPreview } from '../../../../lib/c
 import { rolloutStateText } from '../../../../lib/contract/timeline.ts';
 import { mapConcurrently } from '../../../../lib/kernel/concurrently.ts';
 import { countOf } from '../../../../lib/kernel/count-of.ts';
-import { flagOption } from '../../arguments.ts';
+import { flagOption, refuseOptions } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
+import { UsageError } from '../../exit.ts';
 import { nameOf } from './attempt.ts';
 import { coverageLines, linesText } from './coverage.ts';
+import { printOverview } from './overview.ts';
 import { immediateCommand, resumeLines, stageLines, stageNumber } from './progress.ts';
 import { type Queue, cancelLine, queueData, queueLine, readEnded, readQueue } from './queue.ts';
 import { printNotes, restartLines, restartsOf } from './restarts.ts';
@@ -171,6 +173,11 @@ async function reportOf(connection: Connection, namespace: string, number: numbe
 }
 
 export async function status(run: Run, args: readonly string[]): Promise<void> {
+  if (args[0] === '/') {
+    refuseOptions(run, ['watch', 'wait'], 'needs a namespace or a service');
+    if (args.length > 1) throw new UsageError('the number of a request needs its namespace');
+    return printOverview(run, await connectToSupported(run));
+  }
   const [path, number] = argumentsOf(args);
   const connection = await connectToSupported(run);
   const { scope, below } = number === undefined ? await coveredBy(run, connection, path) : { scope: { namespace: path }, below: [] };

@@ -1,5 +1,5 @@
 /** Shows the stopped keys of a namespace or a service, and lifts their stops. */
-import { groupText, liftStops, stopGroups, stopsWithin } from '../../../../lib/changes/stops.ts';
+import { byUrgency, groupText, liftStops, stopGroups, stopsWithin } from '../../../../lib/changes/stops.ts';
 import type { Stop } from '../../../../lib/contract/schemas/stops.ts';
 import type { TimelineChange } from '../../../../lib/contract/schemas/timeline.ts';
 import { isFailure } from '../../../../lib/contract/stops.ts';
@@ -18,12 +18,12 @@ const GROUPS_SHOWN_MAX = 10;
 const KEYS_NAMED_MAX = 5;
 const VERSION = /\d:\d+$/;
 
-/** Users' stops come first, and of each kind the newest. */
-export function stopLines(stops: readonly Stop[], path: string): readonly string[] {
-  const groups = stopGroups(stops).toSorted(([a], [b]) => Number(isFailure(a.cause)) - Number(isFailure(b.cause)));
-  const more = groups.length - GROUPS_SHOWN_MAX;
+/** The newest first, but those of ordinary writes and failures last. @param path within which a change is lifted; by default its namespace */
+export function stopLines(stops: readonly Stop[], path: string | undefined, groupsMax = GROUPS_SHOWN_MAX): readonly string[] {
+  const groups = stopGroups(stops).toSorted(byUrgency);
+  const more = groups.length - groupsMax;
   return [
-    ...groups.slice(0, GROUPS_SHOWN_MAX).flatMap((group) => {
+    ...groups.slice(0, groupsMax).flatMap((group) => {
       const [{ namespace, cause, time }] = group;
       const end = isFailure(cause) ? 'a rollout publishes it, or the files agree' : 'the files agree';
       return [`${namespace}: ${groupText(group)} (${time})`, `  it ends when ${end}, or with: ${liftCommand(group, path)}`];
@@ -70,5 +70,5 @@ export async function lift(run: Run, [pathText, wanted]: readonly string[]): Pro
     throw new CommandError(lines.map(printable).join('\n'), EXIT.notFound);
   }
   const lines = lifted.map(({ namespace, keys }) => `${namespace}: lifted the stop of ${joinTruncated(keys, KEYS_NAMED_MAX)}`);
-  await print({ lifted }, () => linesText([...lines, 'Nothing was published. The next run of a pipeline may change these keys.']));
+  await print({ lifted }, () => linesText([...lines, 'Nothing was published. The next run of apply may change these keys.']));
 }

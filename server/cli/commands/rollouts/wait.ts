@@ -6,6 +6,7 @@ import type { RequestReceipt } from '../../../../lib/contract/schemas/change-req
 import { flagOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
+import { sayStopped, stoppedBy } from '../../say-stopped.ts';
 import { printable } from '../../text-table.ts';
 import { type Attempt, nameOf } from './attempt.ts';
 import { failureOf, followRequests } from './follow.ts';
@@ -26,6 +27,8 @@ export async function watchRollout(run: Run, connection: Connection, attempt: At
     const id = outcome === 'unchanged' ? undefined : (change ?? request?.change);
     await connection.print({ namespace, number, ...rollout, outcome, change: id ?? null }, () => '');
   }
+  // A command that only watches has stopped nothing.
+  if (change !== undefined) await sayStopped(run, connection, { keys: followed.flatMap(({ request }) => stoppedBy(request)) });
   const failure = failureOf(run, followed);
   if (failure !== null) throw failure;
 }

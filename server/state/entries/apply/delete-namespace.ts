@@ -4,6 +4,7 @@
  */
 import type { CommandBody, CommandResult } from '../../types.ts';
 import type { ApplyContext } from '../../apply/context.ts';
+import { isMarked, stopDeleted, unmark } from '../../stops/marks.ts';
 
 export function applyDeleteNamespace(context: ApplyContext, body: Extract<CommandBody, { type: 'delete-namespace' }>): CommandResult {
   const { namespace } = body;
@@ -19,6 +20,11 @@ export function applyDeleteNamespace(context: ApplyContext, body: Extract<Comman
   const deletion = { namespace, term: position.term, index: position.index, timeMs, author: context.actor.name, message, change };
   // Entries that an earlier, unfinished deletion has yet to delete do not belong to this one.
   const isAtOnce = change === null || (count <= context.endedAtOnceMax && context.deletions.of(namespace).length === 0);
+  const isStopping = count > 0 && isMarked(context, namespace);
+  const stoppedKeys = isStopping ? statements.liveKeysAfter.all({ namespace, after: '', rows: context.endedAtOnceMax }) : [];
+  const fromApply = stoppedKeys.some(({ key }) =>
+    statements.isApplied(namespace, key, statements.head.get({ namespace, key })?.revision ?? 0),
+  );
   if (isAtOnce) {
     statements.insertTombstones.run(deletion);
     statements.tombstoneHeads.run(deletion);
@@ -29,5 +35,8 @@ export function applyDeleteNamespace(context: ApplyContext, body: Extract<Comman
   statements.deleteNamespace.run({ id: row.id });
   context.forgetNamespace(namespace);
   context.audit({ action: 'namespace.deleted', namespace, count, message });
-  return { kind: 'namespace-deleted', entriesDeleted: count };
+  // The files may still have the deleted entries. Without any, the name is free for other uses.
+  if (count === 0) unmark(context, namespace);
+  if (isAtOnce) stopDeleted(context, { ...deletion, positionIndex: position.index }, stoppedKeys);
+  return { kind: 'namespace-deleted', entriesDeleted: count, ...(isStopping && { stopped: { fromApply } }) };
 }

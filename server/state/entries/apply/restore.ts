@@ -4,6 +4,7 @@ import { verifiedValue } from '../../value-hash.ts';
 import type { ApplyContext } from '../../apply/context.ts';
 import { refuseStopped } from '../../stops/enforce.ts';
 import { endStops, stopRevisions } from '../../stops/record.ts';
+import { afterWrite } from '../../stops/writes.ts';
 import { findHead, preconditionRefusal, putRevision } from './entries.ts';
 
 export function applyRestore(context: ApplyContext, body: Extract<CommandBody, { type: 'restore' }>): CommandResult {
@@ -33,5 +34,5 @@ export function applyRestore(context: ApplyContext, body: Extract<CommandBody, {
   endStops(context, namespace, body.endsStops);
   stopRevisions(context, namespace, key, body.undoes);
   context.recordNamespaceChange(namespace, head.deleted ? 1 : 0);
-  return { kind: 'written', namespaceCreated: false, changes: [change] };
+  return afterWrite(context, namespace, [body], { kind: 'written', namespaceCreated: false, changes: [change] });
 }

@@ -12,6 +12,7 @@ import { createNamespace } from './put-namespace.ts';
 import { guardSecret } from '../../identity/apply/documents.ts';
 import { refuseStopped } from '../../stops/enforce.ts';
 import { endStops, stopRevisions } from '../../stops/record.ts';
+import { afterWrite } from '../../stops/writes.ts';
 import { storedOf } from '../../stored-value.ts';
 
 type WriteBody = Extract<CommandBody, { type: 'write' }>;
@@ -137,7 +138,7 @@ function auditUnchanged(context: ApplyContext, { namespace, message }: WriteBody
 }
 
 export function applyWrite(context: ApplyContext, body: WriteBody): CommandResult {
-  return refuseStopped(context, body, body.operations) ?? writeEntries(context, body);
+  return refuseStopped(context, body, body.operations) ?? afterWrite(context, body.namespace, body.operations, writeEntries(context, body));
 }
 
 export function writeEntries(context: ApplyContext, body: WriteBody): CommandResult {
