@@ -126,7 +126,7 @@ test('on a return, the page checks again instead of showing its last all-clear',
   await expectText(the('table', 'Clients'), 'web-1');
   let release = (): void => undefined;
   const released = new Promise<void>((resolve) => (release = resolve));
-  respond(/GET .*\/(?:restarts|readers)/, async (next) => released.then(next));
+  respond(/GET .*\/(?:restarts|readers)/, async (forward) => released.then(forward));
   await tab.visit(paths.home);
   await expectText(main, 'Checking for problems');
   expect(tile(prod)()).not.toHaveTextContent('healthy');

@@ -1,6 +1,6 @@
 /** Sequences of steps that seeds rarely draw. */
 import { describe, expect, test } from 'vitest';
-import type { Action, Scenario } from './scenario.ts';
+import type { Scenario } from './scenario.ts';
 import { scenarioOf, simulate, simulateOverlaps } from './scripted.ts';
 
 const ERRORS = { service: 'web', effect: 'errors', afterMs: 0, pod: null } as const;
