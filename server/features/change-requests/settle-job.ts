@@ -16,7 +16,7 @@ import { linearizable } from '../../services/routing/linearizable.ts';
 import { MANAGED_LEVEL } from '../../state/levels.ts';
 import type { Query, RequestRow, RequestSortKey } from '../../state/types.ts';
 import { stopsOfKeys } from '../stops/read.ts';
-import { agreeWithStops } from '../stops/service.ts';
+import { endStops } from '../stops/service.ts';
 import { hasNothingLeft, isSettled, settledOf } from './conflicts.ts';
 import { sortKeyOf } from './read.ts';
 import { driverCall, publishBody, submit } from './submit.ts';
@@ -113,7 +113,7 @@ export class SettleJob {
     if (data === null || !isFromFiles(data)) return;
     const agreed = stops.map(({ key, id }) => ({ key, id, revision: revisions.get(key) ?? 0 }));
     for (let at = 0; at < agreed.length; at += STOPPED_AT_ONCE_MAX)
-      await agreeWithStops(services, call, namespace, { stops: agreed.slice(at, at + STOPPED_AT_ONCE_MAX) });
+      await endStops(services, call, { type: 'agree-stops', namespace, stops: agreed.slice(at, at + STOPPED_AT_ONCE_MAX) }, 'open');
     if (hasNothingLeft(services, data) && !isActive(data.rollout?.state))
       await submit(services, call, { ...publishBody(services, data, iteration, null), after: data.stepCount }, 'open');
   }

@@ -1,6 +1,7 @@
 /** Lists and ends stops. Every reader of a namespace sees its stops. */
 import type { StopsQuery } from '../../../lib/contract/schemas/queries.ts';
 import type { LiftedStops, RepeatedStops, StopAgreement, StopComparison, StopLift, StopList } from '../../../lib/contract/schemas/stops.ts';
+import type { Right } from '../../auth/principal.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { requireNamespace, requireRight } from '../../services/guards.ts';
@@ -60,10 +61,16 @@ export async function compareStops(
   return { ...read, data: { repeated: stops.filter(({ own }) => own === undefined), uncompared: [] } };
 }
 
-async function endStops(services: Services, call: WriteCall, body: LiftBody | AgreeBody): Promise<WriteResult<LiftedStops>> {
+/** @param right what the caller must still have if the rules change meanwhile */
+export async function endStops(
+  services: Services,
+  call: WriteCall,
+  body: LiftBody | AgreeBody,
+  right: Right = 'write',
+): Promise<WriteResult<LiftedStops>> {
   const { namespace } = body;
   // A run that changes nothing must succeed when the storage is full.
-  const written = await writeOrThrow(services, call, { namespace, body, frees: body.type === 'agree-stops' });
+  const written = await writeOrThrow(services, call, { namespace, body, right, frees: body.type === 'agree-stops' });
   if (written.data.kind !== 'stops-lifted') throw new TypeError(`${body.type} resulted in ${written.data.kind}`);
   return { ...written, data: { namespace, keys: [...written.data.keys] } };
 }
