@@ -125,7 +125,7 @@ test('an emergency with the proposed value does not cancel a waiting request of 
 test('a restricted value is compared only for a proposer who may reveal it', async () => {
   const ns = await managed({ restricted: ['a'] });
   await ns.propose('ann', [put('a', 'secret')], { origin: 'apply' });
-  await ns.propose('ada', [put('a', 'secret')], { origin: 'apply' });
+  await ns.propose('root', [put('a', 'secret')], { origin: 'apply' });
   await batch(ns, [put('a', 'secret')]);
   await expect.poll(stateOf(ns, 2)).toBe('published');
   expect(await ns.show('root', 1)).toMatchObject({ state: 'open', outOfDate: ['a'] });
