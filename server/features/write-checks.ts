@@ -31,7 +31,7 @@ import { checkRequiredKeys } from './schemas/required-keys.ts';
 import { validateCommand } from './schemas/validate-command.ts';
 import { stopAtRefusal } from '../services/write/check-runner.ts';
 import { withComparisons } from './change-requests/comparisons.ts';
-import { hasNothingLeft, isSettled } from './change-requests/conflicts.ts';
+import { isSettled } from './change-requests/conflicts.ts';
 import { dependsOnOf, changesWithFacts } from './change-requests/facts.ts';
 import { requireNoEarlierRollout, requireTurn } from './change-requests/queue.ts';
 
@@ -101,8 +101,7 @@ async function checkRequestCommand(services: Services, call: WriteCall, body: St
   const { changes } = read.data;
   const keys = changes.map(({ key }) => key);
   requireRestricted(services, namespace, changes);
-  const writesNothing = body.type === 'publish-change' && body.emergency === null && hasNothingLeft(services, read.data);
-  const approvals = writesNothing ? [] : requireApprovals(services, body, read, keys);
+  const approvals = requireApprovals(services, body, read, keys);
   const awaitsDependencies = await checkDependencies(services, call, body, read);
   const needsPlan = body.type === 'step-change' || (body.emergency === null && !isSettled(services, read.data));
   const isRollingOut = body.type === 'publish-change' ? body.silent !== undefined : body.step.kind === 'rollout-stage';

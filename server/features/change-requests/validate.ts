@@ -7,7 +7,7 @@ import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireSchemas } from '../schemas/match.ts';
 import { Approvals } from './approvals.ts';
-import { conflictsOf } from './conflicts.ts';
+import { conflictsOf, hasNothingLeft } from './conflicts.ts';
 import { pendingDependencies, awaitedText } from './dependencies.ts';
 import { notFound, outOfDateError } from './errors.ts';
 import { canReveal, withRestricted } from '../../services/reveal-permission.ts';
@@ -144,7 +144,8 @@ export function requireApprovals(
   const { counted, missing } = new Approvals(services).statusOf({ ...read.data, keys });
   if (body.type === 'step-change' || body.emergency === null) {
     const isAutoPublish = body.type === 'step-change' && body.step.kind === 'auto-publish';
-    if (!isAutoPublish && missing.length > 0) throw new ServiceError('not-approved', missing.join('; '), {}, { read });
+    const writesNothing = body.type === 'publish-change' && hasNothingLeft(services, read.data);
+    if (!isAutoPublish && !writesNothing && missing.length > 0) throw new ServiceError('not-approved', missing.join('; '), {}, { read });
   } else if (!services.rules.review(namespace, keys).emergency)
     throw new ServiceError('forbidden', `a policy of ${namespace} does not allow emergency publications: the request needs its approvals`);
   return counted;
