@@ -229,6 +229,13 @@ class Team {
     if (random.chance(0.8)) await this.#approve(({ author }) => author.name === UNDOER);
   }
 
+  /** Every seed has an edit by hand between two runs of the same commit. */
+  async begin(): Promise<void> {
+    await this.#editByHand();
+    await this.#drain(() => true);
+    await this.#apply(this.#commits[0]);
+  }
+
   async step(): Promise<void> {
     const [site, random] = [this.#site, this.#random];
     const commit = async (): Promise<void> => this.#commit();
@@ -361,6 +368,7 @@ test.each(SEEDS)('requests end in their turn, stopped keys stay stopped, and exi
   const team = new Team(site, seed);
   await site.start({ hasGroups: seed % 2 === 0, hasReview: seed % 4 < 2 });
   try {
+    await team.begin();
     for (let step = 0; step < STEPS && site.violations.length === 0; step++) await team.step();
     await team.finish();
   } catch (error) {

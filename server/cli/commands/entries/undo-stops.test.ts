@@ -118,7 +118,7 @@ test('an undo that awaits its publication says what it will stop', async () => {
   const change = await changeOf(p, 'put NS a bad');
   await p.r.ns.setPolicy({ review: { approvals: 1 } });
   const { stderr } = await p.run(`revert NS ${change} --yes --when-approved`);
-  expect([stderr, await stopsOf(p.r.ns)]).toEqual([expect.stringContaining('once the undo is published: a.'), []]);
+  expect([stderr, await stopsOf(p.r.ns)]).toEqual([expect.stringContaining('once the undo is published: a\n'), []]);
 });
 
 test('--key with the name of an entry points to --only', async () => {

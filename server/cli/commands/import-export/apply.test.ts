@@ -121,7 +121,8 @@ test('a change after the plan stops all namespaces, and one during the write its
   };
   const ended = await confman('apply c -y');
   expect(ended.stdout).toContain('a: applied (1 added, 0 changed, 0 deleted)\nb: not applied\n');
-  expect([ended.code, stored()]).toEqual([4, ['a k=1', 'b k=raced']]);
+  // The run has marked the namespace before, so the other write has stopped its key.
+  expect([ended.code, stored()]).toEqual([7, ['a k=1', 'b k=raced']]);
 });
 
 test('a namespace is split only when asked', async () => {
