@@ -182,6 +182,7 @@ test('a saved plan of the previous format is applied', async () => {
   write({ plan: JSON.stringify({ format: 'confman-plan-1', cluster, unchanged: 0, namespaces }) });
   expect([(await confman('apply plan')).code, stored()]).toEqual([0, ['a k=1']]);
   await confman('rm a k');
+  await confman('rollout lift a k');
   const again = await confman('apply plan');
   expect(again.stdout).toContain('note: a k: it was deleted');
   expect(again.code).toBe(0);

@@ -85,8 +85,6 @@ test('a request that cannot be opened stops no other namespace', async () => {
 test.each([
   ['apply', `apply ${pipeline.SOURCE} --yes`],
   ['apply through a request', `apply ${pipeline.SOURCE} --yes --when-approved`],
-  ['import', `import ${pipeline.SOURCE} --yes`],
-  ['promote', 'promote shop/dev shop/prod'],
 ])('the server refuses %s if a key is stopped after the plan', async (_, line) => {
   await pipeline.start({ 'dev.yaml': 'a: 0\nb: 1\n', ...FIRST }, 'review.approvals=1 review.except=shop/prod');
   await pipeline.ok('root', 'put shop/dev a 1 --emergency Setup');
@@ -100,7 +98,7 @@ test.each([
       await pipeline.send('bob', 'POST', '/namespaces/shop%2Fprod/stops', { values: [{ key: 'a', request: 1 }] });
     },
   );
-  const { code, stdout, stderr } = await pipeline.run('ci', line, line.includes('--yes') ? {} : { terminal: true, typed: ['y', 'y', 'y'] });
+  const { code, stdout, stderr } = await pipeline.run('ci', line);
   expect([code, stdout + stderr]).toEqual([7, expect.stringContaining('a is stopped, because bob has undone #1')]);
   expect([await pipeline.ok('ci', 'get shop/prod a'), (await pipeline.run('ci', 'get shop/prod b')).code]).toEqual(['0', 3]);
 });

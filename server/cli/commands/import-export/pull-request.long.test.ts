@@ -189,7 +189,8 @@ test.each(modelSeeds(1, 5))('a merge adds and deletes no entry that the plan of 
       }
     };
     const declared = environments.flatMap(({ name, extension }) => (extension === null ? [] : `--secrets ${name}.${extension}`));
-    const options = [...declared, ...some(['--flatten']), random.pick(['', '', '--prune-restricted', '--keep a_*'])];
+    const overwritten = ['prod', 'eu', 'prod/secrets'].map((name) => `--overwrite shop/${name}`);
+    const options = [...declared, ...overwritten, ...some(['--flatten']), random.pick(['', '', '--prune-restricted', '--keep a_*'])];
     const source = `c --documents ${random.pick(['--prefix', '-n'])} shop --prune --retype ${options.join(' ')}`;
     checkOut(true);
     const request = `${source} --read-only ${keys.viewer}`;

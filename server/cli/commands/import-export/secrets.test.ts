@@ -79,7 +79,10 @@ test.each(SEEDS)('no viewer can read a declared value, however it is renamed, mo
     write({ 'c/base.ini': `port=${commit}`, 'c/app.ini': `pool=${commit}`, [file]: text });
     const common = `--secrets ${random.pick([file, `**/*.${extension}`])} -o ${random.pick(['table', 'json', 'yaml'])}`;
     const source = `c --documents --prefix s --retype ${common} ${random.pick(['', '--flatten'])} --allow-unrestricted`;
-    const command = random.pick(['apply -y --prune', 'apply -y --when-approved', 'import -y --skip-refused', 'plan --prune --out saved']);
+    const verb = random.pick(['apply -y --prune', 'apply -y --when-approved', 'import -y --skip-refused', 'plan --prune --out saved']);
+    // An import stops its keys.
+    const overwritten = ['base', 'app', 'eu', 'app/vault'].map((name) => `--overwrite s/${name}`);
+    const command = [verb, ...(verb.startsWith('import') ? [] : overwritten)].join(' ');
     const caller = `--key ${random.pick([editor, apiKey])}`;
     const before = stored();
     const plan = await run(`plan ${source} --read-only --key ${viewer} -o table`);

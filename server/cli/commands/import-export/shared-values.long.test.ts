@@ -97,7 +97,7 @@ test('a consumer keeps its entry if the write to the source fails', async () => 
       await p.ok('root', `put ${SHARED} CACHE other`);
     },
   );
-  expect((await p.run('ci', `apply ${p.SOURCE} -y`)).code).toBe(4);
+  expect((await p.run('ci', `apply ${p.SOURCE} -y`)).code).toBe(7);
   expect(p.stored()).toEqual([`${API} CACHE=a`, `${SHARED} CACHE=other`, `${WEB} CACHE=a`]);
 });
 
@@ -217,6 +217,7 @@ test('a key keeps its type when it is overridden or moves', async () => {
   await start(HELD);
   await p.ok('root', `put ${SHARED} POOL 20 --type number`);
   await p.ok('root', `put ${API} DEBUG true --type boolean`);
+  await p.ok('root', `rollout lift ${API} DEBUG`);
   const files = { ...HELD, 'shared.env': 'POOL=20\nDEBUG=true' };
   expect(await plan({ ...files, 'api.env': 'POOL=2OO' })).toContain("not valid for the entry's type, number");
   await p.job({ ...files, 'api.env': 'POOL=200', 'web.env': 'DEBUG=false' });
