@@ -41,7 +41,9 @@ export interface RolloutRule {
   readonly timeout?: string | undefined;
   readonly maxSilent?: number | undefined;
   readonly healthUrl?: string | undefined;
-  readonly metrics?: Readonly<{ name: string; query: string; min?: number | undefined; max?: number | undefined }>[] | undefined;
+  readonly metrics?:
+    | Readonly<{ name: string; query: string; min?: number | undefined; max?: number | undefined; except?: string[] | undefined }>[]
+    | undefined;
   readonly maxUnavailable?: number | string | undefined;
   readonly minInstances?: number | undefined;
   readonly requireHealthCheck?: boolean | undefined;

@@ -21,6 +21,11 @@ export function isAsStrict({ min = -Infinity, max = Infinity }: Limits, other: L
   return min >= (other.min ?? -Infinity) && max <= (other.max ?? Infinity);
 }
 
+/** Whether a metric does not measure a service. `web` also stands for `web@shop/prod`, an instance that inherits the values. */
+export function leavesOut({ except = [] }: Pick<Metric, 'except'>, service: string): boolean {
+  return except.some((name) => service === name || service.startsWith(`${name}@`));
+}
+
 /** Such as "0.01" for a maximum, "at least 5" or "5 to 9". */
 export function limitText({ min, max }: Limits): string {
   if (min === undefined) return String(max);
@@ -28,7 +33,12 @@ export function limitText({ min, max }: Limits): string {
 }
 
 export function metricsText(metrics: readonly Metric[]): string {
-  return metrics.map((one) => `${one.name} ${one.min === undefined ? 'up to ' : ''}${limitText(one)}`).join(', ');
+  return metrics
+    .map(
+      (one) =>
+        `${one.name} ${one.min === undefined ? 'up to ' : ''}${limitText(one)}${one.except?.length ? ` except for ${one.except.join(' and ')}` : ''}`,
+    )
+    .join(', ');
 }
 
 /** @param value a number, or why there is none */

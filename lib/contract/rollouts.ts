@@ -34,8 +34,24 @@ export const ROLLOUT_CAUSES = [
   'not-allowed',
   'metric',
   'no-data',
+  'preempted',
 ] as const;
 export type RolloutCause = (typeof ROLLOUT_CAUSES)[number];
+
+/** Why a request is published without its rollout: its namespace has had no working instance yet, or it is an undo and none works now. */
+export const NOT_TESTED_REASONS = ['new-namespace', 'down'] as const;
+export type NotTestedReason = (typeof NOT_TESTED_REASONS)[number];
+
+/** Audit events store these texts, so a change needs a new command level. */
+export const NOT_TESTED_TEXTS: Readonly<Record<NotTestedReason | 'unaffected', string>> = {
+  'new-namespace': 'not tested, because the namespace is new and has had no working instance',
+  down: 'not tested, because no instance had worked for 60 s',
+  unaffected: 'not tested, because no instance uses its keys',
+};
+
+export function downServicesText(services: readonly string[]): string {
+  return `not tested on ${services.join(', ')}, where no instance had worked for 60 s`;
+}
 
 /** Why an approved rollout has not started: others go first, its group has too many, the plan is not met, or storage is full. */
 export const WAIT_CAUSES = ['rollout', 'queue', 'limit', 'no-instances', 'health-check-required', 'unhealthy', 'storage-full'] as const;
@@ -138,8 +154,9 @@ export function isSamePlan(a: Plan, b: Plan): boolean {
   return fingerprint(a) === fingerprint(b) && hasMetricsOf(a, b) && hasMetricsOf(b, a);
 }
 
-export function includesMetric(metrics: readonly Metric[] | undefined, { name, query, min, max }: Metric): boolean {
-  return metrics?.some((one) => one.name === name && one.query === query && one.min === min && one.max === max) === true;
+export function includesMetric(metrics: readonly Metric[] | undefined, metric: Metric): boolean {
+  const textOf = ({ name, query, min, max, except = [] }: Metric): string => JSON.stringify([name, query, min, max, except]);
+  return metrics?.some((one) => textOf(one) === textOf(metric)) === true;
 }
 
 export function hasMetricsOf(plan: Pick<Plan, 'metrics'>, { metrics = [] }: Pick<Plan, 'metrics'>): boolean {

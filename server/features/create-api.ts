@@ -50,6 +50,7 @@ import { PasswordSignIn } from './identity/password-sign-in.ts';
 import { Instances, CENSUS_METHOD } from './rollouts/instances.ts';
 import { jsonMethod } from '../services/routing/node-call.ts';
 import { OfferWatch } from './rollouts/offer-watch.ts';
+import { OutageWatch } from './rollouts/outage-watch.ts';
 import { RestartNode } from './rollouts/permits/node.ts';
 import { RETURNS_METHOD, isReturning, localReturns } from './rollouts/returns.ts';
 import { Selections } from './rollouts/selections.ts';
@@ -179,6 +180,7 @@ function runtimeOf(
     restarts,
     dispatcher,
     selections,
+    outages: new OutageWatch({ engine, sources, instances, selections }),
     offerWatch: new OfferWatch(routing, dispatcher, selections, routing.groupClient(stopping)),
     settings,
     sources,

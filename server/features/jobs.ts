@@ -7,6 +7,7 @@ import type { MoveProgress } from './shards/move-attempt.ts';
 import { ShardJob } from './shards/job.ts';
 import { type Job, JobScheduler } from '../jobs/scheduler.ts';
 import { RolloutJob } from './rollouts/job.ts';
+import { firstInstanceJob } from './rollouts/new-namespaces.ts';
 import { EncryptionJob } from './encryption/job.ts';
 import type { RolloutServices } from './rollouts/runtime.ts';
 import { stagedPublisher } from './rollouts/control.ts';
@@ -37,6 +38,7 @@ export function startJobs(services: RolloutServices, log: EventLog, stopSignal: 
   const jobs: Readonly<Record<string, Job>> = {
     'webhooks-failed': webhooks,
     'rollout-failed': new RolloutJob(services, stopSignal, logFailure('rollout-failed')),
+    'first-instance-failed': firstInstanceJob(services, stopSignal),
     'permits-failed': services.restarts.job,
     'moves-failed': shards,
     'rewrite-failed': new EncryptionJob(engine, groupClient),

@@ -103,11 +103,13 @@ async function checkRequestCommand(services: Services, call: WriteCall, body: St
   requireRestricted(services, namespace, changes);
   const approvals = requireApprovals(services, body, read, keys);
   const awaitsDependencies = await checkDependencies(services, call, body, read);
-  const needsPlan = body.type === 'step-change' || (body.emergency === null && !isSettled(services, read.data));
+  const needsPlan =
+    body.type === 'step-change' || (body.emergency === null && body.notTested === undefined && !isSettled(services, read.data));
   const isRollingOut = body.type === 'publish-change' ? body.silent !== undefined : body.step.kind === 'rollout-stage';
   // A rollout keeps the plan of its start.
   if (needsPlan && !isRollingOut) requirePlan(services, read.data, keys, planOf(body));
-  if (isRollingOut) await requireTestedResets(services, call, { namespace, changes }, read.data.rollout?.startedMs ?? Infinity);
+  if (isRollingOut && !('notTested' in body))
+    await requireTestedResets(services, call, { namespace, changes }, read.data.rollout?.startedMs ?? Infinity);
   // A required key may be about to arrive in a source. The publication itself checks that.
   if (!awaitsDependencies) await checkRequiredKeys(services, call, namespace, changes);
   if (!awaitsDependencies) await requireKeptResolved(services, call, namespace, changesWithFacts(read.data));
@@ -118,7 +120,7 @@ async function checkRequestCommand(services: Services, call: WriteCall, body: St
   const step = body.type === 'step-change' ? body.step.kind : null;
   if (step === 'rollout-start') await requireTurn(services, call, read.data);
   if (step === 'rollout-stage' && read.data.rollout?.selected === 0)
-    await requireNoEarlierRollout(services, call, namespace, read.data.rollout.startedMs);
+    await requireNoEarlierRollout(services, call, read.data, read.data.rollout.startedMs);
   // Stops are read after the turn: the rollback that ends the last turn may record one.
   return withApprovals(await withComparisons(services, call, bodyToPropose, read.data), approvals);
 }
@@ -132,7 +134,7 @@ function deletedKeys(changes: readonly { readonly op: string; readonly key: stri
  * for the entries that have policies of their own.
  */
 async function changedKeys({ rules, reads }: Services, call: WriteCall, namespace: string, body: CommandBody): Promise<readonly string[]> {
-  if (['put-namespace', 'stop-values', 'lift-stops', 'agree-stops'].includes(body.type)) return [];
+  if (['put-namespace', 'note-instance', 'stop-values', 'lift-stops', 'agree-stops'].includes(body.type)) return [];
   if (body.type === 'write') return body.operations.filter(({ op }) => op !== 'check').map(({ key }) => key);
   if (body.type === 'restore') return [body.key];
   const keys = [''];

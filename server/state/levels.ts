@@ -71,6 +71,8 @@ export const ROUTE_SUBJECT_LEVEL = 13;
 
 /** `apply` marks its namespaces, and every other write there stops its keys. */
 export const MANAGED_LEVEL = 14;
+/** An undo takes the turn of other rollouts, and needs no working service. Nor does a new namespace. A metric can leave out services. */
+export const REPAIRS_LEVEL = 14;
 
 /** Maximum number of operations of a batch in a group at this level. */
 export function batchOperationsMaxAt(level: number): number {

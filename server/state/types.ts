@@ -17,6 +17,7 @@ import type { Registry } from '../shards/registry.ts';
 import type { ConfState, Entry as LogEntry } from '../raft/types.ts';
 import type { WebhookCommandBody, WebhookQueries } from './webhooks/types.ts';
 import type { UserCommandBody, UserQueries } from './identity/users/types.ts';
+import type { NewNamespaceQueries, NoteInstanceBody } from './new-namespaces/types.ts';
 import type { RolloutQueries } from './rollouts/types.ts';
 import type { AuditReadsBody } from './restricted/types.ts';
 import type { EncryptionCommandBody, EncryptionQueries, EncryptionState } from './encryption/types.ts';
@@ -76,6 +77,7 @@ export type CommandBody =
   | StepBody
   | AuditReadsBody
   | PublishBody
+  | NoteInstanceBody
   | PeopleCommandBody
   | WebhookCommandBody
   | UserCommandBody
@@ -270,6 +272,7 @@ export interface Queries
     CompareQueries,
     WebhookQueries,
     RequestQueries,
+    NewNamespaceQueries,
     RolloutQueries,
     StopQueries,
     DescriptionQueries,

@@ -186,6 +186,7 @@ describe('evidence', () => {
     ['has not passed within the startup timeout', Array.from({ length: 12 }, () => status500), null, ['reject 2 http-probe']],
     ['has just failed', [null, status500], null, ['reject 2 http-probe']],
     ['fails now', [null], status500, ['last-check', 'reject 2 http-probe']],
+    ['times out now', [null], { source: 'http-probe', timedOut: true }, ['last-check']],
     ['still passes', [null], null, ['last-check']],
   ] as const)('shutdown with a candidate whose check %s', ([, results, last, expected]) => {
     const world = healthy();

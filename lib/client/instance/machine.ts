@@ -161,7 +161,8 @@ function whileRunning<V extends Values>(state: Running<V>, event: InstanceEvent<
     case 'shutdown':
       return onShutdown(state, event.failure, context);
     case 'last-check':
-      return leave(state, event.failure, context);
+      // A program that has got its stop signal may be slow to respond.
+      return leave(state, event.failure?.timedOut === true ? null : event.failure, context);
     case 'stays':
       return [onKeepsRunning(state, context), []];
     case 'ended':

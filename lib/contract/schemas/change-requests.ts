@@ -275,6 +275,7 @@ export const RequestSummary = z
       .object({ id: RolloutId, state: z.enum(ROLLOUT_STATES), outdated: z.literal(true).optional(), gaps: RolloutGaps })
       .optional()
       .meta({ description: 'The latest rollout, if any. It is `outdated` if the changes of the open request were edited since' }),
+    gaps: RolloutGaps,
     publishedVersion: Version.nullable(),
     unchanged: z.literal(true).optional().meta({ description: 'When it was published, its entries were as proposed already' }),
     emergency: z.object({ reason: z.string(), acknowledgedBy: Actor.nullable() }).nullable(),

@@ -1,7 +1,7 @@
 /** Schemas of staged rollouts. */
 import * as z from 'zod';
 import { UNAVAILABLE_STATES } from '../restarts.ts';
-import { FAILURE_SOURCES, SIGNAL_NAME } from '../instances.ts';
+import { FAILURE_SOURCES, SERVICE_NAME, SIGNAL_NAME } from '../instances.ts';
 import { codeError, filledTextError } from '../names.ts';
 import {
   FINAL_STATUSES,
@@ -41,6 +41,11 @@ const Metric = z
     }),
     max: z.number().optional().meta({ description: 'Highest value that passes' }),
     min: z.number().optional().meta({ description: 'Lowest value that passes' }),
+    except: z
+      .array(z.string().regex(SERVICE_NAME, 'a service has 1 to 128 letters, digits and characters of "_.:@/+-"'))
+      .max(100, 'a metric leaves out up to 100 services')
+      .optional()
+      .meta({ description: 'Services that it does not measure. `web` also stands for `web@shop/prod`, which inherits the values' }),
   })
   .refine(({ min, max }) => (min ?? max) !== undefined, 'a metric needs max, min or both')
   .refine(({ min = -Infinity, max = Infinity }) => min <= max, 'min may not be above max')
@@ -120,7 +125,7 @@ export const RolloutId = z.string().min(1).max(64).meta({ description: 'Identifi
 export const RolloutGaps = z
   .array(z.string())
   .optional()
-  .meta({ description: 'What a published rollout has not tested: consumers without instances, and gaps in metrics' });
+  .meta({ description: 'What was not tested before the publication, and why, such as consumers without instances' });
 
 export const RolloutControl = z
   .strictObject({
@@ -254,6 +259,10 @@ export const RolloutPreview = z
   .object({
     plan: FullPlan,
     required: z.boolean(),
+    isNew: z
+      .literal(true)
+      .optional()
+      .meta({ description: 'The namespace has had no working instance yet, so a request skips its rollout' }),
     instances: z.int().meta({ description: 'Connected readers that take part in rollouts' }),
     otherReaders: z.int().meta({ description: 'Known readers that get a change only at its publication' }),
     coverage: RolloutCoverage,

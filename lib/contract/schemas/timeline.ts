@@ -47,7 +47,7 @@ const TimelinePart = z.object({
   gaps: z
     .array(z.string())
     .optional()
-    .meta({ description: 'With `include=rollouts`, for editors: what its published rollout has not tested' }),
+    .meta({ description: 'With `include=rollouts`, for editors: what was not tested before its publication' }),
 });
 export type TimelinePart = z.infer<typeof TimelinePart>;
 

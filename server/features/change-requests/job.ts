@@ -14,7 +14,8 @@ import type { Services } from '../../services/context.ts';
 import { asServiceError } from '../../services/errors.ts';
 import { Approvals } from './approvals.ts';
 import { conflictsOf } from './conflicts.ts';
-import { RolloutQueue, scheduledPlan } from './queue.ts';
+import { preempt } from './preempt.ts';
+import { RolloutQueue, isRepair, scheduledPlan } from './queue.ts';
 import { sortKeyOf, automaticRequests } from './read.ts';
 import { driverCall, publishBody, stepBody, submit } from './submit.ts';
 import type { StagedPublisher } from './staged-publisher.ts';
@@ -109,14 +110,21 @@ export class AutoPublishJob {
     for (const row of rows) {
       approvals ??= new Approvals(services);
       try {
+        const plan = scheduledPlan(services, row);
+        const repairs = plan !== undefined && isRepair(services, row);
+        if (repairs) this.#watchOutage(group, row);
         if (await approvals.mustWait(call, row)) {
           await this.#storeWait(row, null);
           continue;
         }
-        const plan = scheduledPlan(services, row);
         if (plan !== undefined) this.#groupsWithWaits.add(group);
-        const wait = plan === undefined || conflictsOf(services, row).length > 0 ? null : await queue.waitOf(row);
-        if (wait !== null) await this.#storeWait(row, wait);
+        const needsTurn = plan !== undefined && conflictsOf(services, row).length === 0;
+        const inTheWay = needsTurn ? await queue.inTheWayOf(row) : [];
+        const wait = needsTurn && !(repairs && this.#rollouts.isDown(row.namespace)) ? await queue.waitOf(row) : null;
+        if (inTheWay.length > 0) {
+          await preempt(services, this.#stopping, row, inTheWay);
+          [isSettled, queue] = [false, new RolloutQueue(services, call)];
+        } else if (wait !== null) await this.#storeWait(row, wait);
         else if (row.waiting !== undefined && !isForTurn(row.waiting)) void this.#retry(row, plan);
         else if (await this.#publish(row, plan)) queue = new RolloutQueue(services, call);
       } catch (error) {
@@ -127,13 +135,21 @@ export class AutoPublishJob {
     return isSettled;
   }
 
+  /** The time for which a service is down counts while its undo waits, also for approvals. Runs beside the round. */
+  #watchOutage(group: string, { namespace }: RequestRow): void {
+    this.#groupsWithWaits.add(group);
+    this.#rollouts.watchOutage(systemCall(this.#stopping), namespace).catch((error: unknown) => this.#report(error));
+  }
+
+  #report(error: unknown): void {
+    if (asServiceError(error) === null && !this.#stopping.aborted) this.#onFailure(error);
+  }
+
   /** Runs beside the round, so that a health URL which does not respond delays no other request. */
   async #retry(row: RequestRow, plan: Plan | undefined): Promise<void> {
     if (this.#retriesMs.has(row.namespace)) return;
     this.#retriesMs.set(row.namespace, Infinity);
-    await this.#publish(row, plan).catch((error: unknown) => {
-      if (asServiceError(error) === null && !this.#stopping.aborted) this.#onFailure(error);
-    });
+    await this.#publish(row, plan).catch((error: unknown) => this.#report(error));
     this.#retriesMs.set(row.namespace, this.#services.sources.monotonicMs() + RETRY_MS);
   }
 

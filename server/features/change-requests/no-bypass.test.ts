@@ -76,6 +76,7 @@ async function prepared(): Promise<TestNamespace> {
   await n.propose('root', [put('pool', '5')]);
   await n.act('root', '1/publish');
   await n.propose('root', operations);
+  await n.endFirstValues();
   return n;
 }
 

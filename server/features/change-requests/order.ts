@@ -11,6 +11,7 @@ export interface Turn {
   readonly namespace: string;
   readonly number: number;
   readonly isReturning: boolean;
+  readonly isUndo?: true | undefined;
 }
 
 export interface Queued extends Place {
@@ -42,6 +43,17 @@ function waitBehind({ namespace, number, isUndo, waiting }: Queued): Wait {
     kind: isUndo && 'undo',
     first: first && { cause: first.cause, namespace: first.namespace, number: first.number, kind: first.kind },
   };
+}
+
+/** The running and paused rollouts that an undo of a namespace ends. */
+export function turnsInTheWay(namespace: string, { turns, linksOf }: QueueState): readonly Turn[] {
+  const rivals = new Set([namespace, ...linksOf(namespace)]);
+  return turns.filter((one) => rivals.has(one.namespace) && !one.isReturning && one.isUndo === undefined);
+}
+
+/** What an undo waits for, apart from the rollouts that it ends: only other undos. */
+export function waitOfUndo(request: Queued, state: QueueState): Wait | null {
+  return waitOf(request, { ...state, turns: state.turns.filter(({ isUndo, isReturning }) => isUndo === true && !isReturning) });
 }
 
 /** What goes before the rollout of an approved request; null if it is its turn. */

@@ -5,6 +5,8 @@ import { type Plan, type Wait, isActive } from '../../../lib/contract/rollouts.t
 import { sentence } from '../../../lib/contract/sentence.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
+import { hasLevel } from '../../services/levels.ts';
+import { REPAIRS_LEVEL } from '../../state/levels.ts';
 import { fanOut } from '../../services/lists/fan-out.ts';
 import { GroupsOfNamespaces } from '../../services/lists/needed-groups.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
@@ -13,7 +15,7 @@ import type { QueryResult, RequestRow } from '../../state/types.ts';
 import { Approvals } from './approvals.ts';
 import { conflictsOf, isSettled } from './conflicts.ts';
 import { pendingDependencies } from './dependencies.ts';
-import { type Turn, waitForTurn, waitOf } from './order.ts';
+import { type QueueState, type Turn, turnsInTheWay, waitForTurn, waitOf, waitOfUndo } from './order.ts';
 import { automaticRequests, scanRequests, sortKeyOf } from './read.ts';
 import { WaitError, waitText } from './waits.ts';
 
@@ -29,6 +31,11 @@ interface Snapshot {
 
 export function linkedNamespaces({ rules }: Services, namespace: string): readonly string[] {
   return [...rules.sources(namespace), ...rules.consumers(namespace)];
+}
+
+/** Whether a request is an undo that takes the turn of other rollouts, and needs no working instance. */
+export function isRepair(services: Services, { namespace, isUndo }: Pick<RequestRow, 'namespace' | 'isUndo'>): boolean {
+  return isUndo === true && hasLevel(services, namespace, REPAIRS_LEVEL);
 }
 
 /** The plan by which a request with `whenApproved` is published; undefined for all at once. A required plan counts as it is now. */
@@ -62,9 +69,9 @@ async function readRollouts(services: Services, call: Call, among: GroupsOfNames
 }
 
 /** Null once the instances of a rollback have returned. */
-async function turnOf(services: Services, { namespace, number, rollback }: RolloutRow): Promise<Turn | null> {
+async function turnOf(services: Services, { namespace, number, isUndo, rollback }: RolloutRow): Promise<Turn | null> {
   if (rollback !== undefined && !(await services.isReturning({ namespace, ...rollback }))) return null;
-  return { namespace, number, isReturning: rollback !== undefined };
+  return { namespace, number, isUndo, isReturning: rollback !== undefined };
 }
 
 /** Reads each set of groups once, so an instance serves one round of decisions. */
@@ -86,6 +93,20 @@ export class RolloutQueue {
 
   /** What goes before the rollout of an approved request; null if it is its turn. */
   async waitOf(row: RequestRow): Promise<Wait | null> {
+    const state = await this.#stateFor(row);
+    if (!isRepair(this.#services, row)) return waitOf(row, state);
+    const [first] = turnsInTheWay(row.namespace, state);
+    return waitOfUndo(row, state) ?? (first === undefined ? null : waitForTurn(first));
+  }
+
+  /** The rollouts that have to end so that an undo can start. None while it waits for another undo. */
+  async inTheWayOf(row: RequestRow): Promise<readonly Turn[]> {
+    if (!isRepair(this.#services, row)) return [];
+    const state = await this.#stateFor(row);
+    return waitOfUndo(row, state) === null ? turnsInTheWay(row.namespace, state) : [];
+  }
+
+  async #stateFor(row: RequestRow): Promise<QueueState> {
     const services = this.#services;
     const linksOf = (namespace: string): readonly string[] => linkedNamespaces(services, namespace);
     const rivals = new Set([row.namespace, ...linksOf(row.namespace)]);
@@ -95,9 +116,11 @@ export class RolloutQueue {
       if (byPlace(one, row) >= 0) break;
       if (rivals.has(one.namespace) && !firsts.has(one.namespace) && (await this.#isQueued(one))) firsts.set(one.namespace, one);
     }
-    const relevant = rollouts.filter(({ namespace, rollback }) => rollback === undefined || rivals.has(namespace));
+    const relevant = rollouts.filter(
+      ({ namespace, rollback }) => rollback === undefined || (rivals.has(namespace) && !isRepair(services, row)),
+    );
     const turns = (await Promise.all(relevant.map(async (one) => this.#turnOf(one)))).filter((one) => one !== null);
-    return waitOf(row, { queued: [...firsts.values()], turns, linksOf, groupOf: (namespace) => services.map.groupOf(namespace) });
+    return { queued: [...firsts.values()], turns, linksOf, groupOf: (namespace) => services.map.groupOf(namespace) };
   }
 
   async #turnOf(rollout: RolloutRow): Promise<Turn | null> {
@@ -160,10 +183,13 @@ export async function requireTurn(services: Services, call: Call, row: RequestRo
 
 /**
  * Two starts can find that it is their turn at the same moment. So the later one waits before it selects its first instance.
+ * An undo waits only for another undo.
  *
  * @throws WaitError `rollout-in-progress`
  */
-export async function requireNoEarlierRollout(services: Services, caller: Call, namespace: string, startedMs: number): Promise<void> {
+export async function requireNoEarlierRollout(services: Services, caller: Call, row: RequestRow, startedMs: number): Promise<void> {
+  const { namespace } = row;
+  const repairs = isRepair(services, row);
   const call = withRestricted(linearizable(caller), 'unchecked');
   const linked = linkedNamespaces(services, namespace);
   const rollouts = linked.length === 0 ? [] : await readRollouts(services, call, new GroupsOfNamespaces(services.map, linked, []));
@@ -172,9 +198,9 @@ export async function requireNoEarlierRollout(services: Services, caller: Call, 
     const head = data?.rollout?.head;
     if (head === undefined) return false;
     const isLater = head.startedMs === startedMs ? other > namespace : head.startedMs > startedMs;
-    return head.selected > 0 || !isLater;
+    return head.selected > 0 || !isLater || (!repairs && isRepair(services, { namespace: other, isUndo: data?.rollout?.isUndo }));
   };
-  for (const other of rollouts.filter((one) => linked.includes(one.namespace))) {
+  for (const other of rollouts.filter((one) => linked.includes(one.namespace) && (!repairs || one.isUndo === true))) {
     const turn = await turnOf(services, other);
     if (turn === null || !(await goesFirst(other.namespace))) continue;
     const wait = waitForTurn(turn);

@@ -18,6 +18,7 @@ import type { Approvals } from './approvals.ts';
 import { withStopCondition } from './comparisons.ts';
 import type { RequestName } from './errors.ts';
 import { findRequest } from './read.ts';
+import type { StagedPublisher } from './staged-publisher.ts';
 import { type SubmitResult, publishBody, stepBody, submit } from './submit.ts';
 
 /** Adds a step for which a right to the namespace is enough. */
@@ -77,6 +78,7 @@ export async function acknowledgeEmergency(
 /** Publishes all changes at once, now or when the request is approved. */
 export async function publishRequest(
   services: Services,
+  rollouts: StagedPublisher,
   call: WriteCall,
   name: RequestName,
   input: Omit<RequestPublication, 'rollout'>,
@@ -86,6 +88,10 @@ export async function publishRequest(
   requireNamespace(call.principal, right, name.namespace);
   const { data, approvals } = await findRequest(services, linearizable(call), name, 'head');
   const mustWait = whenApproved && data.state === 'open' && (await approvals.mustWait(linearizable(call), data));
-  const body = mustWait ? stepBody(name, iteration, { kind: 'auto-publish', text: '' }) : publishBody(services, name, iteration, emergency);
+  const needsRollout = !mustWait && emergency === null && services.rules.rollout(name.namespace, data.keys).requiredBy !== null;
+  const notTested = needsRollout ? await rollouts.reasonToSkip(call, data) : undefined;
+  const body = mustWait
+    ? stepBody(name, iteration, { kind: 'auto-publish', text: '' })
+    : { ...publishBody(services, name, iteration, emergency), notTested };
   return submit(services, call, withStopCondition(body, input), right);
 }

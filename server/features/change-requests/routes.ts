@@ -170,7 +170,7 @@ export const changeRequestRoutes = [
     handle: async ({ api, writeCall, params, query, body }) => {
       const name = requestNameOf(params);
       if (query.dryRun) return readResponse(await api.rollouts.dryRun(writeCall(), name, body));
-      if (body.rollout === undefined) return writeResponse(await publishRequest(api.services, writeCall(), name, body), 200);
+      if (body.rollout === undefined) return writeResponse(await publishRequest(api.services, api.rollouts, writeCall(), name, body), 200);
       const result = await api.rollouts.start(writeCall(), name, body);
       return 'replayed' in result ? writeResponse(result, 202) : { ...readResponse(result), status: 202 };
     },

@@ -22,6 +22,7 @@ test('a request cannot avoid the required rollout plan of any of its keys', asyn
   const n = await reviewed({});
   await n.below('eu').setPolicy({ rollout: { required: true, bake: '1m' } });
   await n.below('us').setPolicy({ rollout: { required: true, bake: '1h' } });
+  await n.endFirstValues();
   await n.propose('ann', [put('eu/a', '1'), put('us/a', '1')]);
   expect(await n.act('ann', '1/publish')).toBe('rollout-required');
   const { json } = await n.fixture.api.post(`${n.path}/change-requests/1/publish`, { iteration: 1, rollout: {} });

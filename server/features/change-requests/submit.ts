@@ -23,6 +23,7 @@ const STOPPING_STEPS: ReadonlySet<Step['kind']> = new Set([
   'cancel-auto-publish',
   'rollout-wait',
   'rollout-control',
+  'rollout-preempt',
   'rollout-report',
 ]);
 

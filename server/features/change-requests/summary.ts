@@ -31,7 +31,7 @@ function isUnacknowledged({ published }: RequestRow): boolean {
   return published !== null && published.emergency !== null && published.acknowledgedBy === null;
 }
 
-type Progress = Pick<RequestSummary, 'requiresRollout' | 'waiting' | 'stopped' | 'plan' | 'lastPlan' | 'rollout'>;
+type Progress = Pick<RequestSummary, 'requiresRollout' | 'waiting' | 'stopped' | 'plan' | 'lastPlan' | 'rollout' | 'gaps'>;
 
 /** Says how an approved request gets published, or why it does not. */
 function approvedText({ whenApproved }: RequestRow, { requiresRollout, waiting, plan }: Progress): string {
@@ -57,7 +57,7 @@ function statusText(row: RequestRow, approvals: ApprovalStatus, awaited: readonl
   if (row.state === 'closed') return 'Closed without being published.';
   if (row.state === 'published') {
     if (isUnacknowledged(row)) return 'Published in an emergency: an approver has to acknowledge it.';
-    return `${['Published', ...(progress.rollout?.gaps ?? [])].join('; ')}.`;
+    return `${['Published', ...(progress.gaps ?? [])].join('; ')}.`;
   }
   if (row.rollout?.state === 'running') return 'Rolling out.';
   if (row.rollout?.state === 'paused') return 'The rollout is paused.';
@@ -148,13 +148,15 @@ function lastPlanOf({ state, whenApproved, plan, rollout, stop }: RequestRow): R
 function progressOf(services: Pick<Services, 'rules'>, principal: Principal, row: RequestRow, isReady: boolean): Progress {
   const { namespace, state, keys, whenApproved, plan, rollout, isRolloutOutdated: outdated } = row;
   const isRequired = (state === 'open' || state === 'draft') && services.rules.rollout(namespace, keys).requiredBy !== null;
+  const gaps = gapsOf(principal, row);
   return {
     plan: whenApproved === null || plan === undefined ? undefined : { ...plan, stages: [...plan.stages] },
     lastPlan: lastPlanOf(row),
     requiresRollout: isRequired || undefined,
     waiting: isReady && row.outOfDate.length === 0 ? describeWait(principal, row) : undefined,
     stopped: stopOf(row),
-    rollout: rollout && { id: rollout.id, state: rollout.state, outdated, gaps: gapsOf(principal, rollout) },
+    rollout: rollout && { id: rollout.id, state: rollout.state, outdated, gaps: rollout.state === 'published' ? gaps : undefined },
+    gaps,
   };
 }
 

@@ -1,13 +1,13 @@
 /** Says what a rollout waits for, and what a published one has not tested. A caller learns only the names of namespaces that they may read. */
 import type { ProblemCode } from '../../../lib/contract/problems.ts';
-import { ACTIVE_MAX, type DirectWait, type Wait } from '../../../lib/contract/rollouts.ts';
+import { ACTIVE_MAX, type DirectWait, NOT_TESTED_TEXTS, type Wait, downServicesText } from '../../../lib/contract/rollouts.ts';
 import type { RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
 import type { Sentence } from '../../../lib/contract/sentence.ts';
 import { countOf } from '../../../lib/kernel/count-of.ts';
 import { type Principal, hasRightIn } from '../../auth/principal.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { timeOf } from '../../services/rows.ts';
-import type { RequestHead, RolloutHead } from '../../state/types.ts';
+import type { RequestHead } from '../../state/types.ts';
 
 /** A refusal to start a rollout now. One that was set to start when approved waits instead. */
 export class WaitError extends ServiceError {
@@ -61,16 +61,18 @@ export function describeWait(principal: Principal, head: RequestHead): RequestSu
   };
 }
 
-/** What a published rollout has not tested; undefined if nothing is known. */
-export function gapsOf(principal: Principal, head: RolloutHead): string[] | undefined {
-  const { state, untested, metricWarning, unaffected, excused, skipsBake } = head;
-  if (state !== 'published') return undefined;
+/** What was not tested before a request was published; undefined if nothing is known. */
+export function gapsOf(principal: Principal, { rollout, published }: Pick<RequestHead, 'rollout' | 'published'>): string[] | undefined {
+  if (published?.notTested !== undefined) return [NOT_TESTED_TEXTS[published.notTested]];
+  if (rollout?.state !== 'published') return undefined;
+  const { untested, metricWarning, unaffected, excused, skipsBake, downServices } = rollout;
   const failing = [
     ...(excused?.healthUrl === true ? ['the health URL'] : []),
     ...(excused?.metrics ?? []).map((name) => `the metric ${name}`),
   ];
   const gaps = [
-    unaffected && 'not tested, because no instance uses its keys',
+    unaffected && NOT_TESTED_TEXTS.unaffected,
+    downServices && downServicesText(downServices),
     skipsBake && 'without bake times, as the undo of a recent change',
     ...failing.map((check) => `${check} was failing before, and did not count`),
     metricWarning,

@@ -75,6 +75,7 @@ async function encryptBody(services: Services, call: Call, keyId: string, body: 
     case 'stop-values':
     case 'lift-stops':
     case 'agree-stops':
+    case 'note-instance':
     case 'put-namespace':
     case 'delete-namespace':
       return body;

@@ -1,5 +1,5 @@
 /** The rules that all links satisfy at all times. Every change of a policy is checked against them. */
-import { isAsStrict, limitText } from '../../../lib/contract/rollout-metrics.ts';
+import { isAsStrict, leavesOut, limitText } from '../../../lib/contract/rollout-metrics.ts';
 import { keyPrefixBelow } from '../../../lib/contract/coverage.ts';
 import { CONSUMERS_MAX } from '../../../lib/contract/inheritance.ts';
 import { type PolicyContent, type PolicyOf, reviewInForce } from '../../../lib/contract/policy.ts';
@@ -95,14 +95,20 @@ export interface LinkedFolder {
   readonly folder: string;
 }
 
-/** A source needs each required metric of a consumer by name, with the same limits or stricter ones. Another query is a delegation. */
+/** A source needs each required metric of a consumer by name, for the same services, and with the same limits or stricter ones. Another query is a delegation. */
 function unmetMetric(policyOf: PolicyOf, { consumer, source, folder }: LinkedFolder): string | undefined {
   const { plan, requiredBy } = rolloutInForce(consumer, policyOf, [folder]);
   const { metrics = [] } = rolloutInForce(source, policyOf, [folder]).plan;
   const unmet = plan.metrics?.find(
     (metric) => requiredBy !== null && !metrics.some((one) => one.name === metric.name && isAsStrict(one, metric)),
   );
-  return unmet && `the metric ${unmet.name} with a limit of ${limitText(unmet)}`;
+  if (unmet !== undefined) return `the metric ${unmet.name} with a limit of ${limitText(unmet)}`;
+  const [skipped] = (requiredBy === null ? [] : (plan.metrics ?? [])).flatMap((metric) =>
+    (metrics.find(({ name }) => name === metric.name)?.except ?? [])
+      .filter((service) => (!service.includes('@') || service.endsWith(`@${consumer}`)) && !leavesOut(metric, service))
+      .map((service) => `the metric ${metric.name} for the service ${service}`),
+  );
+  return skipped;
 }
 
 /** The links that exist after an edit, and to whose source or consumer its policy applies. */

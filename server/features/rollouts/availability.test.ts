@@ -62,10 +62,10 @@ test('waiting for a permit is no failure to accept', () => {
 test('the newest instance replaces a canary, and its shutdown while it starts pauses', () => {
   const fleet = fleetOf(3);
   fleet.run(3);
-  fleet.add('web', 1, { connectedMs: 1 }, 7).leave('web0', true);
+  fleet.add('web', 1, { connectedMs: 1 }, 7).leave('web0');
   fleet.behaviour.set('web7', 'failing');
   fleet.run(3);
-  fleet.leave('web7', undefined, failure);
+  fleet.leave('web7', failure);
   expect([fleet.run(3), fleet.selections.flat()]).toEqual(['pause left', ['web0', 'web7']]);
 });
 

@@ -3,6 +3,7 @@ import type { Failure } from '../../../lib/contract/instances.ts';
 import {
   type FinalStatus,
   type LiveStatus,
+  type NotTestedReason,
   type Plan,
   type RejectionReason,
   type Wait,
@@ -15,7 +16,7 @@ import {
 import type { RequestPublication } from '../../../lib/contract/schemas/change-requests.ts';
 import type { RolloutControl, RolloutPreview } from '../../../lib/contract/schemas/rollouts.ts';
 import { historyOf } from '../../consistency/token-check.ts';
-import type { InstanceRow, RequestHead, RequestRow, StepBody, RolloutStep } from '../../state/types.ts';
+import type { InstanceRow, PublishBody, RequestHead, RequestRow, StepBody, RolloutStep } from '../../state/types.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { ReadResult, WriteCall } from '../../services/call.ts';
@@ -27,6 +28,8 @@ import { requireNamespace } from '../../services/guards.ts';
 import { failingMetrics } from './undo-shortcuts.ts';
 import { hasServices } from './tally.ts';
 import { checkHealth } from './health.ts';
+import type { Census } from './instances.ts';
+import { isNew } from './new-namespaces.ts';
 import { isSelected } from './selections.ts';
 import { previewRollout, requireInstances, withServices } from './preview.ts';
 import { toPlan } from './status.ts';
@@ -38,7 +41,7 @@ import { findOverloaded } from './overload.ts';
 import { withStopCondition } from '../change-requests/comparisons.ts';
 import { isSettled } from '../change-requests/conflicts.ts';
 import { Approvals } from '../change-requests/approvals.ts';
-import { RolloutQueue } from '../change-requests/queue.ts';
+import { RolloutQueue, isRepair } from '../change-requests/queue.ts';
 import { WaitError } from '../change-requests/waits.ts';
 import { consumerMinimums } from './consumers.ts';
 import { callForAttempt } from '../../services/write/attempts.ts';
@@ -61,36 +64,64 @@ type Verdict = Omit<Extract<RolloutStep, { kind: 'rollout-report' }>, 'kind' | '
 function evaluateDeparture({ checked }: InstanceRow, lastReport: Report | undefined, nowMs: MonotonicMs, isComplete: boolean): Verdict {
   const rejected = { status: 'rejected', reason: 'unhealthy', healthy: false } as const;
   if (isFailedCheck(lastReport?.failure)) return { ...rejected, failure: lastReport?.failure };
-  if (lastReport?.status !== 'accepted' || !isComplete) return { status: 'left', reason: null };
-  if (checked !== undefined) return { status: 'left', reason: null, healthy: true };
   // A client that declares nothing names no failing check either. It skips its reports instead.
-  return isOverdue(lastReport, nowMs) ? rejected : { status: 'left', reason: null };
+  const hasSkipped = checked === undefined && lastReport?.status === 'accepted' && isComplete && isOverdue(lastReport, nowMs);
+  return hasSkipped ? rejected : { status: 'left', reason: null };
 }
 
 export function stagedPublisher(services: RolloutServices): StagedPublisher {
   return {
     // The plan of a policy, or the stored one of a request, may lack `maxUnavailable`.
     startBody: async (call, request, iteration, plan) => startBody(services, call, request, iteration, withServices(plan)),
+    reasonToSkip: async (call, request) =>
+      reasonToSkip(services, call, request, await services.instances.census(call, { namespace: request.namespace, id: null })),
+    watchOutage: async (call, namespace) => services.outages.poll(call, namespace),
+    isDown: (namespace) => services.outages.areAllDown(namespace),
     start: async (...args) => afterReturns(startRollout, services, ...args),
     dryRun: async (...args) => afterReturns(dryRunRollout, services, ...args),
   };
 }
 
-/** Callers expect that they can start a rollout right after a rollback. So a start that lacks only the return of instances is queued. */
+/**
+ * Callers expect that they can start a rollout right after a rollback. So a start that lacks only the return of instances is queued, and
+ * so is an undo, for which the leader makes way.
+ */
 async function afterReturns<T>(
   attempt: (services: RolloutServices, call: WriteCall, name: RequestName, publication: RequestPublication) => Promise<T>,
   ...[services, call, name, publication]: Parameters<typeof attempt>
 ): Promise<T> {
   return attempt(services, call, name, publication).catch(async (error: unknown) => {
-    if (!(error instanceof WaitError) || error.wait.kind !== 'returning' || publication.whenApproved === true) throw error;
-    if ((await findRequest(services, linearizable(call), name, 'head')).data.whenApproved !== null) throw error;
+    if (!(error instanceof WaitError) || publication.whenApproved === true) throw error;
+    const { data } = await findRequest(services, linearizable(call), name, 'head');
+    if (data.whenApproved !== null || (error.wait.kind !== 'returning' && !isRepair(services, data))) throw error;
     return attempt(services, call, name, { ...publication, whenApproved: true });
   });
 }
 
+async function reasonToSkip(
+  services: RolloutServices,
+  call: WriteCall,
+  request: RequestRow,
+  census: Census,
+): Promise<NotTestedReason | undefined> {
+  if (request.state !== 'open') return undefined;
+  if (isRepair(services, request) && services.outages.areAllDown(request.namespace)) return 'down';
+  return (await isNew(services, call, request.namespace, census)) ? 'new-namespace' : undefined;
+}
+
+function unhealthyError(services: RolloutServices, request: RequestRow, healthError: string): WaitError {
+  const { namespace } = request;
+  const undo = sentence`If a change has caused that, undo it with "${cliCommand(`revert ${namespace} --when-approved`)}", which needs no healthy service`;
+  const emergency = services.rules.review(namespace, request.keys).emergency
+    ? '. For a new value, an administrator can write with --emergency REASON'
+    : '';
+  const detail = sentence`the health URL fails before the rollout has started: ${healthError}. ${undo}${emergency}`;
+  return new WaitError('unhealthy', detail, { cause: 'unhealthy', namespace, number: null });
+}
+
 /**
- * Returns the command that starts a rollout now.
- * @throws ServiceError if the request could not be published, required instances are missing, or the health URL already fails and it is no undo
+ * Returns the command that starts a rollout now, or that publishes the request if a rollout has nothing to protect.
+ * @throws ServiceError if the request could not be published, or it is no undo, and required instances are missing or the health URL already fails
  */
 async function startBody(
   services: RolloutServices,
@@ -98,25 +129,28 @@ async function startBody(
   request: RequestRow,
   iteration: number,
   plan: Plan,
-): Promise<StepBody> {
+): Promise<StepBody | PublishBody> {
   const { namespace, keys } = request;
+  const census = await services.instances.census(call, { namespace, id: null });
+  const notTested = await reasonToSkip(services, call, request, census);
+  if (notTested !== undefined) return { ...publishBody(services, request, iteration, null), notTested };
   const step = { kind: 'rollout-start', plan, history: historyOf(services.engine, CLUSTER_GROUP), approvals: [] } as const;
   const body = stepBody(request, iteration, step);
   await services.checkWrite(services, call, { namespace, body, attempt: 1, right: 'open' });
-  const { connected } = await services.instances.census(call, { namespace, id: null });
-  requireInstances(services, call, request, plan, {
-    connected,
-    minimums: await consumerMinimums(services, call, { namespace, keys }, connected),
-  });
+  const { connected } = census;
+  if (!isRepair(services, request))
+    requireInstances(services, call, request, plan, {
+      connected,
+      minimums: await consumerMinimums(services, call, { namespace, keys }, connected),
+    });
   const isUndo = request.isUndo === true;
   const [healthError, metrics] = await Promise.all([
     plan.healthUrl === undefined ? null : checkHealth(services, plan.healthUrl, call.disconnectSignal()),
     isUndo ? failingMetrics(services, plan, connected) : [],
   ]);
+  if (healthError !== null && !isUndo) throw unhealthyError(services, request, healthError);
   if (healthError === null && metrics.length === 0) return body;
-  if (isUndo) return stepBody(request, iteration, { ...step, excused: { healthUrl: healthError !== null, metrics } });
-  const wait = { cause: 'unhealthy', namespace, number: null } as const;
-  throw new WaitError('unhealthy', `the health URL fails before the rollout has started: ${healthError}`, wait);
+  return stepBody(request, iteration, { ...step, excused: { healthUrl: healthError !== null, metrics } });
 }
 
 /** Returns the command that starts a rollout if nothing goes before it, and otherwise the one that schedules it. */
@@ -126,7 +160,7 @@ async function scheduleOrStart(
   request: RequestRow,
   iteration: number,
   plan: Plan,
-): Promise<StepBody> {
+): Promise<StepBody | PublishBody> {
   const schedule = (wait?: Wait): StepBody => stepBody(request, iteration, { kind: 'auto-publish', text: '', plan, wait });
   // The leader publishes a request without a rollout if its entries are as proposed already.
   if (isSettled(services, request) || (await new Approvals(services).mustWait(linearizable(call), request))) return schedule();
@@ -144,7 +178,7 @@ async function prepareStart(
   call: WriteCall,
   name: RequestName,
   publication: RequestPublication,
-): Promise<{ readonly body: StepBody; readonly plan: Plan }> {
+): Promise<{ readonly body: StepBody | PublishBody; readonly plan: Plan }> {
   const { iteration, whenApproved, rollout = {} } = publication;
   requireNamespace(call.principal, 'write', name.namespace);
   const { data } = await findRequest(services, linearizable(call), name, 'head');
@@ -172,6 +206,8 @@ async function startRollout(
       if (publication.whenApproved !== true || !(error instanceof ServiceError) || PROBLEMS[error.code].status !== 409) throw error;
       const { data, ...read } = await findRequest(services, linearizable(call), name, 'head');
       const { rollout, iteration, state } = data;
+      const isPublishedUntested = data.published?.notTested !== undefined && iteration === publication.iteration;
+      if (isPublishedUntested) return { ...read, data: { ...name, iteration, state, version: formatVersion(read.group, read.applied) } };
       if (rollout === undefined || rollout.state === 'rolled-back') {
         // Another rollout has started in the meantime, so the next attempt waits for it.
         const hasLostTurn = error.code === 'rollout-in-progress' || error.code === 'request-limit';
@@ -197,7 +233,7 @@ async function dryRunRollout(
   await services.checkWrite(services, call, { namespace, body, attempt: 1, right: 'write' });
   const read = await previewRollout(services, linearizable(call), namespace);
   const { latest } = read.data;
-  if (isActive(latest?.state) && body.step.kind === 'rollout-start')
+  if (isActive(latest?.state) && body.type === 'step-change' && body.step.kind === 'rollout-start')
     throw new ServiceError('rollout-in-progress', `change request ${latest?.number} is being rolled out in ${namespace}`, {}, { read });
   return { ...read, data: { ...read.data, plan: toPlan(plan) } };
 }

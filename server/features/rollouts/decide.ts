@@ -11,7 +11,7 @@ import {
   isFailedCheck,
   stopDecision,
 } from './observation.ts';
-import { decideResume, pauseDecision } from './resume.ts';
+import { decideResume, decideUnaffected, pauseDecision } from './resume.ts';
 import { latestText } from './metrics/samples.ts';
 import { desertedServices, decideProgress, isBaked, shareOf } from './progress.ts';
 import { type ServiceTally, excusedInstances, hasServices, tally } from './tally.ts';
@@ -39,7 +39,7 @@ export function decide(before: Timers | null, observation: Observation): readonl
   if (rollback !== null) return [timers, rollback];
   if (observation.head.state !== 'running') {
     const [clearedMs, control] = decideResume(services, { ...timers, clearedMs: last?.clearedMs }, observation);
-    return [{ ...timers, clearedMs }, control];
+    return [{ ...timers, clearedMs }, decideUnaffected(services, timers, observation) ?? control];
   }
   const next = decideProgress(services, timers, observation);
   if (next.kind === 'wait') return [{ ...timers, waiting: next.text }, null];

@@ -12,6 +12,7 @@ import { nodeCaller } from '../../services/routing/node-call.ts';
 import type { Subscribers } from '../../services/streams/subscribers.ts';
 import { withConditions } from './conditions.ts';
 import type { Condition, ConnectedInstance, Observation, Report, Timers } from './observation.ts';
+import { DOWN_MS } from './outages.ts';
 import { recent } from './recent.ts';
 
 /** Method of the relayed request for a census. It is no HTTP method, so only nodes can send it. */
@@ -19,6 +20,7 @@ export const CENSUS_METHOD = 'INSTANCES';
 const CENSUS_TIMEOUT_MS = 2_000;
 /** How long a node remembers the instances whose streams have ended. */
 const DISCONNECTED_MS = 300_000;
+const UNRECORDED_MAX = 100_000;
 
 interface CensusRequest {
   readonly namespace: string;
@@ -28,6 +30,8 @@ interface CensusRequest {
   readonly instance?: string;
   /** The driver's `Timers.excused`, which every node keeps for its successor. */
   readonly excused?: readonly string[] | undefined;
+  /** Requests `worked`. */
+  readonly proofs?: boolean;
 }
 
 /** A client name that takes no part in rollouts, and how many readers of that name use Consul's protocol. */
@@ -41,6 +45,8 @@ interface NodeCensus {
   readonly disconnected?: readonly (ConnectedInstance & { readonly agoMs?: number })[];
   /** Processes that have shut down cleanly. */
   readonly stopped?: readonly string[];
+  readonly worked?: readonly string[] | undefined;
+  readonly hasUnrecorded?: boolean;
   /** Only the coordinator of permits knows these. */
   readonly conditions?: readonly Condition[];
   readonly excused?: readonly string[] | undefined;
@@ -57,6 +63,10 @@ interface NodeCensus {
 
 export interface Census
   extends Pick<Observation, 'connected' | 'conditions' | 'excused' | 'departed' | 'reports' | 'missing'>, Pick<NodeCensus, 'progress'> {
+  /** As in a `Sighting`; empty unless `proofs` is requested. */
+  readonly worked: ReadonlySet<string>;
+  /** Whether a node has the namespace in `unrecorded`. */
+  readonly hasUnrecorded: boolean;
   readonly otherReaders: number;
   readonly consulReaders: number;
   /** Streams that follow the namespace as a source, by consumer. */
@@ -143,19 +153,23 @@ function uncoveredReaders(
 /** A coordinator of 0.10.0 calls some waiting processes `held`. */
 const withHeldAsWaiting = (one: Condition): Condition => ((one.state as string) === 'held' ? { ...one, state: 'waiting' } : one);
 
-type Departure = Readonly<{ namespace: string; atMs: number }>;
+type Sighted = Readonly<{ namespace: string }>;
 
 export class Instances {
   /** The driver's timers by namespace; empty on other nodes. */
   readonly timers = new Map<string, Timers>();
   /** What the coordinator of permits knows about the instances of a namespace and its consumers; nothing on other nodes. */
   conditionsOf: (namespace: string) => readonly Condition[] = () => [];
+  /** The namespaces with a working instance, until this node has made sure that the replicated state knows of one. */
+  readonly unrecorded = new Set<string>();
   readonly #engine: Engine;
   readonly #subscribers: Subscribers;
   readonly #monotonicMs: () => MonotonicMs;
-  readonly #streams = new Map<string, Set<ConnectedInstance>>();
-  readonly #disconnected: LRUCache<string, Departure & { readonly instance: ConnectedInstance }>;
-  readonly #stopped: LRUCache<string, Departure & { readonly process: string }>;
+  /** By namespace, each with the time at which it was opened. */
+  readonly #streams = new Map<string, Map<ConnectedInstance, number>>();
+  readonly #disconnected: LRUCache<string, Sighted & { readonly instance: ConnectedInstance; readonly atMs: number }>;
+  readonly #stopped: LRUCache<string, Sighted & { readonly process: string }>;
+  readonly #proofs: LRUCache<string, Sighted & { readonly process: string }>;
   /** By namespace, the one with the oldest last report first. */
   readonly #reports = new Map<string, { readonly id: string; readonly atMs: number; readonly byInstance: Map<string, Report> }>();
   readonly #excused = new Map<string, { readonly id: string; readonly instances: readonly string[] }>();
@@ -167,12 +181,16 @@ export class Instances {
     this.#disconnected = recent(DISCONNECTED_MS, monotonicMs);
     // A process reports its shutdown before its streams end, so that is remembered for longer.
     this.#stopped = recent(2 * DISCONNECTED_MS, monotonicMs);
+    // After that, the age of its stream speaks for a process.
+    this.#proofs = recent(DOWN_MS, monotonicMs);
   }
 
   /** @returns a function to call when the stream ends */
   connect(namespace: string, instance: ConnectedInstance): () => void {
-    const streams = this.#streams.get(namespace) ?? new Set();
-    this.#streams.set(namespace, streams.add(instance));
+    const streams = this.#streams.get(namespace) ?? new Map<ConnectedInstance, number>();
+    this.#streams.set(namespace, streams.set(instance, this.#monotonicMs()));
+    // A client that names no process does not report that it works.
+    if (instance.process === undefined) this.#noteWorking(namespace);
     return () => {
       if (!streams.delete(instance)) return;
       if (streams.size === 0) this.#streams.delete(namespace);
@@ -182,7 +200,15 @@ export class Instances {
 
   /** Notes a clean shutdown. The streams of the process may be on another node. */
   recordStop(namespaces: readonly string[], process: string): void {
-    for (const namespace of namespaces) this.#stopped.set(`${namespace} ${process}`, { namespace, process, atMs: this.#monotonicMs() });
+    for (const namespace of namespaces) this.#stopped.set(`${namespace} ${process}`, { namespace, process });
+  }
+
+  /** Notes that a process has passed its minimum uptime and its check. */
+  recordProof(namespaces: readonly string[], process: string): void {
+    for (const namespace of namespaces) {
+      this.#proofs.set(`${namespace} ${process}`, { namespace, process });
+      this.#noteWorking(namespace);
+    }
   }
 
   /** The last report that this node has taken from an instance. */
@@ -218,6 +244,8 @@ export class Instances {
     return {
       connected,
       conditions,
+      worked: new Set(parts.flatMap(({ worked = [] }) => worked)),
+      hasUnrecorded: parts.some(({ hasUnrecorded }) => hasUnrecorded === true),
       excused: new Set(parts.flatMap(({ excused = [] }) => excused)),
       // Ages count from the start of the request, so a report never seems newer than it is.
       reports: new Map(oldestFirst.map(([instance, status, ageMs, failure]) => [instance, { status, atMs: requestedMs - ageMs, failure }])),
@@ -247,8 +275,19 @@ export class Instances {
     return undefined;
   }
 
-  #departures(namespace: string, sinceMs: number): Pick<NodeCensus, 'disconnected' | 'stopped'> {
-    const matches = (one: Departure): boolean => one.namespace === namespace && one.atMs >= sinceMs;
+  #noteWorking(namespace: string): void {
+    if (this.unrecorded.size < UNRECORDED_MAX) this.unrecorded.add(namespace);
+  }
+
+  #worked(namespace: string, nowMs: number): readonly string[] {
+    const lasting = [...(this.#streams.get(namespace) ?? [])].flatMap(([{ process = [] }, atMs]) =>
+      nowMs - atMs >= DOWN_MS ? process : [],
+    );
+    return [...lasting, ...[...this.#proofs.values()].flatMap((one) => (one.namespace === namespace ? one.process : []))];
+  }
+
+  #departures(namespace: string): Pick<NodeCensus, 'disconnected' | 'stopped'> {
+    const matches = (one: Sighted): boolean => one.namespace === namespace;
     return {
       disconnected: [...this.#disconnected.values()]
         .toReversed()
@@ -267,28 +306,26 @@ export class Instances {
       const report = this.reportOf(namespace, id, instance);
       return { connected: [], reports: report === undefined ? [] : [encodeReport(instance, report)], progress: null };
     }
-    const connected = [...(this.#streams.get(namespace) ?? [])];
-    const conditions = this.conditionsOf(namespace);
+    const connected = [...(this.#streams.get(namespace)?.keys() ?? [])];
+    const facts = {
+      connected,
+      conditions: this.conditionsOf(namespace),
+      worked: query.proofs === true ? this.#worked(namespace, nowMs) : undefined,
+      hasUnrecorded: this.unrecorded.has(namespace),
+      ...this.#departures(namespace),
+    };
     if (id === null) {
       const names = new Set(connected.map(({ name }) => name));
       const others = this.#subscribers
         .followersOf(namespace)
         .map(({ name, pollers = 0 }) => [name, pollers] as const)
         .filter(([name, consul]) => consul > 0 || !names.has(name));
-      return {
-        connected,
-        reports: [],
-        others,
-        ...this.#departures(namespace, -Infinity),
-        conditions,
-        layering: this.#subscribers.layering(namespace),
-        progress: null,
-      };
+      return { ...facts, reports: [], others, layering: this.#subscribers.layering(namespace), progress: null };
     }
     const [stored, timers] = [this.#reports.get(namespace), this.timers.get(namespace)];
     const reports = [...(stored?.id === id ? stored.byInstance : [])].map(([one, report]) => encodeReport(one, report));
     const excused = this.#exchangeExcused(query);
-    const common = { connected, conditions, reports, ...this.#departures(namespace, nowMs - SILENT_MS) };
+    const common = { ...facts, reports };
     if (timers?.id !== id) return { ...common, excused, progress: null };
     const endMs = timers.bakeEndMs ?? Infinity;
     const bakeRemainingMs = endMs === Infinity ? null : Math.max(0, Math.ceil(endMs - nowMs));

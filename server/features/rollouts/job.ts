@@ -3,16 +3,19 @@ import { ChangeDetector } from '../../jobs/change-detector.ts';
 import type { GroupClient } from '../../jobs/group-client.ts';
 import { GroupRounds } from '../../jobs/group-rounds.ts';
 import type { ProblemCode } from '../../../lib/contract/problems.ts';
-import { REPORT_MS, isActive } from '../../../lib/contract/rollouts.ts';
+import { type NotTestedReason, REPORT_MS, isActive } from '../../../lib/contract/rollouts.ts';
+import { truncateList } from '../../../lib/kernel/truncate.ts';
 import { historyOf } from '../../consistency/token-check.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { driverCall, publishBody, stepBody, submit } from '../change-requests/submit.ts';
-import { linkedNamespaces } from '../change-requests/queue.ts';
+import { isRepair, linkedNamespaces } from '../change-requests/queue.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { systemCall } from '../../services/routing/group-client.ts';
-import type { PublishBody } from '../../state/types.ts';
-import { planInEffect } from './undo-shortcuts.ts';
-import { replacesNoValue } from './unused-keys.ts';
+import type { PublishBody, RolloutHead } from '../../state/types.ts';
+import { planInEffect, withoutOutages } from './undo-shortcuts.ts';
+import { isNew } from './new-namespaces.ts';
+import { type Outages, areAllDown, downServices } from './outages.ts';
+import type { Census } from './instances.ts';
 import { decide } from './decide.ts';
 import { consumerMinimums, untestedConsumers } from './consumers.ts';
 import type { Decision, Observation } from './observation.ts';
@@ -24,6 +27,7 @@ import type { KnownRollout } from './selections.ts';
 import type { RolloutServices } from './runtime.ts';
 
 const OBSERVE_MS = 1_000;
+const DOWN_NAMED_MAX = 10;
 
 /** Errors of a stage or a publication that pause the rollout. */
 const BLOCKING_CODES: ReadonlySet<ProblemCode> = new Set([
@@ -106,7 +110,7 @@ export class RolloutJob {
 
   /** @returns whether a decision was committed */
   async #observe(namespace: string, driven: DrivenRollout): Promise<boolean> {
-    const { engine, selections, instances, settings, sources } = this.#services;
+    const { engine, selections, instances, settings, sources, rules } = this.#services;
     const selection = await selections.latest(namespace);
     const rollout = selection?.rollout ?? null;
     if (rollout === null || !isActive(rollout.head.state)) {
@@ -126,15 +130,17 @@ export class RolloutJob {
     const requestedMs = sources.monotonicMs();
     const before = instances.timers.get(namespace);
     const excused = before?.id === head.id ? [...before.excused] : undefined;
+    const repairs = isRepair(this.#services, { ...rollout, namespace });
     const [census, overloaded] = await Promise.all([
-      instances.census(systemCall(this.#stopSignal), { namespace, id: head.id, excused }),
+      instances.census(systemCall(this.#stopSignal), { namespace, id: head.id, excused, proofs: repairs }),
       findOverloaded(engine),
     ]);
     const keys = rollout.changes.map(({ key }) => key);
     const minimums = await consumerMinimums(this.#services, systemCall(this.#stopSignal), { namespace, keys }, census.connected);
     // If this process was suspended during the census, its reports are too old to base a decision on.
     if (sources.monotonicMs() - requestedMs > REPORT_MS) return false;
-    const observation: Observation = {
+    const needsCoverage = rollout.isUndo !== true && rules.rollout(namespace, keys).requiredBy !== null;
+    const whole: Observation = {
       ...census,
       ...rollout,
       head,
@@ -142,20 +148,27 @@ export class RolloutJob {
       minimums,
       ...driven.health.poll(),
       metrics: driven.health.metrics.states,
+      uncovered: needsCoverage ? driven.health.metrics.uncovered : [],
       elsewhere: () => new Set([...instances.timers].flatMap(([other, { active }]) => (other === namespace ? [] : [...active.keys()]))),
       history: historyOf(engine, CLUSTER_GROUP),
       nowMs: sources.monotonicMs(),
       wallMs: sources.wallMs(),
     };
+    const outages = repairs ? this.#services.outages.observe({ ...whole, namespace, worked: census.worked }, overloaded.length > 0) : null;
+    const observation = outages === null ? whole : withoutOutages(whole, outages);
     const [timers, decided] = decide(instances.timers.get(namespace) ?? null, observation);
     void driven.health.metrics.poll(timers, observation);
     instances.timers.set(namespace, timers);
-    if (decided === null) return false;
-    const decision = await this.#withUnusedKeys(namespace, rollout, decided);
+    const isRollback = decided?.kind === 'rollout-control' && decided.action === 'rollback';
+    const notTested = isRollback ? undefined : await this.#reasonToSkip(namespace, head, census, outages);
+    const decision: Decision | null = notTested === undefined ? decided : { kind: 'publish', silent: [], notTested };
+    if (decision === null) return false;
     const { warning } = driven.health.metrics;
-    const gaps = (): Pick<PublishBody, 'metricWarning' | 'untested'> => ({
+    const down = outages === null || notTested !== undefined ? [] : downServices(outages);
+    const gaps = (): Pick<PublishBody, 'metricWarning' | 'untested' | 'downServices'> => ({
       metricWarning: warning,
       untested: untestedConsumers(this.#services, namespace, census.connected),
+      downServices: down.length === 0 ? undefined : truncateList(down, DOWN_NAMED_MAX),
     });
     try {
       if (decision.kind === 'rollout-control' && decision.action === 'resume') await this.#checkStage(namespace, rollout);
@@ -168,11 +181,18 @@ export class RolloutJob {
     return true;
   }
 
-  /** If no instance uses the keys, a request that replaces no value needs no user. That it was not tested has to be on record. */
-  async #withUnusedKeys(namespace: string, { number }: KnownRollout, decision: Decision): Promise<Decision> {
-    const isUnused = decision.kind === 'rollout-control' && decision.action === 'pause' && decision.cause === 'unaffected';
-    const isHarmless = isUnused && (await replacesNoValue(this.#services, systemCall(this.#stopSignal), { namespace, number }));
-    return isHarmless ? { kind: 'publish', silent: [], unaffected: true } : decision;
+  /** Why the rest of a rollout has nothing to protect. A user's pause still holds. */
+  async #reasonToSkip(
+    namespace: string,
+    { state, cause }: RolloutHead,
+    census: Census,
+    outages: Outages | null,
+  ): Promise<NotTestedReason | undefined> {
+    if (cause?.code === 'manual') return undefined;
+    if (outages !== null && areAllDown(outages)) return 'down';
+    return state === 'paused' && (await isNew(this.#services, systemCall(this.#stopSignal), namespace, census))
+      ? 'new-namespace'
+      : undefined;
   }
 
   /** @throws ServiceError if approvals, schemas or policies would refuse the next stage */

@@ -65,6 +65,8 @@ export interface Observation {
   readonly excused?: ReadonlySet<string> | undefined;
   /** Instances that have lately shut down cleanly. */
   readonly departed?: readonly string[] | undefined;
+  /** Instances whose streams have lately ended without a clean shutdown. */
+  readonly disconnected?: readonly ConnectedInstance[] | undefined;
   readonly reports: ReadonlyMap<string, Report>;
   /** Nodes that did not respond. */
   readonly missing: readonly string[];
@@ -75,6 +77,10 @@ export interface Observation {
   /** Why the latest check of `healthUrl` failed. */
   readonly healthError?: string;
   readonly metrics: readonly MetricState[];
+  /** The services that run the candidate, and that the metrics of a required plan have to cover, but do not. */
+  readonly uncovered?: readonly string[] | undefined;
+  /** Set for an undo that is published once no instance has worked for a while. */
+  readonly needsNoInstance?: boolean | undefined;
   /** Returns the instances that have the candidates of other namespaces. */
   readonly elsewhere?: (() => ReadonlySet<string>) | undefined;
   readonly history: string;
@@ -134,7 +140,10 @@ export type Control = Extract<RolloutStep, { kind: 'rollout-control' }>;
 export type Decision =
   | Control
   | Extract<RolloutStep, { kind: 'rollout-stage' }>
-  | ({ readonly kind: 'publish'; readonly silent: readonly string[] } & Pick<PublishBody, 'metricWarning' | 'untested' | 'unaffected'>);
+  | ({ readonly kind: 'publish'; readonly silent: readonly string[] } & Pick<
+      PublishBody,
+      'metricWarning' | 'untested' | 'unaffected' | 'downServices' | 'notTested'
+    >);
 
 export function stopDecision(
   { id, sequence }: RolloutHead,

@@ -1,6 +1,6 @@
 /** Enforces the policy field `rollout`. */
 import { commandFor } from '../../../lib/contract/change-requests.ts';
-import { isAsStrict } from '../../../lib/contract/rollout-metrics.ts';
+import { isAsStrict, leavesOut } from '../../../lib/contract/rollout-metrics.ts';
 import { MAX_UNAVAILABLE_DEFAULT, type MaxUnavailable, unavailableLimit } from '../../../lib/contract/instances.ts';
 import type { PolicyContent } from '../../../lib/contract/policy.ts';
 import { type Plan, completePlan, type Metric, isSamePlan, isActive, waivesMetrics } from '../../../lib/contract/rollouts.ts';
@@ -82,9 +82,9 @@ export async function checkAdvance({ reads, rules }: Services, call: Call, { nam
   const { data } = await reads.scan(namespace, { type: 'changeRequest', namespace, number, detail: 'head' }, linearizable(call));
   if (data?.rollout === undefined || !isActive(data.rollout.state)) return;
   const { keys } = data;
-  const { plan, cause } = data.rollout;
+  const { plan } = data.rollout;
   const waives = waivesMetrics(data.rollout);
-  if (rules.rollout(namespace, keys).requiredBy === null || (plan.bake === 'manual' && !waives) || cause?.code === 'unaffected') return;
+  if (rules.rollout(namespace, keys).requiredBy === null || (plan.bake === 'manual' && !waives)) return;
   const rule = `the full bake time${waives ? ' and passing metrics' : ''}`;
   if (!rules.review(namespace, keys).emergency)
     throw new ServiceError('rollout-required', `the policies of ${namespace} require ${rule}, even in an emergency`);
@@ -104,9 +104,11 @@ export function allowsMoreUnavailable(
   return after !== 1 && (typeof before !== typeof after || unavailableLimit(after, 100) > unavailableLimit(before, 100));
 }
 
-/** The metrics that a later plan no longer enforces with the same query, and the same limits or stricter ones. */
+/** The metrics that a later plan no longer enforces with the same query, for the same services, and with the same limits or stricter ones. */
 export function lostMetrics({ metrics = [] }: Pick<Plan, 'metrics'>, after: Pick<Plan, 'metrics'>): readonly Metric[] {
-  return metrics.filter((metric) => after.metrics?.some((one) => one.query === metric.query && isAsStrict(one, metric)) !== true);
+  const replaces = (one: Metric, metric: Metric): boolean =>
+    one.query === metric.query && isAsStrict(one, metric) && (one.except ?? []).every((service) => leavesOut(metric, service));
+  return metrics.filter((metric) => after.metrics?.some((one) => replaces(one, metric)) !== true);
 }
 
 export function weakenedRollout(

@@ -13,6 +13,7 @@ import { approvalsFor } from '../change-requests/read.ts';
 import { WaitError, waitText } from '../change-requests/waits.ts';
 import { isDown, unavailableInstances } from './conditions.ts';
 import type { Census } from './instances.ts';
+import { isNew } from './new-namespaces.ts';
 import { type ConnectedInstance, type Minimum, nameAndMore, processCount, unmetMinimums } from './observation.ts';
 import type { RolloutServices } from './runtime.ts';
 import { toPlan } from './status.ts';
@@ -111,6 +112,7 @@ export async function previewRollout(services: RolloutServices, call: Call, name
     data: {
       plan: toPlan(withServices(plan)),
       required: requiredBy !== null,
+      isNew: (await isNew(services, call, namespace, census)) || undefined,
       instances: processCount(census.connected),
       otherReaders: census.otherReaders,
       coverage: coverageOf(census),

@@ -1,7 +1,8 @@
 /** Decisions that depend on services. */
 import { expect, test } from 'vitest';
 import type { Plan } from '../../../lib/contract/rollouts.ts';
-import { Fleet } from './testing/virtual-fleet.ts';
+import type { Observation } from './observation.ts';
+import { Fleet, connect } from './testing/virtual-fleet.ts';
 
 const fleetOf = (plan: Partial<Plan> = {}): Fleet => new Fleet(0, { maxUnavailable: '25%', bake: '10s', ...plan });
 const steps = ({ selections }: Fleet): string => selections.map((ids) => ids.join(' ')).join(', ');
@@ -109,14 +110,14 @@ test('one failed check delays the end of a bake, but does not restart it', () =>
 });
 
 test.each([
-  ['a healthy canary with a check', true, true, 4],
-  ['a healthy canary without a check', false, true, 2],
-  ['a canary whose health is unknown', true, undefined, 1],
-])('replaces %s a bounded number of times, also under new drivers', (_, checked, healthy, reached) => {
-  const fleet = fleetOf().add('a', 8).add('b', 8, { checked });
+  ['without a failed check once', undefined, 2],
+  ['with a failed check never', { source: 'http-probe' } as const, 1],
+])('replaces a canary that shuts down %s, also under new drivers', (_, failure, reached) => {
+  const fleet = fleetOf().add('a', 8).add('b', 8);
+  fleet.behaviour.set('b', 'applying');
   for (let at = 0; at < reached; at++) {
     expect(fleet.run(3)).toBeNull();
-    fleet.leave(`b${at}`, healthy);
+    fleet.leave(`b${at}`, failure);
     fleet.timers = null;
   }
   expect([fleet.run(1), fleet.instances.size]).toEqual(['pause left', 1 + reached]);
@@ -126,11 +127,46 @@ test.each([
 test('a service whose only instance has left holds up the stage until another has baked', () => {
   const fleet = fleetOf({ timeout: '1m' }).add('a', 2).add('b', 1);
   fleet.run(3);
-  fleet.leave('b0', true);
+  fleet.leave('b0');
   expect([fleet.run(60), fleet.run(1), steps(fleet)]).toEqual([null, 'pause no-instances', 'a0 b0']);
   fleet.add('b', 1, {}, 1);
   expect(fleet.run(20)).toBe('resume no-instances');
   expect([fleet.run(10), steps(fleet), fleet.run(100)]).toEqual([null, 'a0 b0, b1', 'publish']);
+});
+
+const unused = (plan: Partial<Plan> = {}): Fleet => {
+  const fleet = fleetOf(plan).add('a', 2);
+  fleet.behaviour.set('a', 'unaffected');
+  return fleet;
+};
+
+test('a change that no instance uses is published', () => {
+  expect(unused().run(20)).toBe('publish');
+});
+
+test.each<[string, Partial<Observation>]>([
+  ['a node does not respond', { missing: ['n2'] }],
+  ['an instance has lost its connection', { disconnected: [connect('gone')] }],
+  ['a consumer lacks instances', { minimums: [{ consumer: 'pay', instances: 1 }] }],
+])('a change that no connected instance uses pauses while %s, and is published afterwards', (_, absence) => {
+  const fleet = unused();
+  expect([fleet.run(60, absence), fleet.run(60, absence), fleet.run(60)]).toEqual(['pause no-instances', null, 'publish']);
+});
+
+test('a change that no instance uses still needs minInstances', () => {
+  const fleet = unused({ minInstances: 3 });
+  expect([fleet.run(60), fleet.add('a', 1, {}, 2).run(60), fleet.run(60)]).toEqual([
+    'pause no-instances',
+    'resume no-instances',
+    'publish',
+  ]);
+});
+
+test('a rollout that an earlier release has paused as unaffected is published', () => {
+  const fleet = unused();
+  fleet.run(60, { missing: ['n2'] });
+  fleet.head = { ...fleet.head, cause: { code: 'unaffected', text: '', blamed: [] } };
+  expect(fleet.run(60)).toBe('publish');
 });
 
 test('the requirements of a plan apply until the end', () => {

@@ -14,14 +14,15 @@ import {
   unmetMinimums,
 } from './observation.ts';
 import { type MetricState, hasFailedLast, latestText, verdictOf } from './metrics/samples.ts';
+import { DOWN_MS } from './outages.ts';
 import { type Target, maxUnavailableOf, pickInstances } from './pick.ts';
 import { type ServiceTally, hasServices, serviceSuffix, sum, affectedCount } from './tally.ts';
 
 /**
- * How often a stage replaces each canary that shut down while it was healthy. Without a health check, a liveness probe may have killed it
- * for a failure that nothing has reported.
+ * How often a stage replaces each canary that has shut down without a failed check. A liveness probe may have killed it for a failure that
+ * nothing has reported, so values that have yet to pass their first stage get only one more instance.
  */
-const REPLACEMENTS = { checked: 3, unchecked: 1 };
+const REPLACEMENTS = { first: 1, later: 3 };
 
 /** The decision to do nothing yet, with its reason. */
 type Wait = Readonly<{ kind: 'wait'; text: string }>;
@@ -68,9 +69,10 @@ function progressOf(service: ServiceTally, timers: Timers, observation: Observat
   const fixedQuota = (isPerService ? timers.quotas.get(service.name) : head.quota) ?? Infinity;
   const left = isPerService ? service.left.length : head.leftInStage;
   const canaries = Math.min(shareOf(service, 1, timers, observation), Math.max(1, fixedQuota));
-  const replacedCount = (checked: boolean, times: number): number =>
-    Math.min(service.left.filter((row) => row.healthy === true && row.checked === checked).length, times * Math.max(1, canaries));
-  const lost = left - replacedCount(true, REPLACEMENTS.checked) - replacedCount(false, REPLACEMENTS.unchecked);
+  const replaceable = service.left.filter(({ failure }) => failure === undefined).length;
+  const allowed = Math.max(1, canaries) * (stage === 1 ? REPLACEMENTS.first : REPLACEMENTS.later);
+  // A first stage that repeats after a pause gets no further replacements.
+  const lost = left - Math.min(replaceable, Math.max(0, allowed - (stage === 1 ? service.leftEarlier : 0)));
   const share = Math.min(shareOf(service, stage, timers, observation), fixedQuota - left);
   return { service, stage, lost, quota: Math.max(service.active.length, share, canaries - lost) };
 }
@@ -170,16 +172,20 @@ function waitForPending(pending: readonly MetricState[], bakeEndMs: number): Wai
 }
 
 /** What the metrics ask for at the end of a bake; null if the stage may end. */
-function waitForMetrics(bakeEndMs: number, { head, metrics, nowMs }: Observation): Wait | Pause | null {
+function waitForMetrics(bakeEndMs: number, { head, metrics, uncovered = [], nowMs }: Observation): Wait | Pause | null {
   const having = (verdict: ReturnType<typeof verdictOf>) => metrics.filter((one) => verdictOf(one, bakeEndMs) === verdict);
   const isOverdue = nowMs - bakeEndMs >= planMs(head.plan.timeout);
   const isWaived = head.advanced && head.waived === true;
   const [exceeded] = having('exceeded');
   // One lost query must not hide the high values before it.
   const unmet = exceeded ?? having('no-data').find((one) => !isWaived || (hasFailedLast(one) && !isOverdue));
-  if (unmet === undefined) return waitForPending(having('pending'), bakeEndMs);
-  const text = `the metric ${latestText(unmet)}`;
-  return unmet === exceeded || !isOverdue ? wait(`waiting, because ${text}`) : pause('no-data', text);
+  const pending = unmet === undefined ? waitForPending(having('pending'), bakeEndMs) : null;
+  if (unmet === undefined && (pending !== null || isWaived || uncovered.length === 0)) return pending;
+  const text =
+    unmet === undefined
+      ? `no metric covers the service ${nameAndMore(uncovered[0], uncovered.length)}: correct the query, or list the service under "except" in each metric`
+      : `the metric ${latestText(unmet)}`;
+  return exceeded !== undefined || !isOverdue ? wait(`waiting, because ${text}`) : pause('no-data', text);
 }
 
 export function isBaked({ active, silent, bakeEndMs }: Timers, observation: Observation): boolean {
@@ -214,12 +220,27 @@ function waitInStage(timers: Timers, observation: Observation): Wait | Pause | n
   );
 }
 
-function decideWithoutInstances({ head, instances, connected }: Observation): Next {
+/** Says who might use the changed keys, although no connected instance does; null if nobody. */
+function absenceText({ head, instances, connected, disconnected = [], missing, minimums = [] }: Observation): string | null {
+  const { minInstances = 1 } = head.plan;
+  const absent = disconnected.filter(({ instance }) => (instances.get(instance)?.status ?? null) === null);
+  const [unmet] = unmetMinimums(minimums, connected);
+  if (missing.length > 0) return `node ${nameAndMore(missing[0], missing.length)} did not respond, and may have others`;
+  if (absent.length > 0) return `${nameAndMore(absent[0]?.name, absent.length)} lost the connection, and may use them`;
+  if (processCount(connected) < minInstances) return `the plan requires ${countOf(minInstances, 'instance')}`;
+  return unmet === undefined ? null : `${unmet.consumer} requires ${countOf(unmet.instances, 'instance')} of its own`;
+}
+
+/** For a rollout in which no instance has the candidate, or can get it. */
+export function decideWithoutInstances(observation: Observation): Next {
+  const { instances, connected, needsNoInstance } = observation;
+  if (connected.length === 0 && needsNoInstance === true)
+    return wait(`waiting for an instance. If none works for ${DOWN_MS / 1000} s, the undo is published untested`);
   const isUnaffected = connected.length > 0 && connected.every(({ instance }) => instances.get(instance)?.status === 'unaffected');
   if (!isUnaffected) return pause('no-instances', 'no affected instance is connected');
-  return head.advanced
-    ? { kind: 'publish', silent: [], unaffected: true }
-    : pause('unaffected', 'no instance uses the changed keys; advance publishes them', true);
+  const absence = absenceText(observation);
+  if (absence === null) return { kind: 'publish', silent: [], unaffected: true };
+  return pause('no-instances', `no connected instance uses the changed keys, but ${absence}`);
 }
 
 /** Begins the earliest stage that adds an instance, or publishes. Services that are further on wait for the others. */

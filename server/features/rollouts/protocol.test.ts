@@ -146,22 +146,21 @@ test('validates a start', async () => {
   ]);
 });
 
-test('replaces unaffected instances, and publishes without any only on advance', async () => {
+test('replaces unaffected instances, and publishes if none is affected', async () => {
   const env = await prepared();
   await Promise.all([env.connect(), env.connect()]);
   await env.start();
-  await env.until({ state: 'paused', cause: 'unaffected', counts: { unaffected: 2 } }, 'unaffected');
-  await env.control('advance');
-  await env.until({ state: 'published' });
+  await env.until({ state: 'published', counts: { unaffected: 2 } }, 'unaffected');
   expect(await env.ns.entries()).toEqual(['a=1@2']);
 });
 
 test('pauses when instances leave, and repeats the stage on resume', async () => {
   const [env] = await offered();
+  await env.connect();
   await env.until({ state: 'paused', cause: 'left' }, 'left');
   await env.connect();
   expect([await env.control('advance'), await env.control('resume')]).toEqual(['request-state', 'open']);
-  await env.until({ stage: 1, counts: { accepted: 1, left: 1 } }, 'accepted');
+  await env.until({ stage: 1, counts: { accepted: 1, left: 2 } }, 'accepted');
 });
 
 test('an advance right after a resume is not lost', async () => {
@@ -216,6 +215,7 @@ test('a required plan is binding, also below, and only an emergency shortens its
   const [env] = await offered({}, { rollout: { required: true, bake: '1h' } });
   const below = env.ns.below('x');
   await below.setPolicy({ rollout: { required: true, bake: '1s' } });
+  await below.endFirstValues();
   await below.propose('ann');
   expect(await below.act('ann', '1/publish', { rollout: { bake: '1s' } })).toBe('rollout-required');
   const emergency = { emergency: 'outage' };

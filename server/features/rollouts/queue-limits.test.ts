@@ -17,6 +17,7 @@ beforeAll(async () => {
   const step = { kind: 'rollout-start', plan: completePlan({}), history: historyOf(engine, CLUSTER_GROUP), approvals: [] } as const;
   for (let at = 1; at < ACTIVE_MAX; at++) {
     const other = ns.beside(`other${at}`);
+    await other.endFirstValues();
     await other.propose('ann');
     const body = stepBody({ namespace: other.name, number: 1 }, 1, step);
     const command = { actor: { keyId: '', name: 'test' }, requestId: '', epoch: Number.MAX_SAFE_INTEGER, idempotency: null, body };

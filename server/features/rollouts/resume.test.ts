@@ -16,7 +16,7 @@ function inFirstStage(plan: object = {}): Fleet {
 }
 
 function scaleToZero(fleet: Fleet): void {
-  for (const { instance, status } of fleet.instances.values()) if (status === null) fleet.leave(instance, true);
+  for (const { instance, status } of fleet.instances.values()) if (status === null) fleet.leave(instance);
   fleet.connected = [];
 }
 
@@ -49,26 +49,33 @@ test('a pause for an instance that is down ends with its recovery', () => {
   expect([fleet.run(60), fleet.run(HOUR_S)]).toEqual(['resume unhealthy', 'publish']);
 });
 
-test('a canary that shuts down before it has accepted needs a user, unlike instances of a later stage', () => {
+test('the second canary that shuts down needs a user, unlike instances of a later stage', () => {
   const first = inFirstStage();
   first.leave([...first.instances.keys()][0]!);
+  expect(first.run(3)).toBeNull();
+  first.leave([...first.instances.keys()][1]!);
   expect([first.run(1), first.run(HOUR_S)]).toEqual(['pause left', null]);
 
-  const later = inFirstStage({ maxUnavailable: 3 });
-  expect([later.run(70), later.instances.size]).toEqual([null, 4]);
-  for (const id of [...later.instances.keys()].slice(1)) later.leave(id);
+  const later = new Fleet(0, { ...PLAN, stages: [1, 100], maxUnavailable: 7 }).add('web', 8);
+  expect([later.run(70), later.instances.size]).toEqual([null, 8]);
+  const ids = [...later.instances.keys()];
+  for (const id of ids.slice(1, 4)) later.leave(id);
+  expect(later.run(1)).toBeNull();
+  for (const id of ids.slice(4)) later.leave(id);
   expect([later.run(1), later.run(60)]).toEqual(['pause left', 'resume left']);
 });
 
-test.each([4, 8])('a canary of %i instances that shuts down during another pause is not replaced without a user', (size) => {
+test.each([4, 8])('a canary of %i instances that shuts down during another pause is replaced, but only once', (size) => {
   const fleet = new Fleet(0, { ...PLAN, requireHealthCheck: true }).add('web', size);
   fleet.run(5);
   const canaries = [...fleet.instances.keys()];
   expect(fleet.add('job', 1, { checked: false }).run(1)).toBe('pause not-allowed');
   fleet.leave(canaries[0]!);
   fleet.connected = fleet.connected.filter(({ service }) => service !== 'job');
+  expect([fleet.run(60), fleet.run(3)]).toEqual(['resume not-allowed', null]);
+  for (const { instance, status } of fleet.instances.values()) if (status === null) fleet.leave(instance);
   expect([fleet.run(60), fleet.run(HOUR_S)]).toEqual(['pause left', null]);
-  expect([...fleet.instances.keys()]).toEqual(canaries);
+  expect(fleet.instances.size).toBe(canaries.length + 1);
 });
 
 test('a pause for a metric without data ends with its data', () => {
@@ -122,14 +129,14 @@ test('a pause for a withdrawn approval needs a user, or a weaker policy would pu
   expect(resumes).toBeUndefined();
 });
 
-test('a pause that would end by itself is replaced by one for a canary that has shut down meanwhile', async () => {
+test('a pause that would end by itself is replaced by one for a canary that has shut down with a failed check meanwhile', async () => {
   const r = await make();
   const canary = await r.connect(undefined, { 'x-confman-traits': 'health-check' });
   await r.start({ stages: [100], bake: 'manual', requireHealthCheck: true });
   await r.until({ counts: { selected: 1 } });
   const job = await r.connect();
   await r.until({ state: 'paused', cause: 'not-allowed', resumes: true });
-  await r.report(canary, 'left');
+  await r.report(canary, 'left', 'vic', { failure: { source: 'http-probe' } });
   for (const id of [canary, job]) r.disconnect(id);
   await r.connect(undefined, { 'x-confman-traits': 'health-check' });
   expect((await r.until({ state: 'paused', cause: 'left' })).resumes).toBeUndefined();

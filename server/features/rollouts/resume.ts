@@ -1,8 +1,8 @@
 /** Ends a pause whose cause has ended. Pure. */
 import { RESUMES_MAX, type RolloutCause } from '../../../lib/contract/rollouts.ts';
-import { type Control, type Observation, type Timers, processCount, stopDecision, unmetMinimums } from './observation.ts';
+import { type Control, type Decision, type Observation, type Timers, processCount, stopDecision, unmetMinimums } from './observation.ts';
 import { verdictOf } from './metrics/samples.ts';
-import { desertedServices, pauseBeforeRepeating, pauseForInstances } from './progress.ts';
+import { decideWithoutInstances, desertedServices, pauseBeforeRepeating, pauseForInstances } from './progress.ts';
 import { type ServiceTally, affectedCount, sum } from './tally.ts';
 
 /** How long the cause must have been gone, so that a fleet which is still changing uses up no resume. */
@@ -15,7 +15,7 @@ export function pauseDecision({ head }: Observation, cause: RolloutCause, text: 
 
 /** Whether the rollout would meet the cause of its pause again, or another one. */
 function isObstructed(services: readonly ServiceTally[], observation: Observation): boolean {
-  const { head, connected, overloaded, metrics, minimums = [] } = observation;
+  const { head, connected, overloaded, metrics, minimums = [], uncovered = [] } = observation;
   const lacksInstances =
     sum(services, affectedCount) === 0 ||
     desertedServices(services).length > 0 ||
@@ -23,8 +23,18 @@ function isObstructed(services: readonly ServiceTally[], observation: Observatio
     unmetMinimums(minimums, connected).length > 0;
   if (lacksInstances || overloaded.length > 0 || pauseForInstances(services, observation) !== null) return true;
   if (services.some(({ queued }) => queued.length > 0)) return true;
-  if (head.cause?.code === 'no-data') return metrics.some((one) => one.samples.length === 0 || verdictOf(one, -Infinity) === 'no-data');
+  if (head.cause?.code === 'no-data')
+    return uncovered.length > 0 || metrics.some((one) => one.samples.length === 0 || verdictOf(one, -Infinity) === 'no-data');
   return (head.cause?.code === 'unhealthy' || head.cause?.code === 'left') && services.some(({ down }) => down.length > 0);
+}
+
+/** The publication of a paused rollout whose keys no instance uses, once no instance is missing. A stored pause may be `unaffected`. */
+export function decideUnaffected(services: readonly ServiceTally[], timers: Timers, observation: Observation): Decision | null {
+  const { head, overloaded, nowMs } = observation;
+  if (head.cause?.code !== 'no-instances' && head.cause?.code !== 'unaffected') return null;
+  if (timers.active.size + overloaded.length + desertedServices(services).length > 0 || nowMs < timers.countableMs) return null;
+  const next = decideWithoutInstances(observation);
+  return next.kind === 'publish' ? next : null;
 }
 
 /** @param timers with the `clearedMs` of the last observation */

@@ -142,7 +142,7 @@ export async function getRollout(
     reports: census?.reports ?? new Map(),
   };
   const tallies = tally(observation, excusedInstances(observation));
-  const gaps = gapsOf(call.principal, head);
+  const gaps = gapsOf(call.principal, { rollout: head, published: head.state === 'published' ? request.published : null });
   const end = Number(cursor) + limit;
   const data: Rollout = {
     id,

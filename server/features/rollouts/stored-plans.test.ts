@@ -3,7 +3,8 @@ import { expect, onTestFinished, test } from 'vitest';
 import { completePlan } from '../../../lib/contract/rollouts.ts';
 import { historyOf } from '../../consistency/token-check.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
-import type { Step } from '../../state/types.ts';
+import { put, write } from '../../state/testing/harness.ts';
+import type { CommandBody, Step } from '../../state/types.ts';
 import { stepBody } from '../change-requests/submit.ts';
 import { TestNamespace } from '../change-requests/testing/review-fixture.ts';
 import { ShardsFixture } from '../shards/testing/shards-fixture.ts';
@@ -19,8 +20,7 @@ async function raisedAfter(stepOf: (history: string) => Step): Promise<RolloutFi
   const clock = new TestClock();
   const fixture = await ShardsFixture.start({ nodes: ['n1', 'n2'], level: LEVEL, runsJobs: true, sources: clock });
   const { cluster, adminKey } = fixture.apis;
-  const append = (number: number, step: Step): number => {
-    const body = stepBody({ namespace: NAMESPACE, number }, number, step);
+  const run = (body: CommandBody): number => {
     return cluster.append({
       level: LEVEL,
       epoch: cluster.commitIndex,
@@ -30,6 +30,8 @@ async function raisedAfter(stepOf: (history: string) => Step): Promise<RolloutFi
       body,
     });
   };
+  const append = (number: number, step: Step): number => run(stepBody({ namespace: NAMESPACE, number }, number, step));
+  run(write(NAMESPACE, [put('old', '0')]));
   const changes = [{ op: 'put', key: 'a', revision: 0, type: 'text', value: '1', description: null }] as const;
   append(0, { kind: 'create', title: 'Change', description: '', draft: false, reverts: null, aliases: [], changes });
   append(1, stepOf(historyOf(cluster.engine('n1'), CLUSTER_GROUP)));
@@ -52,7 +54,7 @@ test('a running rollout goes on with all instances as one service', async () => 
   await connectTwoServices(env);
   await env.until({ counts: { selected: 1 } });
   expect(JSON.stringify(await env.until({ state: 'published' }, 'accepted'))).not.toMatch(/maxUnavailable|service/);
-  expect(await env.ns.entries()).toEqual(['a=1@1']);
+  expect(await env.ns.entries()).toEqual(['a=1@1', 'old=0@1']);
 });
 
 test('a scheduled rollout gets the cause of its wait, and then counts per service', async () => {

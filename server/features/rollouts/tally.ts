@@ -18,6 +18,8 @@ export interface ServiceTally {
   readonly queued: ConnectedInstance[];
   /** Those that have shut down since the stage began or was resumed. */
   readonly left: InstanceRow[];
+  /** How many have shut down before that. */
+  leftEarlier: number;
   /** Connected, and not selected. */
   readonly unselected: ConnectedInstance[];
   /** Connected, and selected at some time. */
@@ -63,6 +65,7 @@ export function tally(
         down: [],
         queued: [],
         left: [],
+        leftEarlier: 0,
         unselected: [],
         selected: [],
         unaffected: 0,
@@ -77,6 +80,7 @@ export function tally(
     if (excused.has(row.instance)) service.excused += 1;
     else if (row.status === null) service.active.push(row);
     else if (row.status === 'left' && row.sequence > head.stageSequence) service.left.push(row);
+    else if (row.status === 'left') service.leftEarlier += 1;
   }
   for (const one of connected) {
     const row = instances.get(one.instance);

@@ -3,7 +3,6 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeEach, expect, test } from 'vitest';
-import type { ChangeRequest } from '../../../lib/contract/schemas/change-requests.ts';
 import { put } from '../change-requests/testing/review-fixture.ts';
 import { batch } from '../stops/testing/stops.ts';
 import { type RolloutFixture, rolloutFixture } from './testing/rollout-fixture.ts';
@@ -48,7 +47,8 @@ test('an undo of a recent change starts although the health URL fails, and ends 
 test('any other change is refused while the health URL fails', async () => {
   const r = await undoOf([put('a', 'bad')], put('a', '0'), CHECKS);
   world.isUp = false;
-  expect(await start(r)).toBe('unhealthy');
+  const { json } = await r.ns.fixture.api.post(`${r.ns.path}/change-requests/1/publish`, { iteration: 2, rollout: {} });
+  expect(json).toMatchObject({ code: 'unhealthy', detail: expect.stringMatching(/confman revert .* --emergency/) });
 });
 
 test('a metric that fails at the start does not roll an undo back, which still bakes', async () => {
@@ -69,34 +69,11 @@ test.each([
   expect((await r.until({ state: 'rolled-back' }, 'accepted')).cause).toBe(cause);
 });
 
-const unused = async (r: RolloutFixture, state: string): Promise<ChangeRequest> => {
+test('a deletion of a key that no instance uses is published, and marked as not tested', async () => {
+  const r = await prepared({});
+  await r.ns.act('ann', '1/edits', { operations: [{ op: 'delete', key: 'a' }] });
   await r.connect();
   await r.start(undefined, { iteration: 2 });
-  await r.until({ state }, 'unaffected');
-  return r.ns.show();
-};
-
-test.each<[string, readonly object[], string]>([
-  ['adds a key', [{ op: 'drop', key: 'a' }, put('new', '1')], 'published'],
-  ['edits a description', [{ op: 'describe', key: 'a', description: 'Pool' }], 'published'],
-  ['puts the same value with a description', [put('a', '0', { description: 'Pool' })], 'published'],
-  ['also changes a value', [put('new', '1')], 'paused'],
-  ['changes a type', [put('a', '0', { type: 'number' })], 'paused'],
-  ['deletes a key', [{ op: 'delete', key: 'a' }], 'paused'],
-])('a request that %s, and affects no instance', async (_, operations, state) => {
-  const r = await prepared({});
-  await r.ns.act('ann', '1/edits', { operations });
-  const { status } = await unused(r, state);
-  expect(status).toBe(state === 'paused' ? 'The rollout is paused.' : 'Published; not tested, because no instance uses its keys.');
-});
-
-test.each(['consumer', 'later source'])('a new key of a %s pauses if it overrides an inherited value', async (role) => {
-  const r = await prepared({});
-  const [source, consumer] = [r.ns.beside(`s${role.length}`), role === 'consumer' ? r.ns : r.ns.beside('consumer')];
-  await batch(source, [put('region', 'eu')]);
-  const sources = role === 'consumer' ? [source] : [source, r.ns];
-  for (const one of sources) await one.setPolicy({ sharedWith: [consumer.name] });
-  await consumer.setPolicy({ inherits: sources.map(({ name }) => name) });
-  await r.ns.act('ann', '1/edits', { operations: [{ op: 'drop', key: 'a' }, put('region', 'us')] });
-  expect((await unused(r, 'paused')).state).toBe('open');
+  await r.until({ state: 'published' }, 'unaffected');
+  expect((await r.ns.show()).status).toBe('Published; not tested, because no instance uses its keys.');
 });

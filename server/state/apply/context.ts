@@ -91,6 +91,8 @@ export class ApplyContext {
   #isSealed: boolean;
   #deletions = NO_DELETIONS;
   #encryption: EncryptionState;
+  /** Namespaces for which `mayLackFirstEntry` has been asked since their row in `new_namespaces` was written. */
+  readonly #datedNamespaces = new Set<string>();
   #rolloutNamespaces: ReadonlySet<string> | null = null;
   /** Whether a namespace may have stops in force, for those that were written since the last change of a stop. */
   readonly #hasStops = new Map<string, boolean>();
@@ -279,10 +281,19 @@ export class ApplyContext {
   /** Like `store`, by the SQL names of table and columns. */
   storeCells(table: string, cells: Readonly<Record<string, Cell>>): void {
     this.progress.lastRowId += 1;
+    if (table === 'new_namespaces') this.#datedNamespaces.delete(cells['namespace'] as string);
     if (table === 'rollouts') this.#rolloutNamespaces = null;
     if (table === 'stops') this.#hasStops.delete(cells['namespace'] as string);
     if (table === 'managed_namespaces') this.#everMarked?.add(cells['namespace'] as string);
     must(this.statements.namespaceTables.get(table), `${table} moves with its namespace`).put({ ...cells, id: this.progress.lastRowId });
+  }
+
+  /** True only at the first call for a namespace, after which the caller has stored the time of its first entry. */
+  mayLackFirstEntry(namespace: string): boolean {
+    if (this.#datedNamespaces.has(namespace)) return false;
+    if (this.#datedNamespaces.size >= KNOWN_NAMESPACES_MAX) this.#datedNamespaces.clear();
+    this.#datedNamespaces.add(namespace);
+    return true;
   }
 
   /** Whether a namespace may have an active rollout. It is cached, so that other writes need no query. */

@@ -1,8 +1,9 @@
 /** Raises the command level at which leaders may propose. It never falls. */
 import { COMMAND_LEVEL_MAX } from '../../../lib/contract/command-levels.ts';
-import { IDENTITY_LEVEL, MANAGED_LEVEL, PEOPLE_LEVEL, STOPS_LEVEL } from '../levels.ts';
+import { IDENTITY_LEVEL, MANAGED_LEVEL, PEOPLE_LEVEL, REPAIRS_LEVEL, STOPS_LEVEL } from '../levels.ts';
 import { UnknownCommandError } from '../errors.ts';
 import { FIRST_CHANGE } from '../genesis.ts';
+import { markEmptyAsNew } from '../new-namespaces/record.ts';
 import type { CommandBody, CommandResult } from '../types.ts';
 import { recoverFromAudit } from '../identity/users/from-audit.ts';
 import { recordEarlierStops } from '../stops/from-steps.ts';
@@ -28,6 +29,7 @@ export function applyRaiseLevel(context: ApplyContext, body: Extract<CommandBody
     const gainsStops = progress.level < STOPS_LEVEL && body.level >= STOPS_LEVEL;
     const formerLevel = progress.level;
     progress.level = body.level;
+    if (formerLevel < REPAIRS_LEVEL && body.level >= REPAIRS_LEVEL) markEmptyAsNew(context);
     if (gainsStops) recordEarlierStops(context);
     if (formerLevel < MANAGED_LEVEL && body.level >= MANAGED_LEVEL) endOutdatedStops(context, formerLevel);
     statements.markFormat(body.level);

@@ -17,6 +17,7 @@ import { shardStatements } from '../shards/statements.ts';
 import { p, value, eventRow } from './placeholders.ts';
 import { webhookStatements } from '../webhooks/statements.ts';
 import { userStatements } from '../identity/users/statements.ts';
+import { prepareNewNamespaces } from '../new-namespaces/schema.ts';
 import { prepareRolloutStore } from '../rollouts/store.ts';
 import { prepareEncryptionRow } from '../encryption/schema.ts';
 import { prepareValueTables } from '../encryption/value-tables.ts';
@@ -125,6 +126,7 @@ export function prepareStatements(connection: Connection) {
     /** Marks the file so that only programs which know its level open it. */
     markFormat: () => (level: number) => markFormat(connection.sqlite, level),
     ...shardStatements(db),
+    newNamespaces: () => prepareNewNamespaces(db),
     requests: () => prepareRequestStore(db),
     encryption: () => prepareEncryptionRow(db),
     valueTables: () => prepareValueTables(connection.sqlite),

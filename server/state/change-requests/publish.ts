@@ -3,6 +3,7 @@
  * is published. The node has counted the approvals under the command's epoch; here they are checked to still stand.
  */
 import { ENTRY_TYPES } from '../../../lib/contract/model.ts';
+import { NOT_TESTED_TEXTS, downServicesText } from '../../../lib/contract/rollouts.ts';
 import type { ApplyContext } from '../apply/context.ts';
 import { liveRevision } from '../entries/apply/entries.ts';
 import { writeEntries } from '../entries/apply/write.ts';
@@ -147,13 +148,19 @@ function updateStops(
 function endRollout(
   context: ApplyContext,
   head: RequestHead,
-  { namespace, number, silent, metricWarning, untested, unaffected }: PublishBody,
+  { namespace, number, silent, metricWarning, untested, unaffected, downServices, notTested }: PublishBody,
 ): RequestHead {
   if (!isRolling(head)) return head;
   const consumers = untested && `consumers without instances: ${untested.count}`;
-  const gaps = [metricWarning, consumers, unaffected && 'not tested, because no instance uses its keys'].filter((gap) => gap !== undefined);
+  const gaps = [
+    metricWarning,
+    consumers,
+    unaffected && NOT_TESTED_TEXTS.unaffected,
+    downServices && downServicesText(downServices),
+    notTested && NOT_TESTED_TEXTS[notTested],
+  ].filter((gap) => gap !== undefined);
   context.audit({ action: 'rollout.published', namespace, message: gaps.length > 0 ? `#${number}: ${gaps.join('; ')}` : `#${number}` });
-  return updateRollout(context, head, { state: 'published', cause: null, silent, metricWarning, untested, unaffected });
+  return updateRollout(context, head, { state: 'published', cause: null, silent, metricWarning, untested, unaffected, downServices });
 }
 
 export function applyPublish(context: ApplyContext, body: PublishBody): CommandResult {
@@ -200,13 +207,14 @@ export function applyPublish(context: ApplyContext, body: PublishBody): CommandR
     emergency,
     acknowledgedBy: null,
     wasSettled: body.settled?.length === changes.length || undefined,
+    notTested: body.notTested,
   };
   const action = emergency === null ? 'request.published' : 'request.emergency';
   const ended = endRollout(context, head, body);
   const result = recordStep(
     context,
     { ...ended, ...terms, state: 'published', whenApproved: null, published },
-    { kind: 'publish', action, text: emergency ?? '', note: emergency ?? '' },
+    { kind: 'publish', action, text: emergency ?? '', note: emergency ?? (body.notTested && NOT_TESTED_TEXTS[body.notTested]) },
   );
   return withEnded(result, overruled);
 }

@@ -30,7 +30,10 @@ type StepOf<Kind extends Step['kind']> = Extract<Step, { kind: Kind }>;
 
 /** States in which each step is possible. */
 const ALLOWED_STATES: Readonly<
-  Record<Exclude<Step['kind'], 'create' | 'rollout-stage' | 'rollout-control' | 'rollout-report'>, readonly RequestState[]>
+  Record<
+    Exclude<Step['kind'], 'create' | 'rollout-stage' | 'rollout-control' | 'rollout-preempt' | 'rollout-report'>,
+    readonly RequestState[]
+  >
 > = {
   edit: ['draft', 'open'],
   comment: ['draft', 'open', 'published', 'closed'],
@@ -56,6 +59,7 @@ const ENDING_STEPS: ReadonlySet<Step['kind']> = new Set([
   'cancel-auto-publish',
   'rollout-wait',
   'rollout-stage',
+  'rollout-preempt',
   'rollout-report',
 ]);
 

@@ -9,6 +9,7 @@ import {
   type StepKind,
 } from '../../../lib/contract/change-requests.ts';
 import { ENTRY_TYPES, type EntryType } from '../../../lib/contract/model.ts';
+import { NOT_TESTED_REASONS, type NotTestedReason } from '../../../lib/contract/rollouts.ts';
 import type { Origin } from '../../shards/import.ts';
 import {
   type Infer,
@@ -31,7 +32,7 @@ import type { Authorship, Participant } from './authorship.ts';
 import { ENDS_STOPS, OWN_EMERGENCIES, TERMS, type Terms, UNDOES } from '../stops/types.ts';
 import { BASIS, COMPATIBLE, PLAN, ROLLOUT_STEPS, type RolloutHead, SETTLED, UNTESTED, WAIT, WAIT_STEP } from '../rollouts/types.ts';
 import type { Plan, RolloutCause, Wait } from '../../../lib/contract/rollouts.ts';
-import { CHANGES_LEVEL, KEY_STOPS_LEVEL, MANAGED_LEVEL, QUEUE_LEVEL } from '../levels.ts';
+import { CHANGES_LEVEL, KEY_STOPS_LEVEL, MANAGED_LEVEL, QUEUE_LEVEL, REPAIRS_LEVEL } from '../levels.ts';
 
 export const PUT_CONDITIONS = {
   /** The key must be restricted. The proposer checks that, under the epoch of the command. */
@@ -187,6 +188,10 @@ export const PUBLISH_FIELDS = {
   ownEmergencies: OWN_EMERGENCIES,
   /** With `rollout`: no instance uses the changed keys. */
   unaffected: addedAtLevel(KEY_STOPS_LEVEL, setFlag),
+  /** With `rollout`: the services that an undo has left out. */
+  downServices: addedAtLevel(REPAIRS_LEVEL, list(text)),
+  /** Why it needs no rollout, or no further stage. */
+  notTested: addedAtLevel(REPAIRS_LEVEL, oneOf(NOT_TESTED_REASONS)),
 };
 export type PublishBody = { readonly type: 'publish-change' } & InferShape<typeof PUBLISH_FIELDS>;
 
@@ -267,6 +272,7 @@ export interface RequestHead extends Authorship {
     readonly acknowledgedBy: Participant | null;
     /** Set if every entry was as proposed already. */
     readonly wasSettled?: true | undefined;
+    readonly notTested?: NotTestedReason | undefined;
   } | null;
 }
 

@@ -7,6 +7,7 @@ import { ACCESS_COMMANDS } from '../identity/commands.ts';
 import type { Commands } from './declaration.ts';
 import { ENTRY_COMMANDS } from '../entries/commands.ts';
 import { MAINTENANCE_COMMANDS } from './maintenance.ts';
+import { NEW_NAMESPACE_COMMANDS } from '../new-namespaces/commands.ts';
 import { SHARD_COMMANDS } from '../shards/commands.ts';
 import { WEBHOOK_COMMANDS } from '../webhooks/commands.ts';
 import { USER_COMMANDS } from '../identity/users/commands.ts';
@@ -24,6 +25,7 @@ export const COMMANDS: Commands<CommandBody['type']> = {
   ...SHARD_COMMANDS,
   ...ENCRYPTION_COMMANDS,
   ...PURGE_COMMANDS,
+  ...NEW_NAMESPACE_COMMANDS,
   ...HOLD_COMMANDS,
   ...STOP_COMMANDS,
   'step-change': { level: 4, scope: 'namespace', fields: STEP_FIELDS, apply: applyStep },

@@ -39,6 +39,7 @@ import { prepareTimelineValues } from './timeline-values.ts';
 import { prepareTouched } from './touched.ts';
 import { prepareEventPages, prepareWebhookProgress, prepareWebhooksToEncrypt } from '../webhooks/read.ts';
 import { userStatements } from '../identity/users/statements.ts';
+import { prepareNewNamespaceRead } from '../new-namespaces/read.ts';
 import { prepareRolloutReads } from '../rollouts/read.ts';
 import type { Keyring } from '../../libraries/encryption/keyring.ts';
 import { prepareEncryptionReads } from '../encryption/read.ts';
@@ -155,6 +156,7 @@ export function prepareHandlers({ connection, group, terms, ownedRanges, searchI
     changeRequest: () => featureReads.requests.changeRequest,
     changeRequests: () => featureReads.requests.changeRequests,
     rollout: () => featureReads.rollouts.rollout,
+    newNamespace: () => prepareNewNamespaceRead(db),
     activeRollouts: () => featureReads.rollouts.activeRollouts,
     stops: () => featureReads.stops,
     descriptionHistory: () => prepareDescriptionHistory(connection.sqlite, 'fromMs'),

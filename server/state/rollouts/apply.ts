@@ -1,10 +1,11 @@
 /** Applies the steps of a rollout, and rolls one back when another command invalidates its candidate. */
-import { SERVICES_LEVEL } from '../levels.ts';
+import { REPAIRS_LEVEL, SERVICES_LEVEL } from '../levels.ts';
+import { must } from '../../../lib/kernel/assert.ts';
 import { failureText } from '../../../lib/contract/instances.ts';
 import { ACTIVE_MAX, type RejectionReason, SELECTED_MAX, isActive, waivesMetrics } from '../../../lib/contract/rollouts.ts';
 import type { ApplyContext } from '../apply/context.ts';
 import { checkPublishable, outdatedKeys } from '../change-requests/publish.ts';
-import { actorOf, refuse, resultOf, storeHead } from '../change-requests/record.ts';
+import { actorOf, recordStep, refuse, resultOf, storeHead } from '../change-requests/record.ts';
 import type { RequestHead, RequestResult } from '../change-requests/types.ts';
 import { claimKeys, withEnded } from '../change-requests/rivals.ts';
 import { endOwnStops, stopRequest, stopperOf } from '../stops/record.ts';
@@ -37,6 +38,13 @@ type StepOf<Kind extends RolloutStep['kind']> = Extract<RolloutStep, { kind: Kin
 
 const cellOf = (flag: boolean | undefined): number | null => (flag === undefined ? null : Number(flag));
 
+/** The active rollouts that count against the limit of the group. From level 14 on, only other undos keep an undo waiting. */
+function countedRollouts(context: ApplyContext, { isUndo }: RequestHead): number {
+  const { rollouts: store, requests } = context.statements;
+  const onlyUndos = isUndo === true && context.progress.level >= REPAIRS_LEVEL;
+  return store.active.all().filter((row) => context.owns(row.namespace) && (!onlyUndos || requests.head(row)?.isUndo === true)).length;
+}
+
 function start(context: ApplyContext, head: RequestHead, step: StepOf<'rollout-start'>): RequestResult {
   const { plan, history, approvals, terms, settled, compatible, excused } = step;
   const { timeMs, statements } = context;
@@ -44,7 +52,7 @@ function start(context: ApplyContext, head: RequestHead, step: StepOf<'rollout-s
   if (latest !== undefined && isActive(latest.state)) return refuseInProgress(latest);
   const refusal = checkPublishable(context, head, approvals, settled);
   if (refusal !== null) return refusal;
-  if (statements.rollouts.active.all().filter(({ namespace }) => context.owns(namespace)).length >= ACTIVE_MAX)
+  if (countedRollouts(context, head) >= ACTIVE_MAX)
     return refuse('request-limit', `the group ${context.group} has ${ACTIVE_MAX} rollouts in progress: wait for one to end`);
   const ended = claimKeys(context, head, compatible);
   if ('kind' in ended) return ended;
@@ -200,9 +208,26 @@ function makeImmediate(context: ApplyContext, head: RollingRequest, text: string
   return recordRollback(context, updateRollout(context, head, { immediate: true }), 'manual', text);
 }
 
+/** A user's pause of a rollout that was paused already shows only in the stops. */
+function isPausedByUser({ statements }: ApplyContext, { namespace, number, rollout }: RollingRequest): boolean {
+  if (rollout.cause?.code === 'manual') return true;
+  return statements.stops.ofRequest.all({ namespace, number }).some(({ cause, isEnded }) => cause === 'paused' && isEnded === 0);
+}
+
+function preempt(context: ApplyContext, request: RequestHead, { id, text, requeues }: StepOf<'rollout-preempt'>): RequestResult {
+  const head = findRollout(request, { id, sequence: null });
+  if ('kind' in head) return head;
+  const result = rollBack(context, head, 'preempted', text);
+  if (!requeues || isPausedByUser(context, head)) return result;
+  const { by, plan } = head.rollout;
+  const rolledBack = must(context.statements.requests.head(head), 'the request was just stored');
+  return recordStep(context, { ...rolledBack, whenApproved: by, plan }, { kind: 'auto-publish', action: 'request.auto-publish-on' });
+}
+
 export function applyRolloutStep(context: ApplyContext, request: RequestHead, step: RolloutStep): RequestResult {
   if (step.kind === 'rollout-start') return start(context, request, step);
   if (step.kind === 'rollout-report') return report(context, request, step);
+  if (step.kind === 'rollout-preempt') return preempt(context, request, step);
   const { rollout } = request;
   if (step.kind === 'rollout-control' && step.immediate === true && rollout?.id === step.id && rollout.state === 'rolled-back')
     return makeImmediate(context, { ...request, rollout }, step.text);

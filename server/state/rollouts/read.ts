@@ -44,7 +44,7 @@ export function prepareRolloutReads(db: BetterSQLite3Database, keyring: Keyring)
       const number = requestedNumber ?? store.latest.get({ namespace })?.number;
       const request = number === undefined ? null : requests.head({ namespace, number });
       if (request?.rollout === undefined) return { rollout: null };
-      const { rollout: head, iteration } = request;
+      const { rollout: head, iteration, isUndo } = request;
       const isKnown = known?.id === head.id;
       const storedChanges = isKnown || !isActive(head.state) ? [] : requests.changes(request);
       const settled = new Set(head.settled?.map(({ key }) => key));
@@ -58,11 +58,17 @@ export function prepareRolloutReads(db: BetterSQLite3Database, keyring: Keyring)
       const after = isKnown ? known.sequence : head.firstSequence;
       const instances =
         requestedNumber !== null || isActive(head.state) ? store.instances.all({ namespace, number, after }).map(rowOf) : [];
-      return { rollout: { number: request.number, iteration, head, publishedAt: request.published?.at ?? null, changes, instances } };
+      return {
+        rollout: { number: request.number, iteration, head, isUndo, publishedAt: request.published?.at ?? null, changes, instances },
+      };
     },
-    activeRollouts: ({ returningAtMs }, { ownership }) =>
-      [...store.active.all(), ...(returningAtMs === undefined ? [] : recentRollbacks(returningAtMs))].filter(({ namespace }) =>
-        ownership.owns(namespace),
-      ),
+    activeRollouts({ returningAtMs }, { ownership }) {
+      const active = store.active.all();
+      const rows =
+        returningAtMs === undefined
+          ? active
+          : [...active.map((row) => ({ ...row, isUndo: requests.head(row)?.isUndo })), ...recentRollbacks(returningAtMs)];
+      return rows.filter(({ namespace }) => ownership.owns(namespace));
+    },
   };
 }

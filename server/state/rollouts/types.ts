@@ -15,7 +15,7 @@ import {
   WAIT_KINDS,
   type Wait,
 } from '../../../lib/contract/rollouts.ts';
-import { KEY_STOPS_LEVEL, QUEUE_LEVEL, STOPS_LEVEL } from '../levels.ts';
+import { KEY_STOPS_LEVEL, QUEUE_LEVEL, REPAIRS_LEVEL, STOPS_LEVEL } from '../levels.ts';
 import { FAILURE_SOURCES, type Failure } from '../../../lib/contract/instances.ts';
 import type { CandidateChange } from '../../../lib/contract/schemas/rollouts.ts';
 import {
@@ -49,9 +49,17 @@ const number: Field<number> = {
   unpack: (stored, path) => (typeof stored === 'number' ? stored : fail(path, 'a number')),
 };
 
+const NAMES = list(text);
+
 const METRICS = list(
   checked(
-    object<Metric>({ name: text, query: text, max: addedAtLevel(9, number), min: addedAtLevel(10, number) }),
+    object<Metric>({
+      name: text,
+      query: text,
+      max: addedAtLevel(9, number),
+      min: addedAtLevel(10, number),
+      except: addedAtLevel<string[]>(REPAIRS_LEVEL, { pack: NAMES.pack, unpack: (...stored) => [...NAMES.unpack(...stored)] }),
+    }),
     ({ min, max }, coding) => {
       if ((min ?? max) === undefined) coding.reject('a metric needs max or min');
     },
@@ -160,6 +168,8 @@ export const ROLLOUT_STEPS = {
     immediate: addedAtLevel(7, flag),
     automatic: addedAtLevel(QUEUE_LEVEL, setFlag),
   }),
+  /** Rolls back to make way for an undo. With `requeues`, the request returns to the queue, unless a user had paused its rollout. */
+  'rollout-preempt': requiringLevel(REPAIRS_LEVEL, fields({ kind: oneOf(['rollout-preempt']), id: text, text, requeues: flag })),
   /** `healthy` is set for an instance that has shut down, if its health is known. */
   'rollout-report': fields({
     kind: oneOf(['rollout-report']),
@@ -207,6 +217,8 @@ export interface RolloutHead {
   readonly untested?: Untested | undefined;
   /** Set if it was published although no instance uses its keys. */
   readonly unaffected?: true | undefined;
+  /** Of an undo: the first names of the services that it has left out, because they were down. */
+  readonly downServices?: readonly string[] | undefined;
   readonly settled?: Settled | undefined;
   readonly excused?: Excused | undefined;
   /** Set for the undo of a recent change, whose stages end as soon as their instances have accepted. */
@@ -237,6 +249,7 @@ export interface RolloutRow {
   readonly number: number;
   readonly iteration: number;
   readonly head: RolloutHead;
+  readonly isUndo?: true | undefined;
   readonly publishedAt: Origin | null;
   /** Empty once the rollout has ended. */
   readonly changes: readonly CandidateChange[];
@@ -262,6 +275,8 @@ export interface RolloutQueries {
       readonly namespace: string;
       readonly state: RolloutState;
       readonly number: number;
+      /** Only with `returningAtMs`. */
+      readonly isUndo?: true | undefined;
       readonly rollback?: { readonly id: string; readonly timeMs: number } | undefined;
     }[];
   };

@@ -9,6 +9,7 @@ import { deletions, entries, namespaces, revisions } from '../entries/schema.ts'
 import type { TableDeclaration } from './declaration.ts';
 import { WEBHOOK_PROGRESS_TABLE } from '../webhooks/schema.ts';
 import { LOCAL_USERS_TABLE, USER_REMOVALS_TABLE } from '../identity/users/schema.ts';
+import { NEW_NAMESPACES_TABLE } from '../new-namespaces/schema.ts';
 import { ROLLOUT_TABLES } from '../rollouts/schema.ts';
 import { ENCRYPTION_TABLE } from '../encryption/schema.ts';
 import { HOLDS_TABLE } from '../holds/schema.ts';
@@ -131,4 +132,5 @@ export const TABLES: readonly TableDeclaration[] = [
   STOPS_TABLE,
   PASSING_BLOCKS_TABLE,
   MANAGED_NAMESPACES_TABLE,
+  NEW_NAMESPACES_TABLE,
 ];

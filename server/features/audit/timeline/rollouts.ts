@@ -40,9 +40,8 @@ async function describeRollout(subject: Subject, write: Write): Promise<Write | 
 
 async function withGaps(subject: Subject, write: Write): Promise<Write> {
   const { part } = write;
-  if (part.request?.rollout !== true || !isEditor(subject, part.namespace)) return write;
-  const { rollout } = (await readRequest(subject, part)) ?? {};
-  const gaps = rollout && gapsOf(subject.call.principal, rollout);
+  const request = isEditor(subject, part.namespace) ? await readRequest(subject, part) : null;
+  const gaps = request === null ? undefined : gapsOf(subject.call.principal, request);
   return gaps === undefined ? write : { ...write, part: { ...part, gaps } };
 }
 

@@ -4,6 +4,7 @@ import type { ChangeRequest } from '../../../../lib/contract/schemas/change-requ
 import { ShardsFixture } from '../../shards/testing/shards-fixture.ts';
 import { type SuiteResponse, uniqueName } from '../../../http/testing/suite-api.ts';
 import type { TestApiOptions } from '../../testing/test-api.ts';
+import { noteInstance } from '../../testing/note-instance.ts';
 import { groupRule, signInUser } from '../../identity/testing/test-users.ts';
 
 /** `leads` may only read, so they see requests only where a policy makes them approvers. */
@@ -42,6 +43,12 @@ export class TestNamespace {
     const response = await this.fixture.api.put(`${this.path}/policy?confirm=true`, policy);
     expect(response.status, response.text).toBe(200);
     return response;
+  }
+
+  /** Creates the namespace and records a working instance, so that its requests no longer skip their rollouts. */
+  async endFirstValues(): Promise<void> {
+    await this.fixture.api.put(this.path, {});
+    noteInstance(this.fixture.apis.cluster, this.name);
   }
 
   async propose(who: string, operations: readonly object[] = [put('a', '1'), put('b', '1')], more: object = {}): Promise<SuiteResponse> {

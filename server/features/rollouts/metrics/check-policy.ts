@@ -6,6 +6,8 @@ import { type Metric, completePlan, includesMetric, rolloutInForce } from '../..
 import type { PolicyFinding } from '../../../../lib/contract/schemas/policies.ts';
 import type { Call } from '../../../services/call.ts';
 import { ServiceError } from '../../../services/errors.ts';
+import { requireCommandLevel } from '../../../services/levels.ts';
+import { REPAIRS_LEVEL } from '../../../state/levels.ts';
 import { policyName } from '../../../services/rules/policy-names.ts';
 import { lostMetrics } from '../policy.ts';
 import type { RolloutServices } from '../runtime.ts';
@@ -82,6 +84,7 @@ export async function checkMetrics(
   const { metrics = [], bake } = completePlan(policy.rollout ?? {});
   const policyOf: PolicyOf = (one) => (one === path ? policy : rules.policyOf(one));
   if (metrics.length === 0) return [];
+  if (metrics.some(({ except }) => except !== undefined)) await requireCommandLevel(services, call, REPAIRS_LEVEL);
   const { connected } = await services.instances.census(call, { namespace: path, id: null });
   const instances = connected.length === 0 ? null : connected.map(({ name }) => name);
   const inForce = rolloutInForce(path, policyOf);

@@ -22,11 +22,11 @@ export interface Finding extends Judgement {
 /** One round of queries for one metric. */
 export interface Round {
   readonly metric: Metric;
-  /** At least one. */
+  /** Empty if it leaves out every service that runs the candidate. */
   readonly findings: readonly Finding[];
   /** Whether the query passes without any instance. */
   readonly isVacuous: boolean;
-  /** Whether it sees no affected service, but unaffected instances. */
+  /** Whether it has no findings, or sees no affected service, but unaffected instances. */
   readonly isSkipped: boolean;
   /** Whether some service has less than a whole window. */
   readonly isInWindow: boolean;
@@ -35,6 +35,7 @@ export interface Round {
 const namesOf = (services: readonly string[]): string => joinTruncated(services.toSorted(), NAMED_MAX);
 
 export function summaryOf({ metric, findings, isVacuous, isSkipped }: Round): Summary {
+  if (findings.length === 0) return { value: null, problem: 'it leaves out the affected services, and is skipped', isSkipped };
   const rank = ({ reading: { value }, failures, isUnseen }: Finding): number => {
     if (value === null) return isUnseen ? 0 : 2;
     return isFailing(metric, value) ? 3 + failures : 1;
@@ -51,14 +52,22 @@ export function summaryOf({ metric, findings, isVacuous, isSkipped }: Round): Su
   return { ...worst.reading, service: findings.length > 1 ? worst.service : undefined, warning };
 }
 
+function coveredServices(rounds: readonly Round[]): ReadonlySet<string | undefined> {
+  const evidence = rounds.filter(({ isVacuous, isInWindow }) => !isVacuous && !isInWindow).flatMap(({ findings }) => findings);
+  return new Set(evidence.filter(({ reading }) => reading.value !== null).map(({ service }) => service));
+}
+
+export function uncoveredServices(services: readonly string[], rounds: readonly Round[]): readonly string[] {
+  const covered = coveredServices(rounds);
+  return services.filter((service) => !covered.has(service)).toSorted();
+}
+
 /**
  * What a publication after these rounds has to admit; undefined if every metric has measured every service.
  * @param mixed the services that share a host or an instance name with another
  */
 export function coverageWarning(services: readonly string[], mixed: readonly string[], rounds: readonly Round[]): string | undefined {
-  const evidence = rounds.filter(({ isVacuous, isInWindow }) => !isVacuous && !isInWindow).flatMap(({ findings }) => findings);
-  const covered = new Set(evidence.filter(({ reading }) => reading.value !== null).map(({ service }) => service));
-  const uncovered = services.filter((service) => !covered.has(service));
+  const [covered, uncovered] = [coveredServices(rounds), uncoveredServices(services, rounds)];
   const gaps = rounds.flatMap(({ metric: { name }, findings, isVacuous, isSkipped, isInWindow }) => {
     if (isSkipped) return [];
     if (isVacuous) return `${name} ${PROVES_NOTHING}`;

@@ -82,7 +82,7 @@ test('no data pauses also after a manual bake, and an emergency skips it for one
   await env.control('advance', 'root', { emergency: 'no traffic' });
   await endBake(4);
   await env.until({ cause: 'no-data' }, 'accepted');
-  respond = () => vector('0');
+  respond = (query) => (query.includes('instance-') ? vector('0') : vector());
   await env.control('resume');
   await endBake(4);
   await env.until({ state: 'published' }, 'accepted');
@@ -320,13 +320,49 @@ test('a failed control query is no data, and is named as the cause', async () =>
 
 test('a query that passes for nobody is named at saving, in the verdict and in the audit log', async () => {
   const env = await prepared();
-  const { text: saved } = await save(env, { rollout: RULE });
+  const { text: saved } = await save(env, { rollout: { ...RULE, required: false } });
   expect(saved).toMatch(/proves nothing.*the metric errors has no range/);
   await env.connect();
   await env.start({});
   const { status } = await env.until({ state: 'published' }, 'accepted');
   const audit = await env.ns.fixture.api.get(`/api/v1/audit?namespace=${env.ns.name}&action=rollout.published`);
   for (const report of [status, audit.text]) expect(report).toMatch(/not covered by any metric: .*proves nothing/);
+});
+
+async function withUnmeasuredService(rule: object): Promise<RolloutFixture> {
+  const env = await prepared({ rollout: { ...RULE, ...rule } });
+  const web = await env.connect('vic', { 'x-confman-service': 'web' });
+  await env.connect('vic', { 'x-confman-service': 'cron' });
+  respond = (query) => (query.includes(web) ? vector('0') : vector());
+  await env.start({});
+  return env;
+}
+
+test('a service that no metric covers pauses a required rollout, until a metric covers it', async () => {
+  const env = await withUnmeasuredService({});
+  expect((await env.until({ state: 'paused', cause: 'no-data' }, 'accepted')).status).toContain('no metric covers the service cron');
+  respond = (query) => ([...env.streams.keys()].some((id) => query.includes(id)) ? vector('0') : vector());
+  expect((await env.until({ state: 'published' }, 'accepted')).status).not.toContain('not covered');
+});
+
+test.each([
+  ['the plan is not required', { required: false }],
+  ['the metric leaves it out', { metrics: [{ ...METRIC, except: ['cron'] }] }],
+])('a service that no metric covers is only named if %s', async (_, rule) => {
+  const env = await withUnmeasuredService(rule);
+  expect((await env.until({ state: 'published' }, 'accepted')).status).toContain('not covered by any metric: cron;');
+});
+
+test('a metric that leaves out every affected service is skipped', async () => {
+  const env = await withUnmeasuredService({ metrics: [{ ...METRIC, except: ['cron', 'web'] }] });
+  respond = () => vector('1');
+  await env.until({ state: 'published' }, 'accepted');
+});
+
+test('leaving out another service weakens a policy', async () => {
+  const env = await prepared({ rollout: RULE });
+  const { text: saved } = await save(env, { rollout: { ...RULE, metrics: [{ ...METRIC, except: ['cron'] }] } });
+  expect(saved).toContain('is removed or changed');
 });
 
 test('a timed bake lasts for the longest window', () => {
@@ -349,7 +385,7 @@ test('the lowest series counts against min, and lowering min weakens a policy', 
 });
 
 test("a published request's status names the gaps in its metrics", async () => {
-  const env = await prepared({ rollout: RULE });
+  const env = await prepared({ rollout: { ...RULE, required: false } });
   await env.connect();
   await env.start({});
   await env.until({ state: 'published' }, 'accepted');

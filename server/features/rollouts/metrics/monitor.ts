@@ -1,12 +1,12 @@
 /** Queries the metrics of one rollout, once for each service that runs its candidate. */
 import { UNNAMED_SERVICE } from '../../../../lib/contract/instances.ts';
-import { isFailing } from '../../../../lib/contract/rollout-metrics.ts';
+import { isFailing, leavesOut } from '../../../../lib/contract/rollout-metrics.ts';
 import { METRIC_INTERVAL_MS, type Metric } from '../../../../lib/contract/rollouts.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
 import type { PrometheusSettings } from '../../../services/settings.ts';
 import type { Observation, Timers } from '../observation.ts';
 import { type Evidence, judge, settledMembers, windowsOf } from './evidence.ts';
-import { type Finding, type Round, coverageWarning, summaryOf } from './findings.ts';
+import { type Finding, type Round, coverageWarning, summaryOf, uncoveredServices } from './findings.ts';
 import { type Reading, isAbsent, isPassing } from './prometheus.ts';
 import { NOBODY, usesInstances, withHosts } from './query.ts';
 import { type Reader, roundReader } from './reader.ts';
@@ -27,10 +27,12 @@ const namesOf = (members: readonly Member[] = []): readonly string[] => members.
 const serviceOf = ({ service = UNNAMED_SERVICE }: Member): string => service;
 const hasSeries = (reading: Reading): boolean => reading.value !== null || reading.kind === 'nan';
 
-function targetsOf({ query }: Metric, accepted: readonly Accepted[], { instances, connected }: View): readonly Target[] {
+function targetsOf(metric: Metric, accepted: readonly Accepted[], { instances, connected }: View): readonly Target[] {
   const unselected = connected.filter(({ instance }) => !instances.has(instance));
-  const [services, others] = [groupBy(accepted, serviceOf), groupBy(unselected, serviceOf)];
-  if (services.size > 1 && !usesInstances(query)) return [{ service: undefined, members: accepted, others: namesOf(unselected) }];
+  const measured = accepted.filter((one) => !leavesOut(metric, serviceOf(one)));
+  const [services, others] = [groupBy(measured, serviceOf), groupBy(unselected, serviceOf)];
+  // A query that names no instances can fail for any service, also for those that it does not vouch for.
+  if (services.size !== 1 && !usesInstances(metric.query)) return [{ service: undefined, members: accepted, others: namesOf(unselected) }];
   return [...services].map(([service, members]) => ({ service, members, others: namesOf(others.get(service)) }));
 }
 
@@ -64,6 +66,8 @@ export class MetricMonitor {
   states: readonly MetricState[];
   /** What `states` do not prove. */
   warning: string | undefined;
+  /** The services with the candidate that no metric covers, unless every metric leaves them out. */
+  uncovered: readonly string[] = [];
   readonly #newReader: () => Reader;
   #dueMs = -Infinity;
   #polledMs = -Infinity;
@@ -98,10 +102,12 @@ export class MetricMonitor {
     const rounds = await Promise.all(this.states.map(async (state) => ({ state, ...(await this.#query(read, state, accepted, view)) })));
     this.states = rounds.map((round) => {
       const isEarly = round.isInWindow && !(head.advanced && head.waived === true);
-      const failures = Math.max(...round.findings.map((one) => one.failures));
+      const failures = Math.max(0, ...round.findings.map((one) => one.failures));
       return withSample(round.state, { ...summaryOf(round), requestedMs: nowMs, wallMs, isEarly }, failures);
     });
     this.warning = coverageWarning(affected, mixed, rounds);
+    const expected = [...new Set(accepted.map(serviceOf))].filter((service) => !this.states.every((one) => leavesOut(one, service)));
+    this.uncovered = uncoveredServices(expected, rounds);
     this.#dueMs = nowMs + METRIC_INTERVAL_MS;
   }
 
@@ -115,7 +121,8 @@ export class MetricMonitor {
     const untested = isUntested ? { ...control, problem: `when $instances matches nobody, ${control.problem}` } : null;
     const findings = measured.map((one) => (untested !== null && isPassing(metric, one.reading) ? { ...one, reading: untested } : one));
     const isSkipped =
-      findings.every(({ isUnseen, reading }) => isUnseen && !hasSeries(reading)) && (await seesUnaffected(read, metric, view));
+      findings.length === 0 ||
+      (findings.every(({ isUnseen, reading }) => isUnseen && !hasSeries(reading)) && (await seesUnaffected(read, metric, view)));
     const isInWindow = findings.some(({ isWhole }) => !isWhole);
     return { metric, findings, isVacuous: control !== null && isPassing(metric, control), isSkipped, isInWindow };
   }

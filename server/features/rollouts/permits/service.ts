@@ -24,6 +24,8 @@ export async function requestPermit(
   for (const { namespace } of namespaces) requireSubscriber(services, call, namespace);
   // Clients of 0.10.0 repeat a `proven` with `healthyMs`, until one is answered.
   if (status === 'proven' && healthyMs !== undefined) return { state: 'none' };
+  if (status === 'proven' || status === 'healthy')
+    for (const { namespace } of namespaces) services.instances.recordProof([namespace, ...services.rules.sources(namespace)], instance);
   if (status === 'stopped' && failure === undefined)
     for (const { namespace } of namespaces) services.instances.recordStop([namespace, ...services.rules.sources(namespace)], instance);
   const layers = [...new Set(namespaces.flatMap(({ namespace }) => [namespace, ...services.rules.sources(namespace)]))];

@@ -100,6 +100,7 @@ export function rolloutFixture(options: TestApiOptions = {}): (policy?: object) 
   return async (policy = {}) => {
     const ns = await reviewed({});
     await ns.fixture.api.put(`${ns.path}/config/a`, { value: '0' });
+    await ns.endFirstValues();
     await ns.setPolicy(policy);
     await ns.propose('ann', [put('a', '1')]);
     const fixture = new RolloutFixture(ns, (ms) => clock.skip(ms));

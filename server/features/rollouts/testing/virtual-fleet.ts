@@ -60,9 +60,9 @@ export class Fleet {
     return this;
   }
 
-  leave(id: string, healthy?: boolean, failure?: InstanceRow['failure']): void {
+  leave(id: string, failure?: InstanceRow['failure']): void {
     this.connected = this.connected.filter(({ instance }) => instance !== id);
-    this.#finish(id, { status: 'left', healthy, failure });
+    this.#finish(id, { status: 'left', failure });
   }
 
   /** Returns the first decision other than a selection, or null if there is none within `seconds`. A pause or resume takes effect. */

@@ -4,6 +4,7 @@ import { must } from '../../../../lib/kernel/assert.ts';
 import { revisionHash } from '../../value-hash.ts';
 import type { Change, CommandResult, EntryState, Precondition } from '../../types.ts';
 import type { ApplyContext } from '../../apply/context.ts';
+import { noteEntry } from '../../new-namespaces/record.ts';
 import { applyPendingDeletion } from './sweep-deletions.ts';
 import type { Stored } from '../../../libraries/encryption/envelope.ts';
 
@@ -142,6 +143,7 @@ export function putRevision(context: ApplyContext, head: Head | null, next: NewR
   const previousRevision = created ? null : head.revision;
   const revision = (head?.revision ?? 0) + 1;
   const createdAtMs = created ? timeMs : head.createdAtMs;
+  if (created) noteEntry(context, namespace);
   const author = context.actor.name;
   const { value, envelope } = context.revisionCells(next.value);
 

@@ -1,12 +1,14 @@
 /** Creates a namespace, or changes its description and owner. */
 import type { CommandBody, CommandResult } from '../../types.ts';
 import type { ApplyContext } from '../../apply/context.ts';
+import { markNew } from '../../new-namespaces/record.ts';
 import { isAtVersion } from './entries.ts';
 
 /** Writes a new namespace and its audit event. */
 export function createNamespace(context: ApplyContext, namespace: string, description: string, owner: string): void {
   const { position, timeMs } = context;
   context.statements.insertNamespace.run({ namespace, description, owner, timeMs, term: position.term, index: position.index });
+  markNew(context, namespace);
   context.audit({ action: 'namespace.created', namespace });
 }
 

@@ -65,6 +65,7 @@ const EMPTY_RESULTS: { readonly [N in QueryName]?: QueryResult<N> } & Readonly<R
   changeRequest: null,
   changeRequests: { rows: [], more: false },
   entryHeads: [],
+  newNamespace: null,
   stops: { rows: [], more: false },
   rollout: null,
   purgeFacts: null,
