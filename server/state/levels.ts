@@ -14,7 +14,7 @@
  *    11  waiting rollouts, pauses that end with their cause, untested consumers
  *    12  stopped values, undos, final emergencies
  *    13  stopped keys, blocks that pass to the next request, shortcuts of undos; sources in API keys
- *    14  namespaces that `apply` manages; undos and first values that need no working instance
+ *    14  namespaces that `apply` manages; undos that take the turn; undos and first values that need no working instance
  */
 import { BATCH_OPERATIONS_MAX, BATCH_OPERATIONS_MAX_V06 } from '../../lib/contract/batch-limits.ts';
 

@@ -101,6 +101,8 @@ export async function checkMetrics(
         errors: [{ pointer: `/rollout/metrics/${at}`, detail: now.problem }],
       });
     const warnings = queryWarnings(metric, control);
+    if (inForce.requiredBy !== null && metrics.length === 1 && control !== null && isPassing(metric, control))
+      warnings.push(`the metric ${name} covers no service, so a required rollout would pause`);
     if (inForce.requiredBy === null && (policy.inherits ?? []).length > 0)
       warnings.push(`rollouts of a source ignore the metric ${name}, unless you set rollout.required`);
     if (!includesMetric(inForce.plan.metrics, metric))
