@@ -49,7 +49,8 @@ export async function checkStops(
   request: FoundRequest,
 ): Promise<readonly number[]> {
   const stops = await stopsOfRequest(services, call, request);
-  const isStart = body.type === 'step-change' && 'plan' in body.step && body.step.plan !== undefined;
+  // A publication that skips its rollout stands for the start.
+  const isStart = body.type === 'step-change' ? 'plan' in body.step && body.step.plan !== undefined : body.notTested !== undefined;
   const isRollingOut = body.type === 'step-change' ? body.step.kind === 'rollout-stage' : body.rollout !== undefined;
   requireUnbound(stops, isStart || isRollingOut);
   if (isStart) await requireNoRepeat(services, call, request, stops);

@@ -98,13 +98,16 @@ function decidedKeys({ origin }: RequestHead, changes: readonly StoredChange[], 
   return new Set([...changed, ...named.map(({ key }) => key)]);
 }
 
+/** For the stops of failed rollouts, a rollout that is skipped counts as one. Otherwise a new namespace could get no correction. */
+const isByRollout = ({ rollout, notTested }: PublishBody): boolean => (rollout ?? notTested) !== undefined;
+
 /** Says why a pipeline's publication is refused; null if no stop binds it. */
 function stoppedText(context: ApplyContext, head: RequestHead, body: PublishBody, operations: readonly Operation[]): string | null {
   const { namespace, number, emergency, endsStops, ownEmergencies } = body;
   if (body.terms?.heedsStops !== true) return null;
   if (!isAtKeyStopsLevel(context))
     return hasUnseenStop(context, head, emergency !== null, endsStops) ? `change request ${number} has a stopped value` : null;
-  const stop = bindingStop(context, namespace, operations, { hasRollout: body.rollout !== undefined, ownEmergencies });
+  const stop = bindingStop(context, namespace, operations, { hasRollout: isByRollout(body), ownEmergencies });
   return stop === undefined ? null : `change request ${number} changes ${stop.key}, which is stopped`;
 }
 
@@ -121,7 +124,7 @@ function updateStops(
   for (const { key, undoes } of changes) if (undoes !== null) stopRevisions(context, head.namespace, key, JSON.parse(undoes) as number[]);
   if (!isAtKeyStopsLevel(context)) return;
   const keys = changes.filter(({ op }) => op !== 'describe');
-  if (body.rollout !== undefined)
+  if (isByRollout(body))
     endFailures(
       context,
       head.namespace,
