@@ -49,10 +49,6 @@ export const NOT_TESTED_TEXTS: Readonly<Record<NotTestedReason | 'unaffected', s
   unaffected: 'not tested, because no instance uses its keys',
 };
 
-export function downServicesText(services: readonly string[]): string {
-  return `not tested on ${services.join(', ')}, where no instance had worked for 60 s`;
-}
-
 /** Why an approved rollout has not started: others go first, its group has too many, the plan is not met, or storage is full. */
 export const WAIT_CAUSES = ['rollout', 'queue', 'limit', 'no-instances', 'health-check-required', 'unhealthy', 'storage-full'] as const;
 

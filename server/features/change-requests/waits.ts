@@ -1,6 +1,6 @@
 /** Says what a rollout waits for, and what a published one has not tested. A caller learns only the names of namespaces that they may read. */
 import type { ProblemCode } from '../../../lib/contract/problems.ts';
-import { ACTIVE_MAX, type DirectWait, NOT_TESTED_TEXTS, type Wait, downServicesText } from '../../../lib/contract/rollouts.ts';
+import { ACTIVE_MAX, type DirectWait, NOT_TESTED_TEXTS, type Wait } from '../../../lib/contract/rollouts.ts';
 import type { RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
 import type { Sentence } from '../../../lib/contract/sentence.ts';
 import { countOf } from '../../../lib/kernel/count-of.ts';
@@ -61,6 +61,12 @@ export function describeWait(principal: Principal, head: RequestHead): RequestSu
   };
 }
 
+/** The service of an inheriting instance is named like `web@shop/prod`. */
+function visibleService(principal: Principal, service: string): string {
+  const at = service.lastIndexOf('@');
+  return at < 0 || mayRead(principal, service.slice(at + 1)) ? service : `${service.slice(0, at)} of a consumer`;
+}
+
 /** What was not tested before a request was published; undefined if nothing is known. */
 export function gapsOf(principal: Principal, { rollout, published }: Pick<RequestHead, 'rollout' | 'published'>): string[] | undefined {
   if (published?.notTested !== undefined) return [NOT_TESTED_TEXTS[published.notTested]];
@@ -72,7 +78,8 @@ export function gapsOf(principal: Principal, { rollout, published }: Pick<Reques
   ];
   const gaps = [
     unaffected && NOT_TESTED_TEXTS.unaffected,
-    downServices && downServicesText(downServices),
+    downServices &&
+      `not tested on ${downServices.map((one) => visibleService(principal, one)).join(', ')}, where no instance had worked for 60 s`,
     skipsBake && 'without bake times, as the undo of a recent change',
     ...failing.map((check) => `${check} was failing before, and did not count`),
     metricWarning,

@@ -3,7 +3,7 @@
  * is published. The node has counted the approvals under the command's epoch; here they are checked to still stand.
  */
 import { ENTRY_TYPES } from '../../../lib/contract/model.ts';
-import { NOT_TESTED_TEXTS, downServicesText } from '../../../lib/contract/rollouts.ts';
+import { NOT_TESTED_TEXTS } from '../../../lib/contract/rollouts.ts';
 import type { ApplyContext } from '../apply/context.ts';
 import { liveRevision } from '../entries/apply/entries.ts';
 import { writeEntries } from '../entries/apply/write.ts';
@@ -159,7 +159,7 @@ function endRollout(
     metricWarning,
     consumers,
     unaffected && NOT_TESTED_TEXTS.unaffected,
-    downServices && downServicesText(downServices),
+    downServices && 'not tested on the services that were down',
     notTested && NOT_TESTED_TEXTS[notTested],
   ].filter((gap) => gap !== undefined);
   context.audit({ action: 'rollout.published', namespace, message: gaps.length > 0 ? `#${number}: ${gaps.join('; ')}` : `#${number}` });

@@ -128,8 +128,9 @@ function pause(
   // The reason for `not-allowed` may describe a value, which those who read the audit log need not see.
   const shouldAuditText = context.progress.level >= SERVICES_LEVEL && code !== 'not-allowed';
   if (code === 'manual') stopRequest(context, head, stopperOf(context, 'paused'));
-  // A pause that needs a user replaces one that would end by itself.
-  if (state === 'paused' && (cause?.automatic === undefined || automatic !== undefined)) return resultOf(head);
+  // A pause that needs a user replaces one that would end by itself. From level 14 on, a user's pause replaces any other.
+  const takesOver = code === 'manual' && cause?.code !== 'manual' && context.progress.level >= REPAIRS_LEVEL;
+  if (state === 'paused' && !takesOver && (cause?.automatic === undefined || automatic !== undefined)) return resultOf(head);
   return recordRollout(
     context,
     updateRollout(context, head, { state: 'paused', cause: { code, text, blamed, automatic } }),
@@ -208,17 +209,11 @@ function makeImmediate(context: ApplyContext, head: RollingRequest, text: string
   return recordRollback(context, updateRollout(context, head, { immediate: true }), 'manual', text);
 }
 
-/** A user's pause of a rollout that was paused already shows only in the stops. */
-function isPausedByUser({ statements }: ApplyContext, { namespace, number, rollout }: RollingRequest): boolean {
-  if (rollout.cause?.code === 'manual') return true;
-  return statements.stops.ofRequest.all({ namespace, number }).some(({ cause, isEnded }) => cause === 'paused' && isEnded === 0);
-}
-
 function preempt(context: ApplyContext, request: RequestHead, { id, text, requeues }: StepOf<'rollout-preempt'>): RequestResult {
   const head = findRollout(request, { id, sequence: null });
   if ('kind' in head) return head;
   const result = rollBack(context, head, 'preempted', text);
-  if (!requeues || isPausedByUser(context, head)) return result;
+  if (!requeues || head.rollout.cause?.code === 'manual') return result;
   const { by, plan } = head.rollout;
   const rolledBack = must(context.statements.requests.head(head), 'the request was just stored');
   return recordStep(context, { ...rolledBack, whenApproved: by, plan }, { kind: 'auto-publish', action: 'request.auto-publish-on' });
