@@ -8,13 +8,15 @@ import { STOPPED_AT_ONCE_MAX } from '../../../lib/contract/stops.ts';
 import { ChangeDetector } from '../../jobs/change-detector.ts';
 import type { GroupClient } from '../../jobs/group-client.ts';
 import { GroupRounds } from '../../jobs/group-rounds.ts';
+import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
+import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { asServiceError } from '../../services/errors.ts';
 import { hasLevel } from '../../services/levels.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import { MANAGED_LEVEL } from '../../state/levels.ts';
-import type { Query, RequestRow, RequestSortKey } from '../../state/types.ts';
+import type { Query, RequestRow, RequestSortKey, StopRow } from '../../state/types.ts';
 import { stopsOfKeys } from '../stops/read.ts';
 import { endStops } from '../stops/service.ts';
 import { hasNothingLeft, isSettled, settledOf } from './conflicts.ts';
@@ -22,10 +24,26 @@ import { sortKeyOf } from './read.ts';
 import { driverCall, publishBody, submit } from './submit.ts';
 
 const PAGE_ROWS = 100;
+const READS_AT_ONCE = 8;
 
 /** The values of an edited request may not be those of the files. */
 const isFromFiles = ({ state, origin, iteration, isUndo }: RequestRow): boolean =>
   state === 'open' && origin === 'apply' && iteration === 1 && isUndo !== true;
+
+/**
+ * Whether a request shows that git agrees with a stop. It does so only for the one write that has followed it. After another, a later
+ * commit may have been applied, and the stop may be meant for that.
+ */
+async function isAnswered(
+  { reads }: Services,
+  call: Call,
+  { namespace, createdMs }: RequestRow,
+  { key, timeMs }: StopRow,
+): Promise<boolean> {
+  const { data } = await reads.read(namespace, { type: 'history', namespace, key, beforeRevision: null, rowsMax: 2 }, call);
+  const [latest, previous] = data.rows;
+  return timeMs <= (latest?.timeMs ?? 0) && (previous?.timeMs ?? 0) <= createdMs;
+}
 
 export class SettleJob {
   readonly #services: Services;
@@ -111,10 +129,14 @@ export class SettleJob {
     // A later run may have superseded the request before these stops were recorded.
     const { data } = await services.reads.scan(namespace, { type: 'changeRequest', namespace, number, detail: 'changes' }, reading);
     if (data === null || !isFromFiles(data)) return;
-    const agreed = stops.map(({ key, id }) => ({ key, id, revision: revisions.get(key) ?? 0 }));
+    const answered = await mapConcurrently(stops, READS_AT_ONCE, async (stop) =>
+      (await isAnswered(services, reading, data, stop)) ? stop : [],
+    );
+    const agreed = answered.flat().map(({ key, id }) => ({ key, id, revision: revisions.get(key) ?? 0 }));
     for (let at = 0; at < agreed.length; at += STOPPED_AT_ONCE_MAX)
       await endStops(services, call, { type: 'agree-stops', namespace, stops: agreed.slice(at, at + STOPPED_AT_ONCE_MAX) }, 'open');
-    if (hasNothingLeft(services, data) && !isActive(data.rollout?.state))
+    // A publication would end the other stops too.
+    if (agreed.length === stops.length && hasNothingLeft(services, data) && !isActive(data.rollout?.state))
       await submit(services, call, { ...publishBody(services, data, iteration, null), after: data.stepCount }, 'open');
   }
 }

@@ -102,6 +102,28 @@ test.each([put('b', '1'), { op: 'describe', key: 'b', description: 'New' }])(
   },
 );
 
+test('an old request of apply does not end the stop of a later commit', async () => {
+  const [older, ns] = [await managed(), await managed()];
+  for (const one of [older, ns]) await one.propose('cat', [put('a', '5'), ...(one === ns ? [put('b', '1')] : [])], { origin: 'apply' });
+  const body = { operations: [put('a', '900')], unlessStopped: true };
+  await ns.fixture.api.post(`${ns.path}/batch`, body, { headers: { 'x-request-id': 'cli-apply-2' } });
+  await batch(ns, [put('a', '5')]);
+  // The leader looks at the newest request first.
+  await batch(older, [put('a', '5')]);
+  await expect.poll(stateOf(older, 1)).toBe('published');
+  expect(await stopsOf(ns)).toHaveLength(1);
+});
+
+test('an undo keeps its stop if only a user has edited a request of apply to the same value', async () => {
+  const ns = await managed();
+  await batch(ns, [put('a', 'bad')]);
+  await ns.propose('ann', [put('a', '0', { revertsTo: 1 })]);
+  await ns.propose('cat', [put('a', 'worse')], { origin: 'apply' });
+  await ns.act('bob', '2/edits', { operations: [put('a', '0')] });
+  expect([await ns.act('bob', '2/publish', { iteration: 2 }), await ns.act('ann', '1/publish')]).toEqual(['published', 'published']);
+  expect(await stopsOf(ns)).toHaveLength(1);
+});
+
 test('an undo that apply has overtaken leaves no stop', async () => {
   const ns = await undoneTwice();
   await ns.approve('bob', 3);

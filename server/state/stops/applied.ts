@@ -28,6 +28,10 @@ export function prepareIsApplied(db: BetterSQLite3Database): (namespace: string,
     if (row === undefined) return false;
     const [narrow, wide] = possibleFirstIds(row.index);
     const { requestId = '', number = null } = firstEvent.get({ narrow, wide }) ?? {};
-    return number === null ? isApplyId(requestId) : requests.head({ namespace, number })?.origin === 'apply';
+    if (number === null) return isApplyId(requestId);
+    const head = requests.head({ namespace, number });
+    if (head?.origin !== 'apply') return false;
+    // A user may have edited the key.
+    return head.iteration === 1 || requests.changes(head).some((one) => one.key === key && one.iteration === 1);
   };
 }

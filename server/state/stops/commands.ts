@@ -39,8 +39,9 @@ export const STOP_COMMANDS: Commands<'stop-values' | 'lift-stops' | 'agree-stops
     scope: 'namespace',
     fields: LIFT_FIELDS,
     apply: (context, { namespace, change, key }) => {
-      const all = context.statements.stops.ofNamespace.all({ namespace });
-      const lifted = all.filter((stop) => (change ?? stop.change) === stop.change && (key ?? stop.key) === stop.key);
+      const { ofNamespace, ofKey } = context.statements.stops;
+      const all = key === null ? ofNamespace.all({ namespace }) : ofKey.all({ namespace, key });
+      const lifted = all.filter((stop) => (change ?? stop.change) === stop.change);
       for (const stop of lifted) end(context, stop);
       const keys = [...new Set(lifted.map((stop) => stop.key))];
       const effect = isAtKeyStopsLevel(context) ? 'pipelines may change' : 'pipelines may repeat the stopped';

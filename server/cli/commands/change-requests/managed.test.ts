@@ -84,6 +84,19 @@ test('a job that reverts after a failed smoke test lifts its own stop', async ()
   expect(await p.r.ns.entries()).toEqual(['a=v3@4']);
 });
 
+test('a rerun that has kept the request of an earlier run lifts its stop by its own change id', async () => {
+  const { p, commit } = await managed();
+  await p.r.ns.setPolicy({ review: { approvals: 1 } });
+  await p.ok(`${commit('a: v2')} --when-approved`);
+  const { change } = JSON.parse(await p.ok(`${commit('a: v2')} --when-approved -o json`)) as { change: string };
+  await p.r.ns.approve('bob', 2);
+  await p.until(2, 'published');
+  await p.r.ns.setPolicy({});
+  await p.ok(`revert shop ${change} --yes`);
+  await p.ok(`rollout lift shop ${change}`);
+  expect(await stopsOf(p.r.ns)).toEqual([]);
+});
+
 test("a viewer's plan does not take the pipeline's own secret for an edit by hand", async () => {
   const { p, commit } = await managed();
   await p.r.ns.setPolicy({ restricted: ['token'] });
@@ -120,5 +133,6 @@ test('status counts the stops and rollouts that the caller may see, and "rollout
   expect(await p.ok('rollout status /')).toMatch(new RegExp(`^${p.name} #1 .* is rolling out\\n${other.name}: x, y are stopped`));
   const { secret } = (await p.r.ns.fixture.api.post('/api/v1/keys', { name: 'scoped', role: 'editor', scope: [p.name] })).json;
   expect(JSON.parse(await p.ok('status -o json', { user: String(secret) }))).toMatchObject({ counts: { stops: 0, rollouts: 1 } });
+  expect(await p.ok('status', { user: 'vic' })).toContain('at least 2 stopped keys');
   expect((await p.run('rollout status / --watch')).code).toBe(2);
 });

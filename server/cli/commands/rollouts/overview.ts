@@ -20,7 +20,7 @@ export interface Counts {
   readonly stops: number;
   /** Running or paused. */
   readonly rollouts: number;
-  /** Whether there may be more than were counted. */
+  /** Whether there may be more than were counted. A viewer sees few requests. */
   readonly isPartial: boolean;
 }
 
@@ -35,14 +35,15 @@ export async function readCounts({ client, read }: Connection): Promise<Counts |
     limit: PAGE_ROWS,
   } as const;
   try {
-    const [{ data: stops }, { data: open }] = await Promise.all([
+    const [{ data: stops }, { data: open }, { data: caller }] = await Promise.all([
       client.stops.list(options).page(),
       client.changeRequests.list({ ...options, state: 'open' }).page(),
+      client.signIn.whoAmI(options),
     ]);
     return {
       stops: new Set(stops.items.map(({ namespace, key }) => `${namespace} ${key}`)).size,
       rollouts: open.items.filter(({ rollout }) => isActive(rollout?.state)).length,
-      isPartial: (stops.nextCursor ?? open.nextCursor) !== null,
+      isPartial: (stops.nextCursor ?? open.nextCursor) !== null || caller.grants.some(({ role }) => role === 'viewer'),
     };
   } catch (error) {
     if (isConfmanError(error) && error.code !== 'aborted') return null;

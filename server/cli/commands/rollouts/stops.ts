@@ -2,6 +2,9 @@
 import { byUrgency, groupText, liftStops, stopGroups, stopsWithin } from '../../../../lib/changes/stops.ts';
 import type { Stop } from '../../../../lib/contract/schemas/stops.ts';
 import type { TimelineChange } from '../../../../lib/contract/schemas/timeline.ts';
+import { CHANGE_ID } from '../../../../lib/contract/change-key.ts';
+import { mapConcurrently } from '../../../../lib/kernel/concurrently.ts';
+import { NAMESPACES_AT_ONCE } from '../../plan/plan.ts';
 import { isFailure } from '../../../../lib/contract/stops.ts';
 import { joinTruncated } from '../../../../lib/kernel/truncate.ts';
 import { keyArgument, listOption, namespaceArgument } from '../../arguments.ts';
@@ -38,6 +41,18 @@ function stopsOfWrite({ parts }: TimelineChange, stops: readonly Stop[]): readon
   return stops.filter(({ namespace, revision, key }) => written.has(`${namespace} ${revision} ${key}`));
 }
 
+/** A run of `apply` that keeps the request of an earlier run has its own id, while the stops have that of the request. */
+async function stopsOfKept({ client, read }: Connection, stops: readonly Stop[], change: string): Promise<readonly Stop[]> {
+  const events = await client.audit({ ...read, change, action: 'request.kept' }).all();
+  const kept = await mapConcurrently(events, NAMESPACES_AT_ONCE, async ({ namespace, request }) =>
+    namespace === null || request === undefined
+      ? []
+      : (await client.changeRequests.get({ namespace, number: request }, { ...read, restricted: 'omit' })).data,
+  );
+  const ids = new Set(kept.flat().map((one) => `${one.namespace} ${one.change}`));
+  return stops.filter((stop) => stop.change !== undefined && ids.has(`${stop.namespace} ${stop.change}`));
+}
+
 /** Finds a change by its id, or by its version in `history`. Returns its stops; null if `wanted` is a key. */
 async function stopsOfChange(
   connection: Connection,
@@ -47,7 +62,9 @@ async function stopsOfChange(
 ): Promise<readonly Stop[] | null> {
   const withId = (id: string | undefined): readonly Stop[] => stops.filter(({ change }) => change !== undefined && change === id);
   if (withId(wanted).length > 0) return withId(wanted);
-  if (stops.some(({ key }) => key === wanted) || !VERSION.test(wanted)) return null;
+  if (stops.some(({ key }) => key === wanted)) return null;
+  if (CHANGE_ID.test(wanted)) return stopsOfKept(connection, stops, wanted);
+  if (!VERSION.test(wanted)) return null;
   const found = await changeOfVersion(connection, path, wanted);
   if (found !== null && found.id === undefined) return stopsOfWrite(found, stops);
   return withId(found?.id ?? (await idOfFormerVersion(connection, path, wanted)));
