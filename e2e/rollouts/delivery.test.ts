@@ -93,6 +93,8 @@ test.concurrent('an agent that is stopped before its application has fetched a c
   await fleet.start('better', {});
   await fleet.until(({ status }) => status.includes('did not fetch'));
   await fleet.stop(0);
+  await fleet.until(({ status, counts }) => counts.left === 1 && status.includes('web-1') && status.includes('did not fetch'));
+  await fleet.stop(1);
   expect(await fleet.until()).toMatchObject({ state: 'paused', cause: 'left' });
   const reasons = async () => (await cluster.status(cluster.node('n1'))).cluster.reasons;
   const warning = await until('the status warns', async () => (await reasons()).find(({ code }) => code === 'rollout-paused'));

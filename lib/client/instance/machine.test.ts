@@ -183,6 +183,13 @@ describe('evidence', () => {
 
   test.for([
     ['has not passed yet', [status500], null, ['abandon 2 http-probe']],
+    ['gets no connection yet', [{ source: 'tcp-probe' }], null, ['abandon 2']],
+    [
+      'gets no connection for the minimum uptime',
+      Array.from({ length: 4 }, () => ({ source: 'tcp-probe' }) as const),
+      null,
+      ['abandon 2 tcp-probe'],
+    ],
     ['has not passed within the startup timeout', Array.from({ length: 12 }, () => status500), null, ['reject 2 http-probe']],
     ['has just failed', [null, status500], null, ['reject 2 http-probe']],
     ['fails now', [null], status500, ['last-check', 'reject 2 http-probe']],

@@ -22,6 +22,12 @@ export function onShutdown<V extends Values>(before: Running<V>, failure: Failur
   return program.failing === null ? [state, [{ type: 'last-check' }]] : leave(state, program.failing, context);
 }
 
+/** Within the minimum uptime, a probe that gets no connection to a starting program says nothing about its values. */
+function isNotListeningYet({ program: { trial } }: Running, { source, status, timedOut }: Failure, nowMs: number): boolean {
+  const isUnconnected = (source === 'http-probe' || source === 'tcp-probe') && status === undefined && timedOut !== true;
+  return isUnconnected && trial.status === 'on-trial' && nowMs < trial.endMs;
+}
+
 /** Leaves rollouts at a shutdown, and decides whether `failure`, the result of the latest check, counts against the current values. */
 export function leave<V extends Values>(state: Running<V>, failure: Failure | null, { nowMs, startupMs }: Context): Step<V> {
   const { current, lastKnownGood, program } = state;
@@ -32,7 +38,10 @@ export function leave<V extends Values>(state: Running<V>, failure: Failure | nu
   const hasStarted = isProven(program) || (program.hasPassed && !program.mayReachOldProcess);
   const isStarting = program.awaitsLoad || (!hasStarted && nowMs < program.sinceMs + startupMs);
   if (current.candidate !== undefined && (isStarting || isExcused(state)))
-    return [state, [{ type: 'abandon', values: current, failure }, leaveEffect]];
+    return [
+      state,
+      [{ type: 'abandon', values: current, failure: isNotListeningYet(state, failure, nowMs) ? undefined : failure }, leaveEffect],
+    ];
   if (isStarting && lastKnownGood !== null && !hasNewValues(state)) return [state, [leaveEffect]];
   // Without its permit, the failure lets the next process fall back, but is not reported as that of the switch.
   return andThen([state, isStarting && state.permit !== null ? [{ type: 'cancel' }] : []], (next) => blameAndLeave(next, failure));

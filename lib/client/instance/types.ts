@@ -169,7 +169,7 @@ export type PermitEffect<V extends Values> =
 
 export type ProgramEffect<V extends Values> =
   /** Give up a candidate at a shutdown without a verdict, because the failure may have another cause. */
-  | { readonly type: 'abandon'; readonly values: V; readonly failure: Failure }
+  | { readonly type: 'abandon'; readonly values: V; readonly failure: Failure | undefined }
   /** Write the files, and then start or reload the program. `isNew` values are published, and differ from the last known good ones. */
   | {
       readonly type: 'start' | 'reload';

@@ -101,6 +101,8 @@ export class Candidate {
   decline(id: string, why: RejectionReason | 'unaffected' | 'left', failure?: Failure): void {
     const trial = this.#current?.trial;
     if (trial?.id !== id) return;
+    // The cluster would blame the candidate for the failure in the last live report.
+    if (why === 'left' && failure === undefined) trial.setFailing(null);
     const changes = this.#drop();
     if (why === 'unaffected' || why === 'left') this.#finish(trial, { status: why, failure: why === 'left' ? failure : undefined });
     else {

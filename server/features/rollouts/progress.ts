@@ -9,6 +9,7 @@ import {
   type Decision,
   type Observation,
   type Timers,
+  isFailedCheck,
   nameAndMore,
   processCount,
   unmetMinimums,
@@ -69,7 +70,7 @@ function progressOf(service: ServiceTally, timers: Timers, observation: Observat
   const fixedQuota = (isPerService ? timers.quotas.get(service.name) : head.quota) ?? Infinity;
   const left = isPerService ? service.left.length : head.leftInStage;
   const canaries = Math.min(shareOf(service, 1, timers, observation), Math.max(1, fixedQuota));
-  const replaceable = service.left.filter(({ failure }) => failure === undefined).length;
+  const replaceable = service.left.filter(({ failure }) => !isFailedCheck(failure)).length;
   const allowed = Math.max(1, canaries) * (stage === 1 ? REPLACEMENTS.first : REPLACEMENTS.later);
   // A first stage that repeats after a pause gets no further replacements.
   const lost = left - Math.min(replaceable, Math.max(0, allowed - (stage === 1 ? service.leftEarlier : 0)));
@@ -118,7 +119,7 @@ function pauseForDepartures(states: readonly ServiceProgress[], { head }: Observ
   const who = hasServices(head.plan) ? `: ${nameAndMore(first.left[0]?.name, first.left.length)}` : '';
   const { failure } = first.left[0] ?? {};
   const why = failure === undefined ? '' : `, before a first passed check (${failureText(failure)})`;
-  const needsUser = depleted.some(({ stage, left }) => stage === 1 || left.some((one) => one.failure !== undefined));
+  const needsUser = depleted.some(({ stage, left }) => stage === 1 || left.some((one) => isFailedCheck(one.failure)));
   return pause(
     'left',
     `more than half of the selected instances${serviceSuffix(first)} shut down during this stage${who}${why}`,
