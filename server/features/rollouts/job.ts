@@ -155,6 +155,7 @@ export class RolloutJob {
       wallMs: sources.wallMs(),
     };
     const outages = repairs ? this.#services.outages.observe({ ...whole, namespace, worked: census.worked }, overloaded.length > 0) : null;
+    if (repairs) this.#services.restarts.job.coordinator?.noteUndo(namespace);
     const observation = outages === null ? whole : withoutOutages(whole, outages);
     const [timers, decided] = decide(instances.timers.get(namespace) ?? null, observation);
     void driven.health.metrics.poll(timers, observation);

@@ -9,6 +9,9 @@ import { roundReader } from './metrics/reader.ts';
 import type { ConnectedInstance, Observation } from './observation.ts';
 import { type Outages, DOWN_MS, downServices } from './outages.ts';
 
+/** A process in a crash loop may be killed before it can switch, which would look like the undo's fault. So a new one is not selected. */
+const STARTING_MS = 15_000;
+
 /** The names of the metrics that fail now, for any service. Missing data is no failure. */
 export async function failingMetrics(
   { settings }: Services,
@@ -41,11 +44,15 @@ export function planInEffect({ plan, excused, skipsBake }: RolloutHead): Plan {
  * meet. Until then, a crash loop on the published values must not roll the undo back.
  */
 export function withoutOutages(observation: Observation, outages: Outages): Observation {
-  const { head, instances, connected, departed = [], disconnected = [], minimums = [], healthFailures } = observation;
+  const { head, instances, connected, departed = [], disconnected = [], minimums = [], healthFailures, wallMs } = observation;
   const { crashing, proven, observedMs, sinceMs } = outages;
   const down = new Set<string | undefined>(downServices(outages));
   const isStarting = (one: ConnectedInstance): boolean =>
-    one.condition === undefined && crashing.has(one.service) && !proven.has(one.instance) && !instances.has(one.instance);
+    one.condition === undefined &&
+    !proven.has(one.instance) &&
+    !instances.has(one.instance) &&
+    (crashing.has(one.service) || wallMs - (one.connectedMs ?? -Infinity) < STARTING_MS);
+  const mayFailHealthUrl = down.size + crashing.size === 0 && instances.size > 0;
   const asUnready = (one: ConnectedInstance): ConnectedInstance => {
     const { name, service, process = '' } = one;
     return { ...one, condition: { process, name, service, namespace: '', kind: 'unchanged', state: 'unready', forMs: 0 } };
@@ -65,6 +72,6 @@ export function withoutOutages(observation: Observation, outages: Outages): Obse
     // An instance that is gone before its first report has never had the candidate.
     departed: [...departed, ...[...instances.keys()].filter((instance) => !present.has(instance))],
     minimums: minimums.filter(({ consumer }) => !isLeftOut(consumer)),
-    healthFailures: down.size + crashing.size === 0 ? healthFailures : healthFailures && Math.min(healthFailures, HEALTH_FAILURES_MAX - 1),
+    healthFailures: mayFailHealthUrl ? healthFailures : healthFailures && Math.min(healthFailures, HEALTH_FAILURES_MAX - 1),
   };
 }

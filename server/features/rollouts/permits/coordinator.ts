@@ -30,6 +30,7 @@ import {
   permitStateOf,
   poolKey,
 } from './ticket.ts';
+import { UndoneWrites } from './undone-writes.ts';
 import { type Disappearance, Vanished } from './vanished.ts';
 
 /** Time in which every holder renews its permit, also through another node. A new coordinator grants none before. */
@@ -48,6 +49,7 @@ export class Coordinator {
   readonly #uncounted = new Set<string>();
   readonly #exits = new Exits((ticket, phase) => this.#move(ticket, phase));
   readonly #vanished: Vanished;
+  readonly #undoneWrites = new UndoneWrites();
   readonly #sharedLimit = new SharedLimit((pool) => this.#sizeOf(pool) === 1);
   /** By node, the open requests whose state has changed since its last batch. */
   readonly #outboxes = new Map<string, { readonly atMs: number; readonly requests: Map<number, Ticket> }>();
@@ -91,8 +93,7 @@ export class Coordinator {
 
   get obstacles(): readonly Obstacle[] {
     return [...this.#pools.values()].flatMap((pool) => {
-      const reports = [...pool.unavailable.keys()].flatMap((instance) => this.#tickets.get(availabilityKey(instance)) ?? []);
-      const down = reports.filter(hasFailed).map(({ request }) => request.name);
+      const down = this.#failedIn(pool).map(({ request }) => request.name);
       const { namespace, service } = pool;
       return down.length === 0 ? [] : { namespace, service, size: this.#sizeOf(pool), down };
     });
@@ -129,6 +130,7 @@ export class Coordinator {
     }
     this.#exits.expire(nowMs);
     this.#vanished.expire(nowMs);
+    for (const pool of this.#undoneWrites.expire(nowMs)) this.#changedPools.add(pool);
     for (const pool of this.#pools.values()) if (this.#vanished.has(pool)) this.#changedPools.add(pool);
     for (const [agent, { atMs }] of this.#outboxes) if (nowMs - atMs >= SILENT_MS) this.#outboxes.delete(agent);
     const { namespaces } = this;
@@ -153,6 +155,12 @@ export class Coordinator {
     if (this.#nowMs < this.#graceEndMs) this.#graceEndMs = this.#nowMs + GRACE_MS;
   }
 
+  /** Call it while an undo rolls out, and before it selects instances. */
+  noteUndo(namespace: string): void {
+    const failing = [...this.#pools.values()].filter((pool) => pool.namespace === namespace && this.#failedIn(pool).length > 0);
+    this.#undoneWrites.note(namespace, failing, this.#nowMs);
+  }
+
   /** @param connected the processes that have a stream now */
   setVanished(namespace: string, all: readonly Disappearance[], connected: ReadonlySet<string | undefined>): void {
     this.#vanished.sync(namespace, all, connected, this.#nowMs);
@@ -173,6 +181,10 @@ export class Coordinator {
       this.#changedPools.add(pool);
       if (wasAwaited) for (const ticket of pool.queue) this.#queueVerdict(ticket);
     }
+  }
+
+  #failedIn(pool: Pool): readonly Ticket[] {
+    return [...pool.unavailable.keys()].flatMap((instance) => this.#tickets.get(availabilityKey(instance)) ?? []).filter(hasFailed);
   }
 
   #awaitsCensus({ status, claims }: SwitchRequest): boolean {
@@ -309,7 +321,9 @@ export class Coordinator {
     const { phase, slots, request } = ticket;
     const awaitsCanary = ({ pool, claim }: Slot): boolean =>
       claim.kind === 'write' && pool.canaries > 0 && !pool.proven.has(request.values);
-    const isNext = slots.every((slot) => !awaitsCanary(slot) && this.#sharedLimit.hasRoom(slot));
+    const isNext = slots.every(
+      (slot) => !awaitsCanary(slot) && !this.#undoneWrites.delays(ticket, slot) && this.#sharedLimit.hasRoom(slot),
+    );
     return phase === 'waiting' && isNext && !this.#awaitsCensus(request) && this.#mayProceed(ticket, 0);
   }
 

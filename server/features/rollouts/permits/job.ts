@@ -59,7 +59,7 @@ export class PermitJob {
   }
 
   /** Undefined unless this node is the coordinator. */
-  get coordinator(): Pick<Coordinator, 'exits' | 'vanished' | 'conditions' | 'obstacles' | 'isInGrace'> | undefined {
+  get coordinator(): Pick<Coordinator, 'exits' | 'vanished' | 'conditions' | 'obstacles' | 'isInGrace' | 'noteUndo'> | undefined {
     return this.#currentTerm()?.coordinator;
   }
 
