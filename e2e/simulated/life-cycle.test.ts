@@ -298,8 +298,8 @@ class Team {
       // A request may depend on one that has ended.
       const left = (await site.openRequests()).filter((one) => UNDER_WAY.includes(phaseOf(one)) && one.waitsFor === undefined);
       for (const one of left.filter((request) => phaseOf(request) === 'paused' && mayResume(request))) {
-        const { resumes, cause } = (await site.client.changeRequests.rollout(one)).data;
-        if (resumes !== true) await site.ok(OVERRULER, `rollout ${cause === 'unaffected' ? 'advance' : 'resume'} ${argumentsOf(one)}`);
+        const { resumes } = (await site.client.changeRequests.rollout(one)).data;
+        if (resumes !== true) await site.ok(OVERRULER, `rollout resume ${argumentsOf(one)}`);
       }
       if (left.length > 0) throw new Error(left.map((one) => `${nameOf(one)}: ${one.status}`).join('\n'));
       return true;

@@ -240,11 +240,9 @@ describe.runIf(hasPrometheus && VICTORIA !== null).concurrent('the evidence of m
     expect(await rollOut('busy/shared', 'errors')).toContain('rolled back: the metric error-rate of web@busy/pay is 0.');
   });
 
-  test('a consumer with other labels is named as not covered', async () => {
+  test('a consumer with other labels is not covered, which pauses a required rollout', async () => {
     await startConsumers('label', [ERROR_RATE]);
-    const warning = 'not covered by any metric: web@label/pay';
-    expect(await rollOut('label/shared', 'errors')).toContain(`published; ${warning}`);
-    for (const flags of [[], ['--watch']]) expect(await cli(['rollout', 'status', 'label/shared', '1', ...flags])).toContain(warning);
+    expect(await rollOut('label/shared', 'errors')).toMatch(/paused.*no metric covers the service web@label\/pay/);
   });
 
   test("an unaffected consumer's metric is skipped", async () => {

@@ -12,6 +12,7 @@ const FILES = new Set([
   'lib/client/node/http-fetch.ts',
   'server/cli/commands/applications/run/program.ts',
   'server/features/rollouts/metrics/post-query.ts',
+  'server/services/outbound/send.ts',
 ]);
 /** The state machine loads SQLite from the real disk. */
 const REAL = /^server\/libraries\/sqlite\//;
@@ -23,7 +24,7 @@ export const simulatedSystem: Plugin = {
   setup: (bundle) => {
     bundle.initialOptions.inject = [join(SYSTEM, 'globals.ts')];
     bundle.onResolve({ filter: PACKAGES }, ({ path, importer }) => (REAL.test(fromRoot(importer)) ? null : { path, namespace: 'system' }));
-    bundle.onResolve({ filter: /\/(?:http-fetch|program|post-query)\.ts$/ }, ({ path, importer }) =>
+    bundle.onResolve({ filter: /\/(?:http-fetch|program|post-query|send)\.ts$/ }, ({ path, importer }) =>
       FILES.has(fromRoot(join(dirname(importer), path))) ? { path: path.replace(/.*\//, ''), namespace: 'system' } : null,
     );
     // As CommonJS, a module need not have every name that is imported from it.

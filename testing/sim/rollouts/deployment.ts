@@ -51,14 +51,15 @@ export class Deployment {
     return program?.isServing !== true || program.upMs >= sinceMs;
   }
 
-  add(): Pod {
+  /** @param restarts those of the pod that it replaces */
+  add(restarts = 0): Pod {
     const { service } = this;
     const number = this.allPods.length + 1;
     const name = `${service.name}-${number}`;
     const pod: Pod = { service, number, name, disk: new Map(), taken: [], exits: 0, isIll: false, troubleMs: -Infinity, leftMs: -Infinity };
     this.allPods.push(pod);
     this.#pods.add(pod);
-    this.#launch(pod, 0);
+    this.#launch(pod, restarts);
     return pod;
   }
 
@@ -71,9 +72,10 @@ export class Deployment {
     if (this.#pods.size > 1 && this.#pods.delete(pod)) this.instanceOf(pod)?.kill();
   }
 
-  /** Replaces the pods one by one, with a surge of one. */
-  async restartAll(): Promise<void> {
+  /** Replaces the pods one by one. With a surge, each old one runs until its successor serves. */
+  async restartAll(surges = true): Promise<void> {
     for (const old of Array.from(this.#pods)) {
+      if (!surges) this.remove(old);
       const pod = this.add();
       const endMs = kernel().nowMs + PROGRESS_MS;
       while (this.instanceOf(pod)?.program.isServing !== true && kernel().nowMs < endMs) await kernel().sleep(PROBE_MS);
@@ -107,8 +109,13 @@ export class Deployment {
     const onExit = (): void => {
       pod.exits += 1;
       lifetime.endMs = kernel().nowMs;
-      const pauseMs = Math.min(BACKOFF_MS.max, BACKOFF_MS.min * 4 ** restarts);
-      kernel().after(pauseMs, world, () => void (this.#pods.has(pod) && this.#launch(pod, restarts + 1)));
+      const { isRenamed = false, restartMs = Math.min(BACKOFF_MS.max, BACKOFF_MS.min * 4 ** restarts) } = this.service;
+      kernel().after(restartMs, world, () => {
+        if (!this.#pods.has(pod)) return;
+        if (!isRenamed) return this.#launch(pod, restarts + 1);
+        this.#pods.delete(pod);
+        this.add(restarts + 1);
+      });
     };
     const instance = new Instance(pod, world.random.fork(`${pod.name} ${restarts}`), this.#network, this.#listener, onExit);
     const lifetime = { instance, endMs: Infinity };

@@ -2,6 +2,7 @@
 import type { ConfmanClient } from '../../../lib/client/create-client.ts';
 import { OVERLOAD_LINGER_MS } from '../../../lib/contract/cluster-health.ts';
 import type { Condition } from '../../../lib/contract/restarts.ts';
+import type { ChangeRequest } from '../../../lib/contract/schemas/change-requests.ts';
 import type { Rollout } from '../../../lib/contract/schemas/rollouts.ts';
 import { must } from '../../../lib/kernel/assert.ts';
 import { clients } from '../../../server/cli/commands/rollouts/restarts.ts';
@@ -15,9 +16,9 @@ import type { Fleet, Guarantees } from './guarantees.ts';
 import { commandOf } from './instance.ts';
 import type { Pod } from './program.ts';
 import { put } from '../../../server/cli/commands/entries/put.ts';
-import { type Harm, KEYS } from './scenario.ts';
+import { type Disturbance, FIRST_VALUE, type Harm, KEYS } from './scenario.ts';
 import { kernel } from './system/kernel.ts';
-import { containers } from './system/modules.ts';
+import { containers, healthUrls } from './system/modules.ts';
 
 const COMMANDS = {
   put,
@@ -56,6 +57,10 @@ export class Director {
     const fetch = fleet.network.fetchOf({ process: kernel().world, cutUntilMs: 0 });
     const refuse = (): never => must<never>(undefined, 'an operator runs no program');
     containers.set(kernel().world, { fetch, check: refuse, reload: refuse, spawn: refuse, listen: refuse });
+  }
+
+  get nowMs(): number {
+    return kernel().nowMs;
   }
 
   /** The first service. */
@@ -98,6 +103,47 @@ export class Director {
     const { data } = await this.client.changeRequests.create(namespace, { title: value, operations: [{ op: 'put', key, value }] });
     this.#request = { namespace, number: data.number };
     return this.cli('start', options);
+  }
+
+  /** Publishes a value of `mode` to all instances at once, and then requires rollouts. The scenario must not pace writes. */
+  async breakWith(value: string, harm: Partial<Harm>): Promise<void> {
+    const { plan } = this.#fleet.scenario;
+    this.liftLimit();
+    await this.write(value, { harm });
+    await this.client.policies.put('shop', { rollout: { ...plan, stages: [...plan.stages], required: true } });
+  }
+
+  /** Returns `mode` to its first value, as `revert --when-approved` does. */
+  async undo(): Promise<void> {
+    const { changeRequests } = this.client;
+    const operations = [{ op: 'put', key: 'mode', value: FIRST_VALUE, revertsTo: 1 } as const];
+    const { data } = await changeRequests.create('shop', { title: 'Undo', operations });
+    this.#request = { namespace: 'shop', number: data.number };
+    await changeRequests.publish(data, { iteration: 1, rollout: {}, whenApproved: true });
+  }
+
+  /** Waits until the latest request is published, or its rollout is rolled back. */
+  async outcome(): Promise<ChangeRequest> {
+    return this.until(
+      'the request ends',
+      async () => {
+        const { data } = await this.client.changeRequests.get(this.#request, { consistency: 'linearizable' });
+        return (data.state !== 'open' || data.rollout?.state === 'rolled-back') && data;
+      },
+      2000,
+    );
+  }
+
+  /** Sets the status with which the plan's `healthUrl` responds. */
+  setHealthUrl(statusOf: () => number): void {
+    healthUrls.set(kernel().world, statusOf);
+  }
+
+  /** Has a node fail, or take the lead. It does not wait. */
+  disturb(disturbance: Exclude<Disturbance, { type: 'loss' }>): void {
+    const { cluster, network } = this.#fleet;
+    network.disturbed(disturbance.forMs);
+    kernel().after(0, cluster.process, () => cluster.disturb(disturbance));
   }
 
   /** Runs a command in the namespace of the latest `start`. */
@@ -191,8 +237,8 @@ export class Director {
     await kernel().sleep(forMs + 1);
   }
 
-  async until<T>(what: string, check: () => T | false | undefined | Promise<T | false>): Promise<T> {
-    for (const endMs = kernel().nowMs + DEADLINE_MS; kernel().nowMs < endMs; await kernel().sleep(POLL_MS)) {
+  async until<T>(what: string, check: () => T | false | undefined | Promise<T | false>, pollMs = POLL_MS): Promise<T> {
+    for (const endMs = kernel().nowMs + DEADLINE_MS; kernel().nowMs < endMs; await kernel().sleep(pollMs)) {
       const found = await check();
       if (found !== false && found !== undefined) return found;
     }

@@ -141,7 +141,6 @@ export class Ending {
       if (!scenario.paceWrites) this.#guarantees.forcedMs = Infinity;
       await this.#operator.change({ type: 'write', namespace, key: 'mode', value: `retry${attempt}` });
     }
-    for (const rollout of history.active)
-      await this.#operator.control(rollout, rollout.head.cause?.code === 'unaffected' ? 'advance' : 'resume');
+    for (const rollout of history.active) await this.#operator.control(rollout, 'resume');
   }
 }

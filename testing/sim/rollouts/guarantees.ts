@@ -171,11 +171,10 @@ export class Guarantees {
 
   /** Whether the cause of a pause holds for the pods that it names. */
   #isTrueCause(cause: RolloutCause | undefined, pods: readonly Pod[]): boolean {
-    const { deployments, network } = this.#fleet;
+    const { network } = this.#fleet;
     const sinceMs = kernel().nowMs - SILENT_MS - REPORT_MS;
     if (cause === 'left') return pods.length > 0 && pods.every(({ leftMs, troubleMs }) => Math.max(leftMs, troubleMs) > -Infinity);
-    if (cause === 'not-allowed') return false;
-    if (cause === 'unaffected') return deployments.some(({ service }) => service.ignores !== null);
+    if (cause === 'not-allowed' || cause === 'unaffected') return false;
     if (cause === 'unhealthy')
       return network.hadOutage(sinceMs) || pods.some((pod) => this.#deploymentOf(pod.service).wasDown(pod, sinceMs));
     return true;

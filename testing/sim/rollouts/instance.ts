@@ -54,8 +54,8 @@ function templateOf(service: Service): string {
 }
 
 /** As the guides require, it covers the time until a reload takes effect, and without a health check the start and an early crash. */
-export function minUptimeMs({ checked, reloadMs, startMs }: Service): number {
-  return checked ? reloadMs + 2000 : startMs + 4000;
+export function minUptimeMs({ checked, reloadMs, startMs, minUptimeMs: chosenMs }: Service): number {
+  return chosenMs ?? (checked ? reloadMs + 2000 : startMs + 4000);
 }
 
 /** What a command of the CLI gets besides its arguments. The caller closes `connections`. */
@@ -278,7 +278,7 @@ export class Instance implements Link {
     });
     program.start(
       this.#withFile((key) => env[key.toUpperCase()]),
-      () => end(1, null),
+      () => (this.#service.diesWithProgram === true ? this.kill() : end(1, null)),
     );
     const signal = (name: NodeJS.Signals): void => {
       if (program.isLeaving) program.stop();

@@ -126,10 +126,27 @@ describe('a deployment', () => {
       expect(await sim.rollout()).toMatchObject({ state: 'published' });
     }));
 
-  test('that stops a canary while it starts pauses the rollout, which can be resumed', async () =>
+  test('that stops a canary before it listens replaces it', async () =>
     scripted({ size: 2, startMs: 7000, plan: { bake: '1s' } }, async (sim) => {
       await sim.start('v1');
       sim.web.remove(await sim.until('the canary starts', () => sim.reachedBy('v1')[0]));
+      expect(await sim.rollout()).toMatchObject({ state: 'published' });
+    }));
+
+  test('that stops an agent before its application has fetched the value replaces it', async () =>
+    scripted({ driver: 'agent', size: 2, pollMs: 30_000, plan: { bake: '1s', timeout: '2m' } }, async (sim) => {
+      await sim.start('v1');
+      await sim.rollout(({ status }) => status.includes('web-1: the application did not fetch'));
+      sim.web.remove(sim.pods[0]!);
+      expect(await sim.rollout()).toMatchObject({ state: 'published' });
+    }));
+
+  test('that stops a canary which has failed its check for --min-uptime pauses the rollout, which can be resumed', async () =>
+    scripted({ size: 2, startMs: 7000, plan: { bake: '1s' } }, async (sim) => {
+      await sim.start('v1');
+      const canary = await sim.until('the canary starts', () => sim.reachedBy('v1')[0]);
+      await sim.pass(3000);
+      sim.web.remove(canary);
       expect(await sim.rollout()).toMatchObject({ state: 'paused', status: expect.stringMatching(/shut down.*web-1/) as unknown });
       await sim.cli('resume');
       expect(await sim.rollout()).toMatchObject({ state: 'published' });
@@ -140,7 +157,8 @@ test('a program that tests its own rollout does not vouch for unused keys of a s
   scripted({ size: 1, inherits: true, overlaps: true, ignores: 'broker', plan: { bake: 'manual' } }, async (sim) => {
     await sim.canaryOf('v1');
     await sim.start('v2', { namespace: 'shared' }, { bake: '1s', detach: true });
-    expect([await sim.rollout(), sim.starts]).toMatchObject([{ state: 'paused', cause: 'unaffected' }, ['v0 v1']]);
+    const published = { state: 'published', gaps: [expect.stringContaining('not tested')] };
+    expect([await sim.rollout(), sim.starts]).toMatchObject([published, ['v0 v1']]);
   }));
 
 // The bake is longer than an instance may be silent, so that lost reports would roll back.

@@ -45,8 +45,6 @@ export class MetricRule {
     this.#stageStartMs.set(rollout, kernel().nowMs);
     const advances = this.#advances.filter((one) => one.rollout === rollout && one.untilMs >= startMs);
     const accepted = this.#accepted.filter(({ id, program }) => id === `${rollout.namespace} ${rollout.head.id}` && !program.isLeaving);
-    // An advance publishes a value that no instance uses.
-    if (accepted.length === 0 && advances.length > 0) return [];
     const acceptedMs = Math.max(startMs, ...accepted.map(({ atMs }) => atMs));
     const bakeEndMs = Math.max(acceptedMs, Math.min(acceptedMs + planMs(plan.bake), advances[0]?.sentMs ?? Infinity));
     const isWaived = advances.length >= (plan.bake === 'manual' ? 2 : 1);

@@ -177,3 +177,18 @@ test('a direct write names the instances that keep it from the others', async ()
     const { name } = await writeBad(sim, 'errors');
     expect((await sim.cli('put', {}, 'pool', 'other')).err).toContain(`do not get this write while these are down: ${name}`);
   }));
+
+test.each([
+  ['run', 'crash'],
+  ['run', 'errors'],
+  ['agent', 'errors'],
+  ['subscribe', 'errors'],
+] as const)('an undo that is rolled out under %s (%s) does not let the stopped write reach another instance', async (driver, effect) =>
+  scripted({ driver }, async (sim) => {
+    const failed = await writeBad(sim, effect);
+    await sim.undo();
+    expect(await sim.rollout()).toMatchObject({ state: 'published', gaps: [expect.stringContaining('without bake times')] });
+    await sim.serve('v0');
+    expect(others(sim, failed).map(({ taken }) => taken.length)).toEqual([1, 1]);
+  }),
+);

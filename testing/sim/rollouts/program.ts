@@ -123,6 +123,7 @@ export class Program {
 
   check(): CheckResult {
     const state = this.#state;
+    if (this.isLeaving && this.pod.service.hangsAtShutdown === true) return 'hangs';
     this.#notePassing();
     if (this.isServing) return 200;
     if (this.isHarmed && state !== 'hang' && !this.isLeaving)

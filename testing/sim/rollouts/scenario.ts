@@ -47,6 +47,16 @@ export interface Service {
   readonly readsKeys?: boolean;
   /** Whether an agent gets SIGUSR2 a while before its shutdown. */
   readonly drains?: boolean;
+  /** By default, the shortest that covers its start. */
+  readonly minUptimeMs?: number;
+  /** The pause before its supervisor restarts a process. By default it grows. */
+  readonly restartMs?: number | undefined;
+  /** Whether a process that has ended is replaced under a new name, and with an empty disk. */
+  readonly isRenamed?: boolean;
+  /** Whether a crash of the program kills `run` too, as a container's memory limit does. */
+  readonly diesWithProgram?: boolean;
+  /** Whether its program stops responding to checks as soon as its shutdown begins. */
+  readonly hangsAtShutdown?: boolean;
 }
 
 /** The namespace of a pod's host. There is one host more than the service has pods at first. */

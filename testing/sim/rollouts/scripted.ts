@@ -27,7 +27,7 @@ export function scenarioOf(steps: Readonly<Record<number, Action>>, ...services:
   };
 }
 
-interface Setting extends Partial<Pick<Scenario, 'inherits' | 'paceWrites'>>, Partial<Service> {
+export interface Setting extends Partial<Pick<Scenario, 'seed' | 'inherits' | 'paceWrites'>>, Partial<Service> {
   readonly plan?: Partial<Scenario['plan']>;
   /** See `simulateOverlaps`. */
   readonly overlaps?: boolean;
@@ -37,10 +37,10 @@ interface Setting extends Partial<Pick<Scenario, 'inherits' | 'paceWrites'>>, Pa
 
 /** Runs a script once the fleet has settled. It fails at a broken guarantee, and shows the end of the trace. */
 export async function scripted(setting: Setting, script: (sim: Director) => Promise<void>): Promise<void> {
-  const { plan, beside, overlaps = false, inherits = false, paceWrites = true, ...web } = setting;
+  const { seed = 1, plan, beside, overlaps = false, inherits = false, paceWrites = true, ...web } = setting;
   const usual = scenarioOf({}, web, ...(beside === undefined ? [] : [beside]));
   const trace: string[] = [];
-  const scenario = { ...usual, inherits, paceWrites, plan: { ...usual.plan, ...plan } };
+  const scenario = { ...usual, seed, inherits, paceWrites, plan: { ...usual.plan, ...plan } };
   const { alarm } = await (overlaps ? simulateOverlaps : simulate)(scenario, (line) => void trace.push(line), script);
-  if (alarm !== null) throw new Error(`the trace ends with:\n${trace.slice(-30).join('\n')}`, { cause: alarm });
+  if (alarm !== null) throw new Error(`${alarm.message}. The trace ends with:\n${trace.slice(-60).join('\n')}`, { cause: alarm });
 }

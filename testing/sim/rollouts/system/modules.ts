@@ -33,6 +33,9 @@ export type PostQuery = typeof postQuery;
 /** The Prometheus of each run, by the simulation's own process. */
 export const prometheusServers = new WeakMap<Process, PostQuery>();
 
+/** The status with which the plan's `healthUrl` responds, by the simulation's own process. By default it is 200. */
+export const healthUrls = new WeakMap<Process, () => number>();
+
 const post: PostQuery = async (...request) => must(prometheusServers.get(kernel().world), 'the run has a Prometheus')(...request);
 const container = (): Container => must(containers.get(kernel().current), 'the process has a container');
 const disk = (): Map<string, string> => kernel().current.disk;
@@ -125,5 +128,6 @@ export const MODULES: Readonly<Record<string, object>> = {
   fastify: { default: (options: ConstructorParameters<typeof App>[0]) => new App(options), LogController: Object },
   'http-fetch.ts': { httpFetch: () => ({ fetch: container().fetch, close: noop }) },
   'post-query.ts': { postQuery: post },
+  'send.ts': { send: async () => ({ status: healthUrls.get(kernel().world)?.() ?? 200 }) },
   'program.ts': { Program, checkSize: noop },
 };
