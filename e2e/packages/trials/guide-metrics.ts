@@ -8,12 +8,14 @@ const PAGES = ['guides/rollouts.md', 'guides/rollout-metrics.md']
   .map((page) => readFileSync(join(import.meta.dirname, '../../../docs', page), 'utf8'))
   .join('\n');
 
-/** The arguments of each `policy set`, as a shell splits them. */
-export const GUIDE_COMMANDS = [...PAGES.matchAll(/^ {4}confman (policy set .*?)\n\n/gms)].map(([, command]) =>
-  execFileSync('sh', ['-c', `printf '%s\\0' ${command}`], { encoding: 'utf8' })
-    .split('\0')
-    .slice(0, -1),
-);
+/** The arguments of each `policy set`, as a shell splits them. The programs of the trials export no `queue_age_seconds`. */
+export const GUIDE_COMMANDS = [...PAGES.matchAll(/^ {4}confman (policy set .*?)\n\n/gms)]
+  .filter(([text]) => !text.includes('queue_age_seconds'))
+  .map(([, command]) =>
+    execFileSync('sh', ['-c', `printf '%s\\0' ${command}`], { encoding: 'utf8' })
+      .split('\0')
+      .slice(0, -1),
+  );
 
 const FIELD = 'rollout.metrics=';
 const printed = GUIDE_COMMANDS.flat()
