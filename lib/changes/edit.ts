@@ -28,6 +28,8 @@ export interface Edit {
   readonly keepResolvedAt?: string | undefined;
   /** Marks an edit of an undo's plan: the revision that it restores, 0 for none. */
   readonly revertsTo?: number | undefined;
+  /** Set by the plan of an undo if the undone change is recent. */
+  readonly skipsBake?: true | undefined;
   /** Has the server refuse the write unless the key is restricted by then. */
   readonly ifRestricted?: boolean | undefined;
   /** Masks the values even if the policy of `namespace` would not, because their source does. */
@@ -60,6 +62,8 @@ export interface SavedBatch extends EditBatch {
   readonly request?: RequestName | undefined;
   /** Whether that request was published in an emergency. */
   readonly isEmergency?: boolean | undefined;
+  /** Whether it was published at once, because it needed no rollout. */
+  readonly skippedRollout?: boolean | undefined;
 }
 
 /** Identifies a key across namespaces, whose names have no spaces. */
@@ -75,4 +79,9 @@ export function changesNothing({ before, after }: Pick<Edit, 'before' | 'after'>
   if (before?.purged === true || after?.purged === true) return false;
   if (before?.restricted === true || after?.restricted === true) return haveSameSource(before ?? {}, after ?? {});
   return before?.value === after?.value && before?.type === after?.type;
+}
+
+/** Whether a batch is a change request that is not published yet. */
+export function isProposed({ request, isEmergency, skippedRollout }: SavedBatch): boolean {
+  return request !== undefined && isEmergency !== true && skippedRollout !== true;
 }

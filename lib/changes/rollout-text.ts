@@ -8,6 +8,22 @@ import { unavailableLine } from './restart-text.ts';
 
 const SERVICES_SHOWN_MAX = 10;
 
+/** What the server has said about the change that is to be rolled out. */
+export interface UndoFacts {
+  readonly isUndo?: boolean | undefined;
+  readonly skipsBake?: boolean | undefined;
+}
+
+export type ChangePreview = RolloutPreview & UndoFacts;
+
+/** @param edits those of one namespace, as the plan of an undo has them */
+export function undoFactsOf(edits: readonly Readonly<{ revertsTo?: number | undefined; skipsBake?: true | undefined }>[]): UndoFacts {
+  const isUndo = edits.length > 0 && edits.every(({ revertsTo }) => revertsTo !== undefined);
+  return { isUndo, skipsBake: isUndo && edits.every(({ skipsBake }) => skipsBake === true) };
+}
+
+export const NEW_NAMESPACE_TEXT = 'The namespace is new and has had no working instance, so the request is published without a rollout.';
+
 /** Returns the texts whose count is not 0. */
 function nonZero(...parts: readonly (readonly [count: number, text: string])[]): readonly string[] {
   return parts.flatMap(([count, text]) => (count > 0 ? [text] : []));
@@ -94,7 +110,8 @@ export function plannedCounts({ stages }: TimedPlan, { coverage, instances }: Ro
 }
 
 /** Only the bake times are known: no instance reports how long it takes to start, or its `--min-uptime`. */
-export function planTime(plan: TimedPlan, preview: RolloutPreview): string {
+export function planTime(plan: TimedPlan, preview: ChangePreview): string {
+  if (preview.skipsBake === true) return 'It undoes a recent change, so each stage ends as soon as its instances accept the values.';
   const bake = effectiveBake({ bake: plan.bake, metrics: plan.metrics ?? preview.plan.metrics });
   const seconds = (plannedCounts(plan, preview).length * planMs(bake)) / 1000;
   if (seconds === Infinity) return 'You advance each stage by hand.';
@@ -102,8 +119,10 @@ export function planTime(plan: TimedPlan, preview: RolloutPreview): string {
 }
 
 /** A plan in instances and minutes. */
-export function planEffect(plan: TimedPlan, preview: RolloutPreview): string {
-  return preview.instances === 0 ? 'No instance is connected.' : `${planReach(plan, preview)} ${planTime(plan, preview)}`;
+export function planEffect(plan: TimedPlan, preview: ChangePreview): string {
+  if (preview.isNew === true) return NEW_NAMESPACE_TEXT;
+  if (preview.instances > 0) return `${planReach(plan, preview)} ${planTime(plan, preview)}`;
+  return `No instance is connected.${preview.isUndo === true ? ' If none works for 60 s, the undo is published untested.' : ''}`;
 }
 
 export function planReach(plan: TimedPlan, preview: RolloutPreview): string {

@@ -378,6 +378,7 @@ export const ChangeRequest = RequestSummary.extend({
   changes: z.array(RequestChange),
   changedIn: z.int().min(1).optional().meta({ description: 'Of an edited request: the last iteration that edited its changes' }),
   steps: z.array(RequestStep),
+  skipsBake: z.literal(true).optional().meta({ description: 'It is open and undoes a recent change, so its rollout has no bake times' }),
   schemaErrors: z
     .array(ProblemDetailError)
     .meta({ description: 'Why the current schemas would refuse the publication; pointers are into `changes`' }),

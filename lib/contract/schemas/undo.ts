@@ -80,6 +80,10 @@ const UndoEdit = z.object({
   description: z.string().optional().meta({ description: 'Set if the description has to be restored' }),
   keepResolvedAt: KeepResolvedAt,
   revertsTo: RevertsTo,
+  skipsBake: z
+    .literal(true)
+    .optional()
+    .meta({ description: 'Set if it undoes a recent change. A rollout that has only such edits has no bake times' }),
   returnsSecret: z
     .boolean()
     .optional()

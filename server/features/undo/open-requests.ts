@@ -2,7 +2,10 @@
 import { isWithin } from '../../../lib/contract/hierarchy.ts';
 import { isActive } from '../../../lib/contract/rollouts.ts';
 import type { UndoRequest } from '../../../lib/contract/schemas/undo.ts';
+import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
+import { hasLevel } from '../../services/levels.ts';
+import { REPAIRS_LEVEL } from '../../state/levels.ts';
 import type { RequestRow } from '../../state/types.ts';
 import { NOW } from './past.ts';
 import { type Planner, type Step, entryId, isKeepRequested, isKeyWanted, may } from './planner.ts';
@@ -110,8 +113,12 @@ export async function requestsOfRollback(planner: Planner, path: string, number?
   );
 }
 
-export async function requestsOfRestore(planner: Planner, { namespace }: RestoreTarget): Promise<UndoRequest[]> {
-  const rows = await rolloutsReaching(planner, await openRequests(planner, [namespace]), [namespace]);
+export async function requestsOfRestore(
+  planner: Planner,
+  { namespace }: RestoreTarget,
+  open: readonly RequestRow[],
+): Promise<UndoRequest[]> {
+  const rows = await rolloutsReaching(planner, open, [namespace]);
   const unrelated = (row: RequestRow): string | null =>
     row.namespace === namespace ? null : `only the own entries of ${namespace} are restored`;
   return inOrderOfEnding(rows.map((row) => decide(planner, row, 'roll back', unrelated(row))));
@@ -163,5 +170,39 @@ export function withOverwritten(
     if (shared === undefined) return request;
     const end = waiting === true ? `waiting rollout ${name} ends` : `rollout ${name} is rolled back`;
     return { ...request, detail: `The ${end} as soon as this undo of ${shared} is written or queued` };
+  });
+}
+
+/** Corrects the text of running rollouts of other keys: they make way if the undo is rolled out in their namespace, or in a linked one. */
+export function withPreempted(
+  planner: Planner,
+  requests: readonly UndoRequest[],
+  rows: readonly RequestRow[],
+  steps: readonly Step[],
+): UndoRequest[] {
+  const { services } = planner;
+  const ready = steps.filter(({ state }) => state === 'ready');
+  const written = new Set(ready.map(entryId));
+  const stepsIn = groupBy(ready, ({ namespace }) => namespace);
+  const rowByName = new Map(rows.map((row) => [nameOf(row.namespace, row.number), row]));
+  const isRepairIn = (namespace: string): boolean =>
+    stepsIn.get(namespace)?.every(({ revertsTo }) => revertsTo !== undefined) === true && hasLevel(services, namespace, REPAIRS_LEVEL);
+  const requiresRollout = (namespace: string): boolean =>
+    services.rules.rollout(
+      namespace,
+      stepsIn.get(namespace)?.map(({ key }) => key),
+    ).requiredBy !== null;
+  return requests.map((request) => {
+    const { namespace, number, rollout, rollsBack, closes } = request;
+    const name = nameOf(namespace, number);
+    const row = rowByName.get(name);
+    if (row === undefined || rollout === null || rollsBack || closes || row.isUndo === true) return request;
+    const rivals = [namespace, ...services.rules.sources(namespace), ...services.rules.consumers(namespace)].filter(isRepairIn);
+    if (rivals.length === 0 || row.keys.some((key) => written.has(entryId({ namespace, key })))) return request;
+    const then = `and starts again afterwards${row.rollout?.state === 'paused' ? ', unless a user has paused it' : ''}`;
+    const detail = rivals.some(requiresRollout)
+      ? `The rollout ${name} is rolled back when this undo starts, ${then}`
+      : `${request.detail}. If this undo is rolled out, that rollout makes way, ${then}`;
+    return { ...request, detail };
   });
 }

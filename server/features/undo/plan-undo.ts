@@ -11,7 +11,7 @@ import { requireNamespace, requireRight } from '../../services/guards.ts';
 import { mergeReadFacts } from '../../services/lists/fan-out.ts';
 import { withMinVersion } from '../../services/lists/read-layer.ts';
 import { pastRestrictions } from '../../services/rules/past-restrictions.ts';
-import { openRequests, requestsOfRestore, requestsOfRevert, requestsOfRollback, withOverwritten } from './open-requests.ts';
+import { openRequests, requestsOfRestore, requestsOfRevert, requestsOfRollback, withOverwritten, withPreempted } from './open-requests.ts';
 import { Past } from './past.ts';
 import { type Goal, type Planner, type Step, type WaitingCheck, entryId } from './planner.ts';
 import { protectConsumers } from './protect-consumers.ts';
@@ -52,15 +52,21 @@ async function planRevert(planner: Planner, target: RevertTarget): Promise<Actio
   // A publication appends the number of its request, which means another request in the other namespaces of the change.
   const message = typeof write?.message === 'string' ? withoutRequestNumber(write.message, write.request) : write?.message;
   const stops = await planStops(planner, unpublished, steps);
-  return { steps, requests: withOverwritten(planner, requests, open, steps), ...(stops.length > 0 && { stops }), origin, message };
+  const described = withPreempted(planner, withOverwritten(planner, requests, open, steps), open, steps);
+  return { steps, requests: described, ...(stops.length > 0 && { stops }), origin, message };
 }
 
 async function planRestore(planner: Planner, target: RestoreTarget): Promise<Actions> {
   requireNamespace(planner.call.principal, 'read', target.namespace);
-  const requests = await requestsOfRestore(planner, target);
+  const open = await openRequests(planner, [target.namespace]);
+  const requests = await requestsOfRestore(planner, target, open);
   const point = await restorePoint(planner, target);
   const steps = await stepsFor(planner, await restoreGoals(planner, target, point), requests);
-  return { steps, requests, restore: await summarizeRestore(planner, target.namespace, point, steps) };
+  return {
+    steps,
+    requests: withPreempted(planner, requests, open, steps),
+    restore: await summarizeRestore(planner, target.namespace, point, steps),
+  };
 }
 
 async function planActions(planner: Planner, target: UndoTarget): Promise<Actions> {

@@ -6,6 +6,8 @@ import type { RequestReceipt, RequestSummary } from '../../../../lib/contract/sc
 import type { BatchOperation } from '../../../../lib/contract/schemas/entries.ts';
 import type { RolloutPlan } from '../../../../lib/contract/schemas/rollouts.ts';
 import { ChangeExecutor, type DoneStep } from '../../../../lib/changes/executor.ts';
+import { type UndoFacts, undoFactsOf } from '../../../../lib/changes/rollout-text.ts';
+import type { UndoPlan } from '../../../../lib/contract/schemas/undo.ts';
 import type { NamespaceChange } from '../../../../lib/changes/steps.ts';
 import { isRefusal, needsRequest, refusalsIn } from '../../../../lib/changes/validate-batches.ts';
 import { confirmOption, flagOption, textOption } from '../../arguments.ts';
@@ -35,6 +37,8 @@ interface ProposeOptions {
   /** What `apply` has done with the requests of its earlier runs. */
   readonly earlier?: Omit<SupersedeResult, 'overtaken'>;
   readonly plan?: Plan;
+  /** The server's plan, if the changes are an undo. */
+  readonly undo?: UndoPlan;
   /** Where `apply` proposes nothing, because of stops. */
   readonly skipped?: Skipped | undefined;
   /** Used without `--message`. */
@@ -55,7 +59,7 @@ async function openRequests(
   run: Run,
   connection: Connection,
   changes: Changes,
-  { earlier, plan, skipped, title }: ProposeOptions,
+  { earlier, plan, undo, skipped, title }: ProposeOptions,
 ): Promise<Proposed> {
   const rollout = await rolloutPlanOf(run);
   const { publishing } = run;
@@ -87,7 +91,8 @@ async function openRequests(
       },
     };
   });
-  for (const [namespace] of changes) await announceRollout(run, connection, namespace);
+  const undoneIn = groupBy(undo?.edits ?? [], ({ namespace }) => namespace);
+  for (const [namespace] of changes) await announceRollout(run, connection, namespace, undoFactsOf(undoneIn.get(namespace) ?? []));
   const mayBeNew = changes.filter(
     ([, operations]) => operations.length > 0 && operations.every((one) => one.op === 'put' && one.ifMatch === undefined),
   );
@@ -99,14 +104,13 @@ async function openRequests(
   const requests: ProposedRequest[] = [];
   const errors: unknown[] = [];
   const unreached = new Set(changes.flatMap(([namespace, { length }]) => (length === 0 ? [] : namespace)));
-  const afterStep = async ({ namespace, operations, request, proposal }: DoneStep): Promise<void> => {
+  const afterStep = async ({ namespace, request, proposal }: DoneStep): Promise<void> => {
     if (request === undefined) return;
     const { receipt, failure } = request;
     const kept = keptIn.get(namespace)?.find((one) => one.receipt.number === receipt.number);
     const isFirst = unreached.delete(namespace);
     if (isFirst && failure === undefined && absent.has(namespace)) await reportNewInRequest(run, receipt);
     requests.push(proposedRequest(request, proposal, kept));
-    if (request.requiresRollout === true) await warnOfUncompared(run, receipt, operations);
     if (failure === undefined) return;
     if (!isRefusal(failure.cause)) throw unpublishedError(publishing, receipt, failure.cause);
     // The next run of `apply` takes up its request. Any other would stay behind, and be out of date soon.
@@ -138,15 +142,6 @@ async function openRequests(
   const names = joinTruncated([...unreached], NAMED_MAX);
   if (unreached.size > 0) errors.push(new CommandError(`not proposed, because they depend on what was refused: ${names}`));
   return { requests, errors };
-}
-
-/** The command does not wait for a required rollout, so nobody would notice that it has paused. */
-async function warnOfUncompared({ io }: Run, { namespace, number }: RequestReceipt, operations: readonly BatchOperation[]): Promise<void> {
-  if (!operations.every((one) => one.op === 'put' && one.ifChanged === true)) return;
-  await io.stderr.write(
-    `confman: ${namespace} #${number} has only values that you cannot compare. If none differs, its rollout pauses until ` +
-      `"${hint('rollout advance', namespace, number)}". The reveal permission avoids such requests\n`,
-  );
 }
 
 function proposedRequest(
@@ -184,7 +179,8 @@ async function closeRefused(
 
 function unpublishedError({ kind }: Publishing, receipt: RequestReceipt, cause: unknown): CommandError {
   const { namespace, number } = receipt;
-  const retry = `; to try again: ${requestHint('requests publish', receipt, '--when-approved')}`;
+  const when = isConfmanError(cause, 'unhealthy') ? ' once the health URL passes' : '';
+  const retry = `; to try again${when}: ${requestHint('requests publish', receipt, '--when-approved')}`;
   const next = `change request ${number} was opened: see ${hint('requests show', namespace, number)}`;
   const isCurable = isConfmanError(cause) && CURABLE.has(cause.code) && kind !== 'rollout';
   return new CommandError(`${explain(cause)}\n${next}${isCurable ? retry : ''}`, exitCodeOf(cause), { cause });
@@ -211,8 +207,9 @@ async function rolloutPlanOf(run: Run): Promise<RolloutPlan | undefined> {
 }
 
 /** With `--rollout`, says which readers it would protect. */
-async function announceRollout(run: Run, connection: Connection, namespace: string): Promise<void> {
-  if ((await rolloutPlanOf(run)) !== undefined) await (await import('../rollouts/coverage.ts')).printCoverage(run, connection, namespace);
+async function announceRollout(run: Run, connection: Connection, namespace: string, undo?: UndoFacts): Promise<void> {
+  if ((await rolloutPlanOf(run)) !== undefined)
+    await (await import('../rollouts/coverage.ts')).printCoverage(run, connection, namespace, undo);
 }
 
 /** Opens one request and prints it. With `--dry-run` it is only validated. */

@@ -103,6 +103,7 @@ test('a refused emergency leaves no open request', async () => {
 test('a refusal stops no other namespace, and all are reported', async () => {
   const p = await prepared(ROLLOUT);
   const [second, third] = [await p.sibling({ rollout: { required: true } }), await p.sibling({})];
+  await second.endFirstValues();
   const refused = await p.run(`${p.apply({ [p.name]: 'a: new', [second.name]: 'a: new', [third.name]: 'a: new' })} --when-approved`);
   expect([refused.code, refused.stderr.match(/no-instances/g)?.length, await third.entries()]).toEqual([4, 2, ['a=new@1']]);
   await p.r.connect();

@@ -1,4 +1,5 @@
 /** Prints the change requests of a command, follows them if it waits, and fails with the first error. */
+import { gapsOf } from '../../../../lib/changes/gaps.ts';
 import type { RequestName } from '../../../../lib/client/resources/change-requests.ts';
 import { type Dependency } from '../../../../lib/contract/change-requests.ts';
 import { phaseOf } from '../../../../lib/contract/life-cycle.ts';
@@ -15,7 +16,8 @@ import type { Skipped } from '../../plan/skipped.ts';
 import { skippedData } from '../../plan/stops.ts';
 import { type KeyName, sayStopped, stoppedBy } from '../../say-stopped.ts';
 import { watchOrDetach } from '../rollouts/wait.ts';
-import { type Attempt, type Ending, isUnchanged, nameOf } from '../rollouts/attempt.ts';
+import { type Attempt, type Ending, isUnchanged, nameOf, outageAdvice, publishedText } from '../rollouts/attempt.ts';
+import { previewOf } from '../rollouts/coverage.ts';
 import { type Followed, failureOf, followRequests } from '../rollouts/follow.ts';
 import { hint } from '../../hints.ts';
 import { isWhenApproved } from '../../publishing.ts';
@@ -69,23 +71,32 @@ function labelOf({ part, ...name }: Receipt): string {
   return `${nameOf(name)}${part === undefined ? '' : ` (part ${part.index} of ${part.count})`}`;
 }
 
-function rolloutText(request: ChangeRequest | undefined): string {
+async function rolloutText(connection: Connection, request: ChangeRequest | undefined): Promise<string> {
   const phase = request && phaseOf(request);
   if (phase === 'running') return `is being rolled out${request?.requiresRollout === true ? ', as the policy requires' : ''}`;
   if (phase === 'paused' || phase === 'rolled-back') return `its rollout is ${phase.replace('-', ' ')}`;
-  return request?.waiting === undefined
-    ? 'will be rolled out after any required approvals'
-    : `its rollout waits for ${request.waiting.text}`;
+  if (request?.waiting !== undefined) return `its rollout waits for ${request.waiting.text}${outageAdvice(request)}`;
+  const preview = request && (await previewOf(connection, request.namespace).catch(() => null));
+  return preview?.isNew === true
+    ? 'will be published after any required approvals, without a rollout while the namespace is new'
+    : 'will be rolled out after any required approvals';
 }
 
-function receiptText(run: Run, receipt: Receipt, request: ChangeRequest | undefined, hasOwnPlan = false): string {
+async function receiptText(
+  run: Run,
+  connection: Connection,
+  receipt: Receipt,
+  request: ChangeRequest | undefined,
+  hasOwnPlan = false,
+): Promise<string> {
   const { namespace, number, state, version, kept, waitsFor, requiresRollout, outcome } = receipt;
-  if (state === 'published') return `${labelOf(receipt)}: ${outcome === 'unchanged' ? 'unchanged' : `published, version ${version}`}\n`;
+  if (state === 'published')
+    return `${labelOf(receipt)}: ${outcome === 'unchanged' ? 'unchanged' : printable(publishedText(version, request))}\n`;
   const order = waitsFor === undefined ? '' : `; it waits for ${joinTruncated(waitsFor.map(nameOf), NAMED_MAX)}`;
   const open = `${labelOf(receipt)}: change request ${kept === true ? 'is still open, with the same changes and its reviews' : 'is open'}`;
   if (requiresRollout !== true && !hasOwnPlan)
     return `${open}${isWhenApproved(run.publishing) ? ', and will be published when approved' : ''}${order}\n`;
-  return `${printable(`${open}, and ${rolloutText(request)}`)}${order}; see ${hint('rollout status', namespace, number)}\n`;
+  return `${printable(`${open}, and ${await rolloutText(connection, request)}`)}${order}; see ${hint('rollout status', namespace, number)}\n`;
 }
 
 /** Names the requests that an emergency or an undo has ended. */
@@ -113,7 +124,7 @@ function finalReceipt(receipt: Receipt, followed: Followed | undefined): Receipt
   if (followed === undefined) return { outcome: 'unfinished', ...receipt };
   const { request, ending } = followed;
   const [state, version] = [request?.state ?? receipt.state, request?.publishedVersion ?? receipt.version];
-  return { ...receipt, state, version, outcome: ending?.outcome ?? 'unfinished', gaps: request?.rollout?.gaps };
+  return { ...receipt, state, version, outcome: ending?.outcome ?? 'unfinished', gaps: gapsOf(request) };
 }
 
 function changeOf(requests: readonly ProposedRequest[], receipts: readonly Receipt[]): string | null {
@@ -130,8 +141,8 @@ async function resultOf(run: Run, connection: Connection, { requests, errors }: 
     const request = await detailsOf(connection, one);
     stopped.push(...stoppedBy(request));
     const outcome = request !== undefined && isUnchanged(request) ? 'unchanged' : 'published';
-    const receipt: Receipt = one.receipt.state === 'published' ? { ...one.receipt, outcome } : one.receipt;
-    return [receipt, receiptText(run, receipt, request, one.hasOwnPlan) + endedText(receipt)];
+    const receipt: Receipt = one.receipt.state === 'published' ? { ...one.receipt, outcome, gaps: gapsOf(request) } : one.receipt;
+    return [receipt, (await receiptText(run, connection, receipt, request, one.hasOwnPlan)) + endedText(receipt)];
   });
   const [opened, text] = [lines.map(([receipt]) => receipt), lines.map(([, line]) => line).join('')];
   await sayStopped(run, connection, { keys: stopped });

@@ -274,8 +274,7 @@ async function carryOut(run: Run, connection: Connection, undo: Undo, data: Undo
     );
   if (plan.changes.length === 0) return;
   if (!isProposing(run)) return writePlan(run, connection, plan, { split: true });
-  await proposeAll(run, connection, operationsOf(plan), { plan }).catch(async (error: unknown) => {
-    // For example, a rollout is refused while no instance is up.
+  await proposeAll(run, connection, operationsOf(plan), { plan, undo: data }).catch(async (error: unknown) => {
     if (exitCodeOf(error) !== EXIT.conflict) throw error;
     throw new CommandError(await withEmergencyAdvice(explain(error)), EXIT.conflict, { cause: error });
   });
@@ -286,7 +285,11 @@ export async function runUndo(given: Run, connection: Connection, found: Undo): 
   const undo = { ...found, message: textOption(given, 'message') };
   const { target, path } = undo;
   const data = await readUndoPlan(connection.client, { ...target, keys: keysOf(given), keep: keepOf(given) }, connection.compare);
-  await say(given, [...(data.requests ?? []).map(requestLine), ...(data.stops ?? []).map(({ detail }) => detail), ...undo.heading(data)]);
+  await say(given, [
+    ...(data.requests ?? []).map((one) => requestLine(one, data)),
+    ...(data.stops ?? []).map(({ detail }) => detail),
+    ...undo.heading(data),
+  ]);
   const message = undo.message ?? undoTitle('to' in target ? 'Restore' : 'Revert', data);
   const run = { ...given, options: { ...given.options, message } };
   if (flagOption(run, 'dryRun'))

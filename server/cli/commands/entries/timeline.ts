@@ -1,4 +1,5 @@
 /** `history` without a key: the timeline of a namespace or a service. */
+import { notTestedGap } from '../../../../lib/changes/gaps.ts';
 import type { TimelineChange, TimelinePart } from '../../../../lib/contract/schemas/timeline.ts';
 import {
   type RolloutPart,
@@ -36,7 +37,7 @@ export function noteOf({ kind, links, rollout, gaps }: TimelinePart): string | n
   if (links !== null) return `sources: ${links.before.join(', ') || 'none'} -> ${links.after.join(', ') || 'none'}`;
   if (rollout?.publishedVersion !== undefined) return `rollout ${rolloutStateText(rollout)}`;
   if (rollout !== undefined) return `rollout ${rollout.state.replace('-', ' ')}`;
-  if (gaps !== undefined) return 'rollout with gaps';
+  if (gaps !== undefined) return notTestedGap(gaps) === undefined ? 'rollout with gaps' : 'not tested';
   return kind === 'entries' ? null : kind.replace('-', ' ');
 }
 
@@ -65,7 +66,8 @@ export function endAdvice({ namespace, request, rollout }: RolloutPart): string 
 }
 
 function gapNotesOf({ namespace, request, gaps = [] }: TimelinePart): readonly string[] {
-  return gaps.map((gap) => `the rollout of ${namespace} #${request?.number} was published with a gap: ${gap}`);
+  const name = `${namespace} #${request?.number}`;
+  return gaps.map((gap) => (gap === notTestedGap(gaps) ? `${name} was ${gap}` : `the rollout of ${name} was published with a gap: ${gap}`));
 }
 
 function rolloutNotesOf(change: TimelineChange): readonly string[] {

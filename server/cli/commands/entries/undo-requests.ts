@@ -15,8 +15,10 @@ export async function say(run: Run, lines: readonly string[]): Promise<void> {
 
 const endCommand = ({ namespace, number }: UndoRequest): string => hint('rollout rollback', namespace, number);
 
-export function requestLine(request: UndoRequest): string {
+export function requestLine(request: UndoRequest, { edits }: UndoPlan): string {
   const { rollout, waiting, rollsBack, closes, detail } = request;
+  // The edits need no other rollout to end, and a user's rollback would stop its keys.
+  if (edits.length > 0 && !rollsBack && !closes) return detail;
   if (waiting === true) return `${detail}. ${closes ? 'Only the cancellation' : 'To cancel it'}: ${endCommand(request)}`;
   return rollout === null ? detail : `${detail}. ${rollsBack ? 'Only the rollback' : 'To roll it back'}: ${endCommand(request)}`;
 }

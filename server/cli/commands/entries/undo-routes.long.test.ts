@@ -90,7 +90,7 @@ test('only an administrator whom the policy allows it is told of --emergency, wh
   expect(printed(await p.run(`${line} --when-approved`, ADMIN), 'revert .* --emergency .*')).toBe(command);
   const { code, stdout, stderr } = await p.run(command, ADMIN);
   expect([code, await values(p)], stderr).toEqual([0, ['a=0', 'b=1']]);
-  expect(stdout + stderr).not.toContain('need a rollout');
+  expect(stdout + stderr).not.toContain('requires rollouts, so');
 });
 
 test.each(['proposed', 'waiting', 'running'])('an emergency takes the place of the same undo that is %s', async (phase) => {

@@ -52,7 +52,7 @@ async function undoOfRollout(run: Run, { client, compare }: Connection, path: st
   const advice = `To revert a published change instead, name its version: see ${hint('history', path)}`;
   const ended = endedRequests(plan);
   if (ended[0] === undefined) {
-    await say(run, [...requests.map(requestLine), advice]);
+    await say(run, [...requests.map((one) => requestLine(one, plan)), advice]);
     throw new CommandError('nothing was written: ask an editor of that namespace for the rollback', EXIT.denied);
   }
   const { change } = ended[0];

@@ -28,7 +28,7 @@ import type { Change, Plan } from '../../plan/plan.ts';
 
 export const REQUIREMENT_NOTES = {
   review: 'changes need review: apply them with --when-approved or --wait',
-  rollout: 'changes need a rollout: apply them with --when-approved or --wait',
+  rollout: 'a policy requires rollouts, so changes need a change request: apply them with --when-approved or --wait',
 };
 const UNCHECKED_NOTE = 'not validated against the schemas and required keys of the consumers that you cannot read';
 const TOO_SLOW_REASON = 'validation takes more than 1 s: simplify the patterns and references of its schema (schema-too-slow)';

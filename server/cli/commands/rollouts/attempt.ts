@@ -1,4 +1,5 @@
 /** Tells from a change request how one attempt to publish it stands. Pure. */
+import { gapsOf } from '../../../../lib/changes/gaps.ts';
 import { countOf } from '../../../../lib/kernel/count-of.ts';
 import type { RequestName } from '../../../../lib/client/resources/change-requests.ts';
 import { EXTRA_APPROVAL_TEXT, type StepKind } from '../../../../lib/contract/change-requests.ts';
@@ -37,14 +38,50 @@ export function latestAttempt(request: ChangeRequest): Attempt {
   return { ...nextAttempt(request), ...(start && { afterStep: start.step - 1 }) };
 }
 
+type Step = ChangeRequest['steps'][number];
+
+/** The rollbacks after which Confman has put the request back in the queue, because its rollout only made way for an undo. */
+export function preemptionsOf({ steps }: Pick<ChangeRequest, 'steps'>): readonly Step[] {
+  return steps.filter(({ cause, actor }, at) => {
+    const next = steps[at + 1];
+    return cause === 'preempted' && next?.kind === 'auto-publish' && next.actor.id === actor.id;
+  });
+}
+
+/** The steps that end an attempt. A preemption does not, and neither does a user who then makes that rollback immediate. */
+function endingSteps(request: Pick<ChangeRequest, 'steps'>): readonly Step[] {
+  const preemptions = new Set(preemptionsOf(request));
+  let isRequeued = false;
+  return request.steps.filter((one) => {
+    isRequeued = preemptions.has(one) || (isRequeued && one.kind !== 'rollout-start');
+    return ENDING_STEPS.has(one.kind) && !(isRequeued && one.kind === 'rollout-rollback');
+  });
+}
+
+/** Whether the latest rollout of a request is that of the attempt: neither an earlier one, nor one that somebody has started since. */
+export function hasOwnRollout(request: Pick<ChangeRequest, 'steps'>, { afterStep }: Attempt): boolean {
+  const start = request.steps.findLast(({ kind }) => kind === 'rollout-start')?.step;
+  if (start === undefined || preemptionsOf(request).some(({ step }) => step > start)) return false;
+  const [from, to] = [Math.min(start, afterStep), Math.max(start, afterStep)];
+  return !endingSteps(request).some(({ step, kind }) => step > from && step <= to && kind !== 'publish');
+}
+
 /** Whether a published request has written no revision. Only the server could compare its values. */
 export function isUnchanged({ changes, unchanged }: ChangeRequest): boolean {
   return unchanged ?? changes.every((one) => one.ifChanged === true && one.description === null && one.currentRevision === one.revision);
 }
 
+/** How to get past a failing health URL, as a further sentence; empty for any other wait. */
+export function outageAdvice({ namespace, waiting }: RequestSummary): string {
+  if (waiting?.cause !== 'unhealthy') return '';
+  const undo = `If a change has made it fail, undo that with "${hint('revert', namespace, '--when-approved')}"`;
+  return `. ${undo}. For a new value, an administrator can write with --emergency REASON, unless a policy forbids that`;
+}
+
 /** Says what a request waits for that is set to be published. */
-export function waitText({ waiting, approved, status, requirements, reviews, outOfDate }: RequestSummary): string {
-  if (waiting !== undefined) return `waits for ${waiting.text}`;
+export function waitText(request: RequestSummary): string {
+  const { waiting, approved, status, requirements, reviews, outOfDate } = request;
+  if (waiting !== undefined) return `waits for ${waiting.text}${outageAdvice(request)}`;
   if (approved) return `waits to start. ${status}`;
   // One approval counts for every policy with the same approvers.
   const lacking = requirements.filter(({ required, given }) => given < required).toSorted((a, b) => a.required - b.required);
@@ -61,9 +98,13 @@ export function waitText({ waiting, approved, status, requirements, reviews, out
   return needs.size === 0 || hasOtherObstacle ? `waits for approval. ${status}` : `waits for ${[...needs.values()].join(', and ')}.`;
 }
 
+export function publishedText(version: string | null | undefined, request: RequestSummary | undefined): string {
+  return [`published, version ${version}`, ...(gapsOf(request) ?? [])].join('; ');
+}
+
 function publishedEnding(request: ChangeRequest): Ending {
   if (isUnchanged(request)) return { outcome: 'unchanged', text: 'unchanged' };
-  return { outcome: 'published', text: [`published, version ${request.publishedVersion}`, ...(request.rollout?.gaps ?? [])].join('; ') };
+  return { outcome: 'published', text: publishedText(request.publishedVersion, request) };
 }
 
 function closedEnding({ superseded, steps }: ChangeRequest): Ending {
@@ -79,7 +120,7 @@ function outOfDateEnding({ namespace, number, outOfDate }: ChangeRequest): Endin
 /** Returns how an attempt has ended; null while it goes on. Its first ending counts, also if the request was started again since. */
 export function endingOf(request: ChangeRequest, { afterStep }: Pick<Attempt, 'afterStep'>): Ending | null {
   const phase = phaseOf(request);
-  const end = request.steps.find(({ step, kind }) => step > afterStep && ENDING_STEPS.has(kind));
+  const end = endingSteps(request).find(({ step }) => step > afterStep);
   if (end?.kind === 'rollout-rollback') return { outcome: 'rolled-back', text: `rolled back: ${end.text}` };
   if (end?.kind === 'edit') return { outcome: 'edited', text: `edited by ${end.actor.name}, which ends its publication` };
   if (end?.kind === 'close' || (end === undefined && phase === 'closed')) return closedEnding(request);

@@ -1,5 +1,12 @@
 /** Reports before and after a rollout which readers it protects. */
-import { gapLines, obstacleLines, planEffect, serviceLines } from '../../../../lib/changes/rollout-text.ts';
+import {
+  NEW_NAMESPACE_TEXT,
+  type UndoFacts,
+  gapLines,
+  obstacleLines,
+  planEffect,
+  serviceLines,
+} from '../../../../lib/changes/rollout-text.ts';
 import { countOf } from '../../../../lib/kernel/count-of.ts';
 import { isConfmanError } from '../../../../lib/client/errors.ts';
 import { completePlan } from '../../../../lib/contract/rollouts.ts';
@@ -23,6 +30,7 @@ export async function previewOf({ client, write }: Connection, namespace: string
 
 /** @param planLines what a plan does with the instances */
 export function coverageLines(preview: RolloutPreview, planLines: readonly string[] = []): readonly string[] {
+  if (preview.isNew === true) return [NEW_NAMESPACE_TEXT];
   return [...serviceLines(preview).map((line) => `  ${line}`), ...planLines, ...gapLines(preview)];
 }
 
@@ -31,12 +39,17 @@ export function linesText(lines: readonly string[]): string {
 }
 
 /** Writes to standard error, so that standard output has only the course of the rollout. */
-export async function printCoverage(run: Run, connection: Connection, namespace: string): Promise<void> {
+export async function printCoverage(
+  run: Run,
+  connection: Connection,
+  namespace: string,
+  { isUndo, skipsBake }: UndoFacts = {},
+): Promise<void> {
   const { io } = run;
   const preview = await previewOf(connection, namespace);
   if (preview === null) return io.stderr.write(linesText([UNKNOWN_COVERAGE]));
   const title = `${namespace}: ${countOf(preview.instances, 'instance')} can take part`;
   const plan = completePlan(planOf(run), preview.plan);
-  const planLines = preview.instances === 0 ? [] : [planEffect(plan, preview)];
+  const planLines = preview.instances === 0 && isUndo !== true ? [] : [planEffect(plan, { ...preview, isUndo, skipsBake })];
   return io.stderr.write(linesText([title, ...coverageLines(preview, planLines), ...obstacleLines(preview)]));
 }

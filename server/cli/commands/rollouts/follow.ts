@@ -1,5 +1,6 @@
 /** Follows change requests until all are published, one of them fails, or the time of `--wait` is over. */
 import { setTimeout as delay } from 'node:timers/promises';
+import { gapsOf } from '../../../../lib/changes/gaps.ts';
 import { finalCoverage, gapLines } from '../../../../lib/changes/rollout-text.ts';
 import { isConfmanError } from '../../../../lib/client/errors.ts';
 import type { RequestName } from '../../../../lib/client/resources/change-requests.ts';
@@ -16,7 +17,17 @@ import { NAMESPACES_AT_ONCE } from '../../plan/plan.ts';
 import { printable } from '../../text-table.ts';
 import { UNKNOWN_COVERAGE, previewOf } from './coverage.ts';
 import { Progress, type ProgressOutput, fetchAdvice, returnLines } from './progress.ts';
-import { type Attempt, type Ending, endingOf, latestAttempt, nameOf, waitText, watchCommand } from './attempt.ts';
+import {
+  type Attempt,
+  type Ending,
+  endingOf,
+  hasOwnRollout,
+  latestAttempt,
+  nameOf,
+  preemptionsOf,
+  waitText,
+  watchCommand,
+} from './attempt.ts';
 
 const POLL_MS = 500;
 const APPROVAL_POLL_MS = 2000;
@@ -50,6 +61,8 @@ class Follower {
   readonly progress: Progress;
   readonly #isAlone: boolean;
   #attempt: Attempt | undefined;
+  /** The step of the last preemption that was printed. */
+  #preemptedAt = 0;
   /** The readers when the rollout was first seen in progress. Those of today say nothing about one that had ended before. */
   #firstPreview: RolloutPreview | null | undefined;
 
@@ -76,20 +89,29 @@ class Follower {
     const read = hasOwnRollout(request, this.#attempt) ? (await client.changeRequests.rollout(request, options)).data : undefined;
     const rollout = read?.id === request.rollout?.id ? read : undefined;
     this.followed = { ...this.followed, request, rollout, ending };
+    await this.#showPreemption(request, this.#attempt);
     if (ending !== null) return this.#showEnd(connection, ending);
     if (rollout === undefined) return this.progress.printLine(`${this.#isAlone ? `${nameOf(request)} ` : ''}${waitText(request)}`);
     if (isActive(rollout.state)) await this.#show(connection, rollout);
   }
 
+  async #showPreemption(request: ChangeRequest, { afterStep }: Attempt): Promise<void> {
+    const last = preemptionsOf(request).at(-1);
+    if (last === undefined || last.step <= Math.max(afterStep, this.#preemptedAt)) return;
+    this.#preemptedAt = last.step;
+    this.progress.startOver();
+    await this.progress.printLine(`back in the queue: ${last.text}, and starts again after that`);
+  }
+
   async #show(connection: Connection, rollout: Rollout): Promise<void> {
     this.followed = { ...this.followed, rollout };
     if (this.#firstPreview === undefined) this.#firstPreview = await previewOf(connection, rollout.namespace);
-    await this.progress.show(rollout);
+    await this.progress.show(rollout, this.followed.request?.skipsBake);
   }
 
   async #showEnd(connection: Connection, { outcome, text }: Ending): Promise<void> {
     const { namespace, rollout } = this.followed;
-    const gaps = this.followed.request?.rollout?.gaps;
+    const gaps = gapsOf(this.followed.request);
     if (outcome !== rollout?.state) await this.progress.printLine(text);
     else await this.progress.show({ ...rollout, metricWarning: gaps?.join('; ') ?? rollout.metricWarning });
     if (rollout === undefined || this.#firstPreview === undefined) return;
@@ -98,15 +120,6 @@ class Follower {
     const last = (await previewOf(connection, namespace).catch(() => null)) ?? this.#firstPreview;
     await this.progress.printLines(last === null ? [UNKNOWN_COVERAGE] : gapLines(finalCoverage(this.#firstPreview ?? last, last)));
   }
-}
-
-/** Whether the latest rollout of a request is that of the attempt: neither an earlier one, nor one that somebody has started since. */
-function hasOwnRollout({ steps }: ChangeRequest, { afterStep }: Attempt): boolean {
-  const start = steps.findLast(({ kind }) => kind === 'rollout-start')?.step;
-  if (start === undefined) return false;
-  const [from, to] = [Math.min(start, afterStep), Math.max(start, afterStep)];
-  const ends = ['rollout-rollback', 'cancel-auto-publish', 'edit', 'close'];
-  return !steps.some(({ step, kind }) => step > from && step <= to && ends.includes(kind));
 }
 
 /** The requests outlast an outage, so polling continues after retryable errors. */

@@ -66,11 +66,10 @@ export function immediateCommand({ namespace, number }: Pick<Rollout, 'namespace
 
 /** For a pause, the command that ends it. */
 export function resumeLines({ namespace, number, state, cause, resumes }: Rollout): readonly string[] {
-  const action = cause === 'unaffected' ? 'advance' : 'resume';
   const advance = hint('rollout advance', namespace, number);
   const waive = cause === 'no-data' ? [`to end this stage without data (a required plan needs --emergency REASON): ${advance}`] : [];
   const lead = resumes === true ? 'it continues by itself once the cause is gone. To continue now' : 'to continue';
-  return state === 'paused' ? [`${lead}: ${hint(`rollout ${action}`, namespace, number)}`, ...waive] : [];
+  return state === 'paused' ? [`${lead}: ${hint('rollout resume', namespace, number)}`, ...waive] : [];
 }
 
 /** For a rollback that has just begun, how its instances return, unless they all fit into one batch. */
@@ -125,18 +124,23 @@ export class Progress {
     for (const text of texts) await this.printLine(text);
   }
 
-  async show(rollout: Rollout): Promise<void> {
+  async show(rollout: Rollout, skipsBake = false): Promise<void> {
     const { state, status, plan, publishedVersion, metricWarning } = rollout;
     const published = `published, version ${publishedVersion}${metricWarning === undefined ? '' : `; ${metricWarning}`}`;
     await this.printLines([
-      ...this.#takeUnprinted(isActive(state) ? windowLines(plan) : []),
+      ...this.#takeUnprinted(isActive(state) && !skipsBake ? windowLines(plan) : []),
       ...this.#stageLines(rollout),
       ...this.#takeUnprinted([...(isActive(state) ? [...shareLines(rollout), ...sourceLines(rollout)] : []), ...eventLines(rollout)]),
       ...this.#metricLines(rollout),
     ]);
     if (state !== 'running') await this.printLine(state === 'published' ? published : status, resumeLines(rollout));
     else if (this.#output.isTerminal) await this.#output.showStatus(liveLine(rollout));
-    else if (plan.bake === 'manual') await this.printLine(status);
+    else if (plan.bake === 'manual' && !skipsBake) await this.printLine(status);
+  }
+
+  /** Forgets what was printed about a rollout, before the next one of the same request. */
+  startOver(): void {
+    for (const printed of [this.#printedLines, this.#reachByStage, this.#verdictByMetric]) printed.clear();
   }
 
   async clear(): Promise<void> {

@@ -241,22 +241,19 @@ test('progress names each batch, failing check and departure once', async () => 
   expect(written).toMatch(/^the metric errors has a window of unknown length/);
 });
 
-test('a pipeline without reveal is told that the rollout of an unchanged secret pauses, and its next run keeps it', async () => {
+test('a pipeline without reveal keeps the rollout of an unchanged secret, which is published without a pause', async () => {
   const r = await prepared({ restricted: ['a'], rollout: { required: true, bake: '5m' } });
   const apply = async (stdin: string): Promise<CliResult> => cli(r, 'apply - --from env -n NS --yes --when-approved --secrets -', stdin);
   await cli(r, 'requests close NS 1');
   const instance = await r.connect('root');
-  const first = await apply('a=0');
-  expect(first).toMatchObject({ code: 0, stderr: expect.stringContaining(`confman rollout advance ${r.ns.name} 2`) as unknown });
+  await apply('a=0');
+  expect(await apply('a=0')).toMatchObject({ code: 0, stdout: expect.stringContaining('#2: change request is still open') as unknown });
   const body = { namespace: r.ns.name, version: '0:0', rollout: (await r.next(instance))?.['id'], status: 'unaffected' };
   await r.ns.fixture.apis.apps[1]?.inject({ method: 'POST', url: '/api/v1/readers', headers: r.headers(instance, 'root'), body });
   const status = async (): Promise<string> => {
     r.skip(500);
     return (await cli(r, 'rollout status NS 2')).stdout;
   };
-  await expect.poll(status).toContain('no instance uses');
-  expect(await apply('a=0')).toMatchObject({ code: 0, stdout: expect.stringContaining('#2: change request is still open') as unknown });
-  expect(await cli(r, 'rollout advance NS 2')).toMatchObject({ code: 0 });
   await expect.poll(status).toContain('published');
   expect(await r.ns.entries()).toEqual(['a=0@1']);
   await apply('a=0');

@@ -38,8 +38,8 @@ export async function start(run: Run, args: readonly string[]): Promise<undefine
   const connection = await run.connect();
   const number = givenNumber ?? (await onlyOpenRequest(connection, namespace));
   const options = { ...connection.write, confirm: confirmOption(run, namespace) };
-  await printCoverage(run, connection, namespace);
   const request = await readRequest(connection, { namespace, number });
+  await printCoverage(run, connection, namespace, request);
   const { data: receipt } = await connection.client.changeRequests.publish(
     request,
     { ...body, iteration: iterationOf(run, request, true) },

@@ -1,4 +1,5 @@
 /** Ends the commands that are about one rollout: waits for it, or says where it stands. */
+import { gapsOf } from '../../../../lib/changes/gaps.ts';
 import type { RequestName } from '../../../../lib/client/resources/change-requests.ts';
 import { windowLines } from '../../../../lib/contract/rollout-metrics.ts';
 import { completePlan } from '../../../../lib/contract/rollouts.ts';
@@ -8,7 +9,7 @@ import type { Connection } from '../../connect.ts';
 import type { Run } from '../../declaration.ts';
 import { sayStopped, stoppedBy } from '../../say-stopped.ts';
 import { printable } from '../../text-table.ts';
-import { type Attempt, nameOf } from './attempt.ts';
+import { type Attempt, nameOf, outageAdvice, publishedText } from './attempt.ts';
 import { failureOf, followRequests } from './follow.ts';
 import { linesText } from './coverage.ts';
 import { hint } from '../../hints.ts';
@@ -25,7 +26,7 @@ export async function watchRollout(run: Run, connection: Connection, attempt: At
   for (const { namespace, number, request, rollout, ending } of followed) {
     const outcome = ending?.outcome ?? 'unfinished';
     const id = outcome === 'unchanged' ? undefined : (change ?? request?.change);
-    await connection.print({ namespace, number, ...rollout, outcome, change: id ?? null }, () => '');
+    await connection.print({ namespace, number, ...rollout, gaps: gapsOf(request), outcome, change: id ?? null }, () => '');
   }
   // A command that only watches has stopped nothing.
   if (change !== undefined) await sayStopped(run, connection, { keys: followed.flatMap(({ request }) => stoppedBy(request)) });
@@ -37,16 +38,19 @@ export async function watchOrDetach(run: Run, connection: Connection, { receipt,
   if (!flagOption(run, 'detach')) return watchRollout(run, connection, attempt, change);
   const { namespace, number } = receipt;
   const data = { ...receipt, change: change ?? null };
-  if (receipt.state === 'published') return connection.print(data, () => `${nameOf(receipt)}: already published\n`);
   // The rollout is requested, so a failure of this read must not fail the command.
   const options = { ...connection.write, restricted: 'omit', retry: false } as const;
   const request = (await connection.client.changeRequests.get(receipt, options).catch(() => null))?.data;
+  if (receipt.state === 'published') {
+    const text = request === undefined ? 'published' : publishedText(request.publishedVersion, request);
+    return connection.print({ ...data, gaps: gapsOf(request) }, () => linesText([`${nameOf(receipt)}: ${text}`]));
+  }
   const started =
     request?.whenApproved === null ? await connection.client.changeRequests.rollout(receipt, options).catch(() => null) : null;
   const plan = completePlan(started?.data.plan ?? request?.plan ?? {});
-  await run.io.stderr.write(linesText(windowLines(plan)));
+  if (request?.skipsBake !== true) await run.io.stderr.write(linesText(windowLines(plan)));
   const isPending = request !== undefined && request.whenApproved !== null && !request.approved;
-  const turn = request?.waiting === undefined ? '' : `, and waits for ${printable(request.waiting.text)}`;
+  const turn = request?.waiting === undefined ? '' : `, and waits for ${printable(request.waiting.text + outageAdvice(request))}`;
   const next = hint(isPending ? 'requests show' : 'rollout status', namespace, number);
   return connection.print(
     data,

@@ -240,7 +240,7 @@ test('with --only, other keys are neither served nor tried', async () => {
   expect(JSON.parse((await get(RESOLVED)).body)).toEqual({ v: 'good' });
   expect((await get(ENTRY.replace(/v$/, 'other'))).body).toContain('--only leaves out');
   const rollout = await rollOut({ other: 'y' });
-  await expect.poll(rollout).toMatchObject({ state: 'paused', cause: 'unaffected' });
+  await expect.poll(rollout).toMatchObject({ state: 'published', gaps: ['not tested, because no instance uses its keys'] });
 });
 
 test('the application rejects a candidate with one POST, and its long poll returns the published values', async () => {
