@@ -17,7 +17,7 @@ import { STOP_EFFECT, applyAdvice } from './apply-advice.ts';
 import { copyOf } from './change-edits.ts';
 import { useKeepsRolledBackValue } from './earlier-iterations.tsx';
 import { keepUndo } from './keep-undo.ts';
-import { ACTION_LABELS, type RequestAction, type Situation } from './next-actions.ts';
+import { ACTION_LABELS, type RequestAction, type Situation, labelOf } from './next-actions.ts';
 import { ConfirmName, StepDialog, type StepDialogProps } from './step-dialog.tsx';
 import { useCommentDraft } from './use-comment-draft.ts';
 import { type RequestProps, rollbackAndClose } from './use-request-step.ts';
@@ -120,9 +120,9 @@ function StartRolloutDialog({ action, preview, guarded, ...props }: ActionDialog
     comment.clear();
     return reviewed;
   };
-  const lead = request.approved ? undefined : 'The rollout starts once the request has all its approvals.';
+  const lead = request.approved || preview?.isNew === true ? undefined : 'The rollout starts once the request has all its approvals.';
   return (
-    <StepDialog {...props} publishes title={ACTION_LABELS[action]} lead={lead} call={call}>
+    <StepDialog {...props} publishes title={labelOf(action, { request, preview })} lead={lead} call={call}>
       {shouldApprove && comment.text !== '' ? <p className="text-sm break-words">With your comment: “{comment.text}”</p> : null}
       <QueueNotice changes={[{ namespace: request.namespace, edits: request.changes }]} place={placeOf(request)} />
       {preview === undefined ? (

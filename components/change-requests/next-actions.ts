@@ -3,7 +3,8 @@ import { phaseOf } from '../../lib/contract/life-cycle.ts';
 import { awaitsRollout } from '../../lib/contract/queue.ts';
 import { isActive } from '../../lib/contract/rollouts.ts';
 import type { ChangeRequest } from '../../lib/contract/schemas/change-requests.ts';
-import type { Rollout, RolloutPreview } from '../../lib/contract/schemas/rollouts.ts';
+import type { ChangePreview } from '../../lib/changes/rollout-text.ts';
+import type { Rollout } from '../../lib/contract/schemas/rollouts.ts';
 
 export const ACTION_LABELS = {
   advance: 'Advance',
@@ -31,7 +32,12 @@ export const ACTION_LABELS = {
 } as const;
 export type RequestAction = keyof typeof ACTION_LABELS;
 
-export function labelOf(action: RequestAction, request: ChangeRequest): string {
+export function labelOf(action: RequestAction, { request, preview }: Pick<Situation, 'request' | 'preview'>): string {
+  if (preview?.isNew === true && request.requiresRollout === true) {
+    if (action === 'rollOut') return ACTION_LABELS[request.approved ? 'publish' : 'whenApproved'];
+    const publishes = action === 'approveAndRollOut' || (action === 'approve' && awaitsRollout(request));
+    return ACTION_LABELS[publishes ? 'approveAndPublish' : action];
+  }
   if (!awaitsRollout(request)) return ACTION_LABELS[action];
   return action === 'cancelAutoPublish' ? 'Cancel the rollout' : ACTION_LABELS[action === 'approve' ? 'approveAndRollOut' : action];
 }
@@ -50,7 +56,7 @@ const COMMON_ACTIONS = [
 
 export interface Situation {
   readonly request: ChangeRequest;
-  readonly preview: RolloutPreview | undefined;
+  readonly preview: ChangePreview | undefined;
   readonly hadInstances: boolean;
   readonly rollout: Rollout | undefined;
   readonly userId: string;
@@ -106,15 +112,14 @@ function rolloutControls(situation: Situation): Partial<Record<RequestAction, bo
   if (rollout === undefined) return ends;
   const advance = !skipsRequiredBake(situation) || request.allowed.includes('emergency');
   if (rollout.state !== 'paused') return { ...ends, advance, pause: true };
-  const isAdvanceable = rollout.cause === 'unaffected' || rollout.cause === 'no-data';
-  return { ...ends, advance: advance && isAdvanceable, resume: true, pause: rollout.resumes === true };
+  return { ...ends, advance: advance && rollout.cause === 'no-data', resume: true, pause: rollout.resumes === true };
 }
 
 /** The actions that would bring the request closer to its publication, best first. */
 function waysForward(situation: Situation): readonly RequestAction[] {
   const { request, preview, rollout } = situation;
   const phase = phaseOf(request);
-  if (phase === 'paused') return [rollout?.cause === 'unaffected' ? 'advance' : 'resume'];
+  if (phase === 'paused') return ['resume'];
   if (phase === 'running') return rollout?.plan.bake === 'manual' && rollout.bakeRemainingMs === null ? ['advance'] : [];
   if (isBlocked(request)) return [];
   const required: readonly RequestAction[] = request.requiresRollout === true ? ['rollOut'] : [];

@@ -3,6 +3,7 @@
 import { useQuery } from '@tanstack/react-query';
 import { Ellipsis } from 'lucide-react';
 import { type ReactElement, type ReactNode, useState } from 'react';
+import { NEW_NAMESPACE_TEXT } from '../../lib/changes/rollout-text.ts';
 import { phaseOf } from '../../lib/contract/life-cycle.ts';
 import { awaitsRollout, placeOf } from '../../lib/contract/queue.ts';
 import { completePlan, isActive } from '../../lib/contract/rollouts.ts';
@@ -78,17 +79,18 @@ function stepOf(action: RequestAction, { request, iteration }: RequestProps, com
 }
 
 interface ActionButtonsProps extends ReturnType<typeof actionsOf>, Readonly<Record<'awaitsPreview' | 'awaitsDiff' | 'pending', boolean>> {
-  readonly request: RequestProps['request'];
+  readonly situation: Situation;
   readonly onChoose: (action: RequestAction) => void;
 }
 
-function ActionButtons({ request, next, awaitsPreview, awaitsDiff, pending, onChoose, ...offered }: ActionButtonsProps): ReactElement {
+function ActionButtons({ situation, next, awaitsPreview, awaitsDiff, pending, onChoose, ...offered }: ActionButtonsProps): ReactElement {
+  const { request } = situation;
   // The preview decides the buttons of an open request.
   const isUndecided = awaitsPreview && request.state === 'open' && !isActive(request.rollout?.state);
   const isLoading = isUndecided || awaitsDiff;
   const buttons = isUndecided ? [] : offered.buttons;
   const menu = isLoading ? [...offered.buttons, ...offered.menu].filter((action) => STOPS.has(action)) : offered.menu;
-  const isSettled = useSettled(buttons.map((action) => labelOf(action, request)).join());
+  const isSettled = useSettled(buttons.map((action) => labelOf(action, situation)).join());
   const isEnabled = (action: RequestAction): boolean => !pending && isSettled && (!awaitsDiff || STOPS.has(action));
   return (
     <>
@@ -100,14 +102,14 @@ function ActionButtons({ request, next, awaitsPreview, awaitsDiff, pending, onCh
           aria-disabled={!isEnabled(action)}
           onClick={() => (isEnabled(action) ? onChoose(action) : undefined)}
         >
-          {labelOf(action, request)}
+          {labelOf(action, situation)}
         </Button>
       ))}
       {menu.length === 0 ? null : (
         <Menu
           // While loading it is another menu, away from where the buttons will appear.
           key={String(isLoading)}
-          parts={menu.map((action) => ({ kind: 'action', label: labelOf(action, request), onChoose: () => onChoose(action) }))}
+          parts={menu.map((action) => ({ kind: 'action', label: labelOf(action, situation), onChoose: () => onChoose(action) }))}
           trigger={
             <Button
               size="icon"
@@ -143,7 +145,7 @@ export function RequestActions({ resolution, ...props }: RequestProps & { readon
   const deletions = request.changes.filter(({ op }) => op === 'delete');
   const policies = usePoliciesWithConsumers([namespace]);
   const guarded = guardsDeletions({ ...resolution, policies }, namespace, deletions) && deletions.length > 0;
-  const previews = useKeyPreviews(useRolloutPreviews([namespace]), [{ namespace, edits: request.changes }]);
+  const previews = useKeyPreviews(useRolloutPreviews([namespace]), [{ ...request, edits: request.changes }]);
   const preview = previews.get(namespace) ?? undefined;
   const revert = useQuery({ ...revertQuery(api, request), enabled: state === 'published' }).data ?? null;
   const { data: rollout, error: rolloutError } = useLatestRollout(request);
@@ -190,7 +192,7 @@ export function RequestActions({ resolution, ...props }: RequestProps & { readon
         <fieldset aria-label="Actions" className="mt-2 flex flex-wrap gap-2 empty:hidden">
           <ActionButtons
             {...actions}
-            request={request}
+            situation={situation}
             awaitsPreview={preview === undefined && previews.has(namespace)}
             awaitsDiff={resolution.isLoading}
             pending={pending}
@@ -239,9 +241,18 @@ function Cancellation({ request: { stopped, status } }: Pick<RequestProps, 'requ
 function PlannedPublication({ request, preview }: Pick<Situation, 'request' | 'preview'>): ReactElement | null {
   const { state, whenApproved, approved, plan = preview?.plan, publishMode, rollout, author } = request;
   if (state !== 'open' || isActive(rollout?.state)) return null;
-  if (whenApproved === null) return publishMode === undefined ? null : <p>{publishModeText(author.name, publishMode)}</p>;
-  if (!awaitsRollout(request))
-    return <p>{`It will be published ${approved ? 'automatically' : 'once approved'} (set by ${whenApproved.name}).`}</p>;
+  const skipsRollout = preview?.isNew === true && (request.requiresRollout === true || awaitsRollout(request));
+  if (whenApproved === null) {
+    if (skipsRollout) return <p>{NEW_NAMESPACE_TEXT}</p>;
+    return publishMode === undefined ? null : <p>{publishModeText(author.name, publishMode)}</p>;
+  }
+  if (skipsRollout || !awaitsRollout(request))
+    return (
+      <p>
+        {`It will be published ${approved ? 'automatically' : 'once approved'} (set by ${whenApproved.name}).`}
+        {skipsRollout ? ` ${NEW_NAMESPACE_TEXT}` : null}
+      </p>
+    );
   return (
     <>
       <p>

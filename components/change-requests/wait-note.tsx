@@ -27,6 +27,7 @@ export function WaitNote({
         </Link>
       )}
       {isPaused ? ', which is paused.' : '.'}
+      {waiting.cause === 'unhealthy' ? ' If a change has made it fail, revert that: an undo does not wait for it.' : null}
     </span>
   );
 }

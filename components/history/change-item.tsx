@@ -1,5 +1,6 @@
 'use client';
 
+import { notTestedGap } from '../../lib/changes/gaps.ts';
 import { Undo2 } from 'lucide-react';
 import type { ReactElement } from 'react';
 import type { TimelineChange } from '../../lib/contract/schemas/timeline.ts';
@@ -45,7 +46,11 @@ export function ChangeItem({ change, path, href, isChosen }: ChangeItemProps): R
         <>
           {parts.every(({ inherited }) => inherited) ? <Badge>inherited</Badge> : null}
           {request ? <Badge tone={look?.tone}>{isPartial ? state : `${state} #${request.number}`.trim()}</Badge> : null}
-          {parts.some(({ gaps }) => gaps !== undefined) ? <Badge tone={STATE_LOOKS.untested.tone}>gaps</Badge> : null}
+          {parts.some(({ gaps }) => gaps !== undefined) ? (
+            <Badge tone={STATE_LOOKS.untested.tone}>
+              {parts.some(({ gaps }) => notTestedGap(gaps) !== undefined) ? 'not tested' : 'gaps'}
+            </Badge>
+          ) : null}
         </>
       }
       summary={summaryOf(change)}

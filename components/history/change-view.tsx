@@ -1,5 +1,6 @@
 'use client';
 
+import { gapsText } from '../../lib/changes/gaps.ts';
 import { useQuery } from '@tanstack/react-query';
 import { Undo2 } from 'lucide-react';
 import { type ReactElement, useState } from 'react';
@@ -116,9 +117,7 @@ function Part({ part, change }: PartProps): ReactElement {
   const hiddenCount = kind === 'entries' ? keys.length - pageCount * PAGE_KEYS : 0;
   return (
     <div className="flex flex-col gap-1.5">
-      {part.gaps === undefined ? null : (
-        <Notice variant="warn" title={`The rollout in ${namespace} was published with gaps: ${part.gaps.join('; ')}`} />
-      )}
+      {part.gaps === undefined ? null : <Notice variant="warn" title={gapsText(namespace, part.gaps)} />}
       {isRolloutPart(part) ? (
         <RolloutDiff part={part} />
       ) : (

@@ -2,6 +2,8 @@
 
 import { type ReactElement, Suspense, useState } from 'react';
 import { type Edit, changesNothing, storedContentOf } from '../../lib/changes/edit.ts';
+import { LATEST } from '../shell/queries/console-api.ts';
+import { useSnapshot } from '../shell/queries/use-snapshot.tsx';
 import { formatNumber } from '../ui/format.ts';
 import { TYPE_LABELS } from '../entries/labels.ts';
 import { NO_REQUESTS, UndoContext } from '../entries/review/undo-context.ts';
@@ -26,6 +28,11 @@ export function Restore({ newest, chosen, onClose, onRestored }: RestoreProps): 
   const { namespace, key } = current;
   const revision = formatNumber(chosen.revision);
   const next = `${formatNumber(newest.revision + 1)} (${TYPE_LABELS[chosen.type]})`;
+  // Only the estimate of a rollout depends on this plan, so the dialog does not wait for it.
+  const { data: plan } = useSnapshot(async ({ client }) => {
+    const { fullClient } = await import('../../lib/client/create-client.ts');
+    return (await fullClient(client).planUndo({ namespace, to: chosen.version, keys: [key] }, LATEST)).data;
+  });
   const edit: Edit = {
     namespace,
     key,
@@ -33,6 +40,7 @@ export function Restore({ newest, chosen, onClose, onRestored }: RestoreProps): 
     after: storedContentOf(chosen),
     restores: chosen.revision,
     revertsTo: chosen.revision,
+    skipsBake: plan?.edits.find((one) => one.namespace === namespace && one.revertsTo === chosen.revision)?.skipsBake,
     secret: chosen.secret ?? current.secret,
   };
   return (

@@ -15,19 +15,22 @@ export function parseLimit(text: string): number | string {
   return /^\d+$/.test(text) ? Number(text) : text.replaceAll(' ', '');
 }
 
-export function planText(plan: Plan): string {
-  return `Stages: ${plan.stages.join('%, ')}%. ${planRulesText(plan)}`;
+export function planText(plan: Plan, skipsBake = false): string {
+  return `Stages: ${plan.stages.join('%, ')}%. ${planRulesText(plan, skipsBake)}`;
 }
 
-/** A plan without its stages. */
-export function planRulesText({ bake, maxUnavailable, minInstances, requireHealthCheck, healthUrl, metrics = [] }: Plan): string {
+/** A plan without its stages. A rollout that skips its bake times skips its metrics too. */
+export function planRulesText(
+  { bake, maxUnavailable, minInstances, requireHealthCheck, healthUrl, metrics = [] }: Plan,
+  skipsBake = false,
+): string {
   return [
-    `Bake time per stage: ${effectiveBake({ bake, metrics })}.`,
+    skipsBake ? [] : `Bake time per stage: ${effectiveBake({ bake, metrics })}.`,
     maxUnavailable === undefined ? [] : `Maximum unavailable per service: ${maxUnavailable}.`,
     minInstances === undefined ? [] : `Minimum instances: ${minInstances}.`,
     requireHealthCheck === true ? 'Every instance needs a health check.' : [],
     healthUrl === undefined ? [] : `Health URL: ${healthUrl}.`,
-    metrics.length === 0 ? [] : `Metrics: ${metricsText(metrics)}.`,
+    skipsBake || metrics.length === 0 ? [] : `Metrics: ${metricsText(metrics)}.`,
   ]
     .flat()
     .join(' ');

@@ -27,6 +27,7 @@ test.afterAll(() => void prometheus.close());
 test('a review names the health URL of a required plan', async ({ as, api, namespace }) => {
   await api.fill(namespace, { region: 'eu' });
   await api.client.policies.put(namespace, { rollout: { required: true, healthUrl: `${url}/ok` } });
+  await runInstances(api, namespace);
   await as('admin', paths.entry(namespace, 'region'));
   await replaceCode('us');
   await press(/^Review/);

@@ -1,7 +1,7 @@
 'use client';
 
 import type { ReactElement } from 'react';
-import { gapLines, obstacleLines, serviceLines } from '../../lib/changes/rollout-text.ts';
+import { type ChangePreview, NEW_NAMESPACE_TEXT, gapLines, obstacleLines, serviceLines } from '../../lib/changes/rollout-text.ts';
 import { windowWarnings } from '../../lib/contract/rollout-metrics.ts';
 import { MAX_UNAVAILABLE_DEFAULT } from '../../lib/contract/instances.ts';
 import { completePlan, planMs } from '../../lib/contract/rollouts.ts';
@@ -57,7 +57,7 @@ export function planOf(input: PlanInput): (RolloutPlan & { readonly stages: numb
 }
 
 interface PlanChoiceProps {
-  readonly preview: RolloutPreview;
+  readonly preview: ChangePreview;
   /** null for the plan of the policy. */
   readonly input: PlanInput | null;
   readonly readOnly?: boolean;
@@ -68,6 +68,7 @@ const focusFirst = (fields: HTMLElement | null): void => fields?.querySelector('
 
 /** What a rollout would do to the connected instances. The fields of its plan are one click away. */
 export function PlanChoice({ preview, input, readOnly = false, onChange }: PlanChoiceProps): ReactElement {
+  if (preview.isNew === true && input === null) return <p className="text-sm">{NEW_NAMESPACE_TEXT}</p>;
   const plan = input === null ? preview.plan : planOf(input);
   const names = Object.keys(LABELS) as FieldName[];
   return (
@@ -96,7 +97,7 @@ export function PlanChoice({ preview, input, readOnly = false, onChange }: PlanC
           </Button>
         )}
       </div>
-      {windowWarnings(preview.plan.metrics).map((warning) => (
+      {windowWarnings(preview.skipsBake === true ? [] : preview.plan.metrics).map((warning) => (
         <p key={warning} className="text-xs break-words text-ink-soft">
           Warning: {warning}.
         </p>

@@ -1,13 +1,12 @@
 import type { ReactElement } from 'react';
-import { planEffect, planReach, planTime } from '../../lib/changes/rollout-text.ts';
+import { type ChangePreview, planEffect, planReach, planTime } from '../../lib/changes/rollout-text.ts';
 import type { Plan } from '../../lib/contract/rollouts.ts';
-import type { RolloutPreview } from '../../lib/contract/schemas/rollouts.ts';
 import { planRulesText, planText } from '../policies/plan-input.ts';
 import { PlanSteps } from './stepper.tsx';
 
 interface PlanSummaryProps {
   readonly plan: Plan;
-  readonly preview: RolloutPreview | undefined;
+  readonly preview: ChangePreview | undefined;
   /** Whether to name the bake time and the limits too. */
   readonly withRules: boolean;
 }
@@ -25,7 +24,7 @@ export function PlanSummary({ plan, preview, withRules }: PlanSummaryProps): Rea
             {(isCounted ? planTime : planEffect)(plan, preview)}
           </output>
         )}{' '}
-        {withRules ? (isCounted ? planRulesText : planText)(plan) : null}
+        {withRules ? (isCounted ? planRulesText : planText)(plan, preview?.skipsBake) : null}
       </p>
     </div>
   );

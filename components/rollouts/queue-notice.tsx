@@ -63,7 +63,7 @@ export function RivalNotice({ changes, place, ended = [] }: QueueNoticeProps): R
   );
 }
 
-/** Names the rollouts that go before a new one, as far as the user may see them; nothing if there are none. */
+/** Names the rollouts that go before a new one, or make way for an undo, as far as the user may see them; nothing if there are none. */
 export function QueueNotice(props: QueueNoticeProps): ReactElement {
   return (
     <>
@@ -73,22 +73,33 @@ export function QueueNotice(props: QueueNoticeProps): ReactElement {
   );
 }
 
-function RolloutsInFront({ changes, place, ended = [] }: QueueNoticeProps): ReactElement | null {
+function RolloutsInFront({ changes, place, ended = [] }: QueueNoticeProps): ReactElement {
   const namespaces = changes.map(({ namespace }) => namespace);
   const { turnsOf } = useReach(namespaces);
   const open = useOpenRequests();
   const skipped = new Set([...ended, ...rivalsOf(open, changes)].map(paths.request));
   const { active, waiting } = queueOf(open, namespaces.flatMap(turnsOf));
   const goesFirst = (one: RequestSummary): boolean => place === undefined || byPlace(placeOf(one), place) < 0;
-  const inFront = [...active, ...waiting.filter(goesFirst)].filter((one) => !skipped.has(paths.request(one)));
-  if (inFront.length === 0) return null;
+  const others = [...active, ...waiting.filter(goesFirst)].filter((one) => !skipped.has(paths.request(one)));
+  const makesWay = (one: RequestSummary): boolean => place?.isUndo === true && one.isUndo !== true;
+  const [preempted, inFront] = [others.filter(makesWay), others.filter((one) => !makesWay(one))];
   const overlaps = inFront.some(({ namespace, keys = [] }) =>
     changes.some((change) => change.namespace === namespace && change.edits.some(({ key }) => keys.includes(key))),
   );
   return (
-    <Notice variant={overlaps ? 'warn' : 'info'} title="The rollout is queued, and starts by itself after:">
-      <RequestLinks requests={inFront} />
-      {overlaps ? <p>If an earlier rollout publishes the same keys, this one is cancelled and has to be merged.</p> : null}
-    </Notice>
+    <>
+      {preempted.length === 0 ? null : (
+        <Notice variant="info" title="The undo goes first. When it starts, Confman rolls back:">
+          <RequestLinks requests={preempted} />
+          <p>Each starts again afterwards, unless a user has paused it.</p>
+        </Notice>
+      )}
+      {inFront.length === 0 ? null : (
+        <Notice variant={overlaps ? 'warn' : 'info'} title="The rollout is queued, and starts by itself after:">
+          <RequestLinks requests={inFront} />
+          {overlaps ? <p>If an earlier rollout publishes the same keys, this one is cancelled and has to be merged.</p> : null}
+        </Notice>
+      )}
+    </>
   );
 }

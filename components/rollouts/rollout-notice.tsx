@@ -1,11 +1,11 @@
 import type { ReactElement } from 'react';
-import type { RolloutPreview } from '../../lib/contract/schemas/rollouts.ts';
+import type { ChangePreview } from '../../lib/changes/rollout-text.ts';
 import { paths } from '../shell/paths.ts';
 import { Link } from '../ui/link.tsx';
 import { Notice } from '../ui/notice.tsx';
 
 /** What is known of rollouts, by namespace. A preview is undefined while it loads. After a failure it is absent, or null for a write. */
-export type RolloutPreviews = ReadonlyMap<string, RolloutPreview | null | undefined>;
+export type RolloutPreviews = ReadonlyMap<string, ChangePreview | null | undefined>;
 
 interface RolloutNoticesProps {
   readonly previews: RolloutPreviews;

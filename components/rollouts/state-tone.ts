@@ -1,4 +1,5 @@
 /** The label and colour of each state of a request or rollout. Every page takes them from here. */
+import { gapsOf, notTestedGap } from '../../lib/changes/gaps.ts';
 import { phaseOf } from '../../lib/contract/life-cycle.ts';
 import type { RequestSummary } from '../../lib/contract/schemas/change-requests.ts';
 import type { Tone } from '../ui/badge.tsx';
@@ -26,6 +27,7 @@ export const STATE_LOOKS = {
   published: { label: 'Published', tone: 'ok' },
   'published-later': { label: 'Published later', tone: 'ok' },
   untested: { label: 'Published, partly untested', tone: 'warn' },
+  'not-tested': { label: 'Published, not tested', tone: 'warn' },
   emergency: { label: 'Published in an emergency', tone: 'warn' },
   acknowledged: { label: 'Published in an emergency', tone: 'neutral' },
   closed: { label: 'Closed', tone: 'neutral' },
@@ -50,13 +52,18 @@ export const TONE_NOTICES: Readonly<Record<Tone, NoticeProps['variant']>> = {
   bad: 'bad',
 };
 
+function publishedState(gaps: readonly string[] | undefined): ShownState {
+  if (gaps === undefined) return 'published';
+  return notTestedGap(gaps) === undefined ? 'untested' : 'not-tested';
+}
+
 /** The one state of a change request that matters most. */
 export function stateOf(request: RequestSummary): ShownState {
-  const { approved, reviews, outOfDate, emergency, rollout } = request;
+  const { approved, reviews, outOfDate, emergency } = request;
   const phase = phaseOf(request);
   if (phase === 'draft' || phase === 'closed') return phase;
   if (emergency !== null) return emergency.acknowledgedBy === null ? 'emergency' : 'acknowledged';
-  if (phase === 'published') return rollout?.gaps === undefined ? phase : 'untested';
+  if (phase === 'published') return publishedState(gapsOf(request));
   if (phase === 'running' || phase === 'paused' || phase === 'waiting') return phase;
   if (outOfDate.length > 0) return 'out-of-date';
   if (reviews.some(({ verdict }) => verdict === 'request-changes')) return 'changes-requested';

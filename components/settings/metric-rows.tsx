@@ -11,6 +11,7 @@ const INPUTS = [
   ['query', 'PromQL query', 'min-w-48 flex-1 font-mono'],
   ['min', 'Minimum', 'w-24'],
   ['max', 'Maximum', 'w-24'],
+  ['except', 'Services left out', 'w-40'],
 ] as const;
 
 /** The metrics that every stage of a rollout has to pass. */
@@ -31,7 +32,7 @@ export function MetricRows({
               aria-label={label}
               placeholder={label}
               spellCheck={false}
-              value={metric[part]}
+              value={metric[part] ?? ''}
               onChange={({ target }) => onChange(metrics.with(at, { ...metric, [part]: target.value }))}
               className={className}
             />
@@ -41,7 +42,11 @@ export function MetricRows({
           </Button>
         </fieldset>
       ))}
-      <Button size="sm" className="self-start" onClick={() => onChange([...metrics, { name: '', query: '', min: '', max: '' }])}>
+      <Button
+        size="sm"
+        className="self-start"
+        onClick={() => onChange([...metrics, { name: '', query: '', min: '', max: '', except: '' }])}
+      >
         <Plus aria-hidden />
         Add a metric
       </Button>

@@ -71,3 +71,16 @@ test.each(['', 'low', 'Infinity'])('a metric with the maximum "%s" is refused', 
   const text = JSON.stringify([{ name: 'errors', query: 'errors', min: '', max }]);
   expect(merge({}, { metrics: { base: '[]', text } }, 'shop').errors.metrics).toContain('a number as its minimum or maximum');
 });
+
+test('the services that a metric leaves out can be edited, and survive other edits and a draft without them', () => {
+  const stored = { rollout: { metrics: [{ name: 'errors', query: 'errors', max: 1, except: ['cron', 'mail'] }] } };
+  const base = FIELDS.metrics.read(stored);
+  const exceptAfter = (edit: object) => {
+    const text = JSON.stringify([{ ...(JSON.parse(base) as object[])[0], ...edit }]);
+    return merge(stored, { metrics: { base, text } }, 'shop').policy.rollout?.metrics?.[0]?.except;
+  };
+  expect(exceptAfter({ name: 'failures' })).toEqual(['cron', 'mail']);
+  expect(exceptAfter({ max: '2', except: undefined })).toEqual(['cron', 'mail']);
+  expect(exceptAfter({ except: 'web, cron' })).toEqual(['web', 'cron']);
+  expect(exceptAfter({ except: '' })).toBeUndefined();
+});

@@ -20,7 +20,8 @@ interface PolicyField {
 type Review = NonNullable<Policy['review']>;
 type Rollout = NonNullable<Policy['rollout']>;
 export type LabelRule = NonNullable<Policy['labels']>[number];
-export type MetricForm = Readonly<Record<'name' | 'query' | 'min' | 'max', string>>;
+/** Without `except`, the metric keeps the stored list. */
+export type MetricForm = Readonly<Record<'name' | 'query' | 'min' | 'max', string> & { except?: string }>;
 
 /** The text of a checked box. An unchecked one is empty. */
 export const ON = 'on';
@@ -106,12 +107,13 @@ function rolloutField<K extends Exclude<keyof Rollout, 'metrics'>>(
   };
 }
 
-function metricsOf(forms: readonly MetricForm[]): Rollout['metrics'] {
-  const metrics = forms.map(({ name, query, ...limits }, at) => {
+function metricsOf(forms: readonly MetricForm[], { rollout }: Policy): Rollout['metrics'] {
+  const metrics = forms.map(({ name, query, except: typed, ...limits }, at) => {
     const [min, max] = [limits.min, limits.max].map((text) => (text.trim() === '' ? undefined : Number(text)));
     if (name.trim() === '' || query.trim() === '' || (min ?? max) === undefined || !Number.isFinite((min ?? 0) + (max ?? 0)))
       throw new Error(`Metric ${at + 1}: enter a name, a query, and a number as its minimum or maximum`);
-    return { name: name.trim(), query, max, min };
+    const except = typed === undefined ? rollout?.metrics?.find((one) => one.name === name.trim())?.except : parseItems(typed);
+    return { name: name.trim(), query, max, min, except };
   });
   return metrics.length === 0 ? undefined : metrics;
 }
@@ -173,9 +175,15 @@ export const FIELDS = {
     pointer: '/rollout/metrics',
     read: ({ rollout }) =>
       JSON.stringify(
-        (rollout?.metrics ?? []).map(({ name, query, min = '', max = '' }) => ({ name, query, min: `${min}`, max: `${max}` })),
+        (rollout?.metrics ?? []).map(({ name, query, min = '', max = '', except }) => ({
+          name,
+          query,
+          min: `${min}`,
+          max: `${max}`,
+          except: except?.join(', '),
+        })),
       ),
-    write: (policy, text) => withPlan(policy, { metrics: metricsOf(JSON.parse(text) as MetricForm[]) }),
+    write: (policy, text) => withPlan(policy, { metrics: metricsOf(JSON.parse(text) as MetricForm[], policy) }),
   },
   schemas: {
     label: 'Schemas',

@@ -2,7 +2,7 @@
 
 import { useRouter } from 'next/navigation';
 import { type ReactElement, type ReactNode, useMemo, useState } from 'react';
-import { type Edit, type SavedBatch, editId } from '../../../lib/changes/edit.ts';
+import { type Edit, type SavedBatch, editId, isProposed } from '../../../lib/changes/edit.ts';
 import { byNamespace, countBatches } from '../../../lib/changes/edit-batches.ts';
 import { formatNumber, pluralize } from '../../ui/format.ts';
 import type { SaveChoices } from './submit.ts';
@@ -136,10 +136,11 @@ export function Review({ children, split, table, problems, onClose, ...proposal 
   );
 }
 
-/** The page of the requests that a save has opened; null if there are none. Those that are not published come first. */
+/** The page of the requests that a save has opened; null if none needs attention. Open ones come before emergencies. */
 function addressAfter(batches: readonly SavedBatch[], isDraft: boolean): string | null {
-  const open = batches.flatMap(({ request, isEmergency }) => (isEmergency === true ? [] : (request ?? [])));
-  const [first, second] = open.length > 0 ? open : batches.flatMap(({ request }) => request ?? []);
+  const open = batches.filter(isProposed);
+  const shown = open.length > 0 ? open : batches.filter(({ isEmergency }) => isEmergency === true);
+  const [first, second] = shown.flatMap(({ request }) => request ?? []);
   if (first === undefined) return null;
   return second === undefined
     ? paths.request(first)
@@ -212,8 +213,8 @@ function RunProgress({ run: { saved, remaining, outcome } }: { readonly run: Cha
       .join(', ');
   const remainingLabel = outcome.kind === 'unknown' ? 'Not confirmed' : 'Not saved';
   const parts = [
-    ['Saved', saved.flatMap(({ edits, request, isEmergency }) => (request && isEmergency !== true ? [] : edits))],
-    ['Proposed', saved.flatMap(({ edits, request, isEmergency }) => (request && isEmergency !== true ? edits : []))],
+    ['Saved', saved.flatMap((batch) => (isProposed(batch) ? [] : batch.edits))],
+    ['Proposed', saved.flatMap((batch) => (isProposed(batch) ? batch.edits : []))],
     [remainingLabel, remaining],
   ] as const;
   return (

@@ -131,7 +131,8 @@ function useShowStep(): (step: DoneStep, batch: EditBatch, message: string) => S
           action: first && { label: `Open #${first.number}`, run: () => router.push(paths.request(first)) },
         });
       const isEmergency = isPublished && step.proposal?.publication?.emergency !== undefined;
-      return { namespace, edits, request: receipt, isEmergency, version: receipt.version, revision: 0, replayed };
+      const skippedRollout = isPublished && step.proposal?.publication?.rollout !== undefined;
+      return { namespace, edits, request: receipt, isEmergency, skippedRollout, version: receipt.version, revision: 0, replayed };
     }
     const { data, meta } = step.response;
     const restricted = new Set(edits.flatMap((edit) => (edit.ifRestricted === true ? edit.key : [])));

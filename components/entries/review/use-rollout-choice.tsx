@@ -79,7 +79,12 @@ export function useRolloutChoice(rollouts: RolloutPreviews, state: ReviewState):
       UNLISTED_INSTANCES
     );
     return (
-      <Effect key={one} name={namespaces.length > 1 ? one : null} isProposed={proposed.includes(one)} stages={isGradual ? stages : null} />
+      <Effect
+        key={one}
+        name={namespaces.length > 1 ? one : null}
+        isProposed={proposed.includes(one) && preview?.isNew !== true}
+        stages={isGradual ? stages : null}
+      />
     );
   });
   return {
@@ -123,15 +128,22 @@ function withoutChoice(
   const direct = [...rollouts].filter(([name]) => !proposed.includes(name) && !requiredIn.includes(name));
   const production = direct.filter(([name]) => changesProduction(name)).map(([, preview]) => preview);
   const skipsRollout = production.some((preview) => preview === null || isOffered(preview));
+  const isNew = (name: string): boolean => rollouts.get(name)?.isNew === true;
+  const [untested, gradual] = [requiredIn.filter(isNew), requiredIn.filter((name) => !isNew(name))];
   const reachesInstances = skipsRollout || direct.some(([, preview]) => isOffered(preview));
   return {
     isLoading: sent === null && production.includes(undefined),
     skipsRollout,
     effect: (
       <>
-        {requiredIn.length === 0 ? null : (
+        {untested.length === 0 ? null : (
           <p className="text-sm break-words text-ink-soft">
-            A policy requires a rollout in {joinTruncated(requiredIn, 6)}. Each batch gets its own.
+            Published without a rollout, because no instance has worked there yet: {joinTruncated(untested, 6)}.
+          </p>
+        )}
+        {gradual.length === 0 ? null : (
+          <p className="text-sm break-words text-ink-soft">
+            A policy requires a rollout in {joinTruncated(gradual, 6)}. Each batch gets its own.
           </p>
         )}
         {reachesInstances ? (

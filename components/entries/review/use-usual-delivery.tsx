@@ -2,6 +2,7 @@
 
 import { type ReactElement, useState } from 'react';
 import { changesNothing } from '../../../lib/changes/edit.ts';
+import { undoFactsOf } from '../../../lib/changes/rollout-text.ts';
 import type { RolloutPlan } from '../../../lib/contract/schemas/rollouts.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import { rivalsOf } from '../../rollouts/rivals.ts';
@@ -25,7 +26,10 @@ export function useUsualDelivery(change: ReviewedChange, order: SaveOrder, batch
   const isDraft = draft && mayDraft && proposed.length > 0;
   const namespaces = [...new Set(edits.map(({ namespace }) => namespace))];
   const fits = batches === namespaces.length && resolution.order.after.size === 0 && change.deletes === undefined && !isDraft;
-  const rollouts = useKeyPreviews(change.rollouts, groups);
+  const rollouts = useKeyPreviews(
+    change.rollouts,
+    groups.map((group) => ({ ...group, ...undoFactsOf(group.edits) })),
+  );
   const { plan, gradualIn, isLoading, skipsRollout, control, effect } = useRolloutChoice(rollouts, {
     namespaces,
     fits,
@@ -42,7 +46,12 @@ export function useUsualDelivery(change: ReviewedChange, order: SaveOrder, batch
     choices: plan === null ? null : { proposed, draft: isDraft, rollout: plan, gradualIn },
     isLoading: isLoading === true,
     isRoutine: rolledOut.length === 0 && skipsRollout !== true,
-    label: (direct) => submitLabel(rolledOut.length === 0 ? direct : 'Roll out gradually', proposed.length, groups.length),
+    label: (direct) =>
+      submitLabel(
+        rolledOut.every((one) => rollouts.get(one)?.isNew === true) ? direct : 'Roll out gradually',
+        proposed.length,
+        groups.length,
+      ),
     onSent: () => setSentPlan(plan ?? undefined),
     control,
     effect: (
