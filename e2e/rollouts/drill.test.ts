@@ -61,7 +61,16 @@ test('an editor ends a crash loop and sets a kill switch, and later commits take
   await web.serve('good');
   await fleet.connected(2);
   const plan = ['rollout.required=true', 'rollout.stages=50,100', 'rollout.bake=1s'];
-  await admin('policy', 'set', namespace, 'review.approvals=1', 'review.trustedProposers=pipeline,on-call', ...plan, 'emergency=false');
+  await admin(
+    'policy',
+    'set',
+    namespace,
+    'review.approvals=1',
+    'review.trustedProposers=pipeline,on-call',
+    ...plan,
+    'emergency=false',
+    '--yes',
+  );
 
   // A value passes its rollout, and later makes every instance exit at each start.
   const harmful = await approve(await commit('crash-later', 'enabled', 1));
@@ -78,8 +87,8 @@ test('an editor ends a crash loop and sets a kill switch, and later commits take
   await fleet.connected(2);
   await approve(await editor('put', namespace, 'payments', 'disabled', '--when-approved'));
   expect(await served('payments')).toEqual(['disabled', 'disabled']);
+  expect(await commit('crash-later', 'enabled', 3)).toMatchObject(leftAlone(/was left alone/));
   expect(await commit('good', 'enabled', 3)).toMatchObject(leftAlone(/payments is stopped/));
-  expect(await commit('crash-later', 'disabled', 3)).toMatchObject(leftAlone(/\bv is stopped/));
   expect([await served(''), await served('payments')].flat()).toEqual(['good', 'good', 'disabled', 'disabled']);
 
   // Once the files agree, the colleague's change gets through.

@@ -76,7 +76,7 @@ export class World {
         values === null ? null : `${values.environment}${values.files}`.trim(),
         'outage' in effect ? (effect.outage?.status ?? 'ready') : null,
         'status' in effect ? effect.status : null,
-        'failure' in effect ? effect.failure?.source : null,
+        'failure' in effect ? (effect.failure?.source ?? null) : null,
         'failing' in effect && effect.failing ? 'at once' : null,
         'fallback' in effect && effect.fallback !== null ? 'as fallback' : null,
       ];

@@ -107,8 +107,8 @@ export const MUTANTS: readonly FleetMutant[] = [
   {
     name: 'one query of a metric for all services',
     file: 'server/features/rollouts/metrics/monitor.ts',
-    find: ' && !usesInstances(query)',
-    put: '',
+    find: 'services.size !== 1 && !usesInstances(metric.query)',
+    put: 'services.size !== 1',
     alarm: /^metric: a stage/,
     seed: 30000006,
   },

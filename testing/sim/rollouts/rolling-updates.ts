@@ -50,14 +50,10 @@ export function rollingUpdate(seed: number): Case {
       expect((await sim.rollout()).state).not.toBe('published');
       return expect(sim.reachedBy('v1').length).toBeLessThanOrEqual(2);
     }
-    if (state === 'published') return;
-    expect({ state, cause, stage, hasSecondLeft: counts.left >= 2 }).toEqual({
-      state: 'paused',
-      cause: 'left',
-      stage: 1,
-      hasSecondLeft: true,
-    });
-    await sim.cli('resume');
+    if (state !== 'published') {
+      expect([state, cause, stage, counts.left >= 2]).toEqual(['paused', 'left', 1, true]);
+      await sim.cli('resume');
+    }
     expect(await sim.rollout()).toMatchObject({ state: 'published' });
   };
   return { text: describe({ ...setting, harm, kind, afterMs }), play: async () => scripted(setting, script) };
