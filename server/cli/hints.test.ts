@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { beforeEach, expect, onTestFinished, test } from 'vitest';
 import { problemOf } from '../http/problem-body.ts';
+import { noteInstance } from '../features/testing/note-instance.ts';
 import { CliFixture } from './testing/cli-fixture.ts';
 import type { CliResult } from './testing/test-io.ts';
 import { apiKey, TestNode } from './testing/test-node.ts';
@@ -48,6 +49,8 @@ test.each<[lines: string[], pattern: RegExp, code?: number]>([
   [[REVIEW, PROPOSE, 'requests publish shop/prod 1'], /requests publish shop\/prod 1 --when-approved$/, 9],
   [[`put shop/prod "it's \\$HOME" 1`, REVIEW, `revert shop/prod 1:5 --only "it's \\$HOME" --yes`], /--only=.* --when-approved$/, 9],
 ])('the hint of %j works as printed', async (lines, pattern, code = 0) => {
+  // A new namespace would skip the rollout.
+  if (lines.includes('rollout start shop/prod 1')) noteInstance(cli.api.apis.cluster, 'shop/prod');
   const results: CliResult[] = [];
   for (const line of lines) results.push(await shell(`${line} --context staging`));
   const line = hintsOf(results.at(-1)!).find((one) => pattern.test(one)) ?? '';

@@ -56,7 +56,7 @@ test.each([
   'revert NS VERSION --yes',
   'promote NS-dev NS a --yes',
   'import - --from env -n NS --yes',
-  APPLY,
+  `${APPLY} --overwrite NS`,
 ])('"%s" has its change id, directly and with a required rollout', async (line) => {
   const p = await prepared();
   const { api } = p.r.ns.fixture;

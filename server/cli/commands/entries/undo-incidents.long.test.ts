@@ -140,7 +140,9 @@ test.each([
   await ok(source, 'put NS pool 0 --rollout --bake 10m --detach');
   await expect.poll(() => pool, PATIENT).toBe('0');
   const firstLine = new RegExp(`^.*rollout rollback ${source.name} 1\n`);
-  expect(await ok(n, `revert NS ${good} --dry-run`, 'bob')).toMatch(firstLine);
+  expect(await ok(n, `revert NS ${good} --dry-run`, 'bob')).toMatch(
+    /^The rollout .* continues: .*makes way, and starts again afterwards\n/,
+  );
   expect(await ok(n, `restore NS --to ${good} --dry-run`)).toMatch(firstLine);
   if (kind === 'inherited')
     expect(await cli(n, 'revert NS', await keyFor(n))).toMatchObject({ code: 6, stderr: expect.stringMatching(firstLine) as string });

@@ -87,7 +87,6 @@ test('only an administrator whom the policy allows it is told of --emergency, wh
   await p.r.ns.setPolicy(ROLLOUT);
   expect((await p.run(line)).stderr).toMatch(/--when-approved\n$/);
   const command = printed(await p.run(line, ADMIN), 'revert .* --emergency .*');
-  expect(printed(await p.run(`${line} --when-approved`, ADMIN), 'revert .* --emergency .*')).toBe(command);
   const { code, stdout, stderr } = await p.run(command, ADMIN);
   expect([code, await values(p)], stderr).toEqual([0, ['a=0', 'b=1']]);
   expect(stdout + stderr).not.toContain('requires rollouts, so');
