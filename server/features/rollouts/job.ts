@@ -154,8 +154,7 @@ export class RolloutJob {
       nowMs: sources.monotonicMs(),
       wallMs: sources.wallMs(),
     };
-    const outages = repairs ? this.#services.outages.observe({ ...whole, namespace, worked: census.worked }, overloaded.length > 0) : null;
-    if (repairs) this.#services.restarts.job.coordinator?.noteUndo(namespace);
+    const outages = repairs ? this.#noteUndo(namespace, whole, census) : null;
     const observation = outages === null ? whole : withoutOutages(whole, outages);
     const [timers, decided] = decide(instances.timers.get(namespace) ?? null, observation);
     void driven.health.metrics.poll(timers, observation);
@@ -164,22 +163,42 @@ export class RolloutJob {
     const notTested = isRollback ? undefined : await this.#reasonToSkip(namespace, head, census, outages);
     const decision: Decision | null = notTested === undefined ? decided : { kind: 'publish', silent: [], notTested };
     if (decision === null) return false;
-    const { warning } = driven.health.metrics;
     const down = outages === null || notTested !== undefined ? [] : downServices(outages);
-    const gaps = (): Pick<PublishBody, 'metricWarning' | 'untested' | 'downServices'> => ({
-      metricWarning: warning,
-      untested: untestedConsumers(this.#services, namespace, census.connected),
+    const gaps = decision.kind === 'publish' && this.#gapsOf(namespace, census, down, driven.health.metrics.warning);
+    await this.#commit(namespace, rollout, { ...decision, ...gaps }, observation);
+    return true;
+  }
+
+  #noteUndo(namespace: string, observation: Observation, { worked }: Census): Outages {
+    const { restarts, outages } = this.#services;
+    restarts.job.coordinator?.noteUndo(namespace);
+    return outages.observe({ ...observation, namespace, worked }, observation.overloaded.length > 0);
+  }
+
+  /** What a publication has not been tested on. */
+  #gapsOf(
+    namespace: string,
+    { connected }: Census,
+    down: readonly string[],
+    metricWarning: string | undefined,
+  ): Pick<PublishBody, 'metricWarning' | 'untested' | 'downServices'> {
+    return {
+      metricWarning,
+      untested: untestedConsumers(this.#services, namespace, connected),
       downServices: down.length === 0 ? undefined : truncateList(down, DOWN_NAMED_MAX),
-    });
+    };
+  }
+
+  /** Pauses the rollout instead if approvals, schemas or policies refuse the decision. */
+  async #commit(namespace: string, rollout: KnownRollout, decision: Decision, observation: Observation): Promise<void> {
     try {
       if (decision.kind === 'rollout-control' && decision.action === 'resume') await this.#checkStage(namespace, rollout);
-      await this.#proposeInTurn(namespace, rollout, decision.kind === 'publish' ? { ...decision, ...gaps() } : decision);
+      await this.#proposeInTurn(namespace, rollout, decision);
     } catch (error) {
-      if (!(error instanceof ServiceError) || !BLOCKING_CODES.has(error.code) || head.state === 'paused') throw error;
+      if (!(error instanceof ServiceError) || !BLOCKING_CODES.has(error.code) || rollout.head.state === 'paused') throw error;
       // A missing approval must not be cured by a weaker policy.
       await this.#propose(namespace, rollout, pauseDecision(observation, 'not-allowed', error.message, error.code === 'not-approved'));
     }
-    return true;
   }
 
   /** Why the rest of a rollout has nothing to protect. A user's pause still holds. */

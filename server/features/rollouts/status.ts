@@ -112,6 +112,8 @@ function noRolloutText({ principal }: Call, { namespace, number, waiting }: Requ
   return `change request ${number} in ${namespace} ${fact}`;
 }
 
+const isCursor = (cursor: string | null): boolean => cursor === null || /^\d{1,5}$/.test(cursor);
+
 export async function getRollout(
   services: RolloutServices,
   call: Call,
@@ -119,7 +121,7 @@ export async function getRollout(
   { limit, cursor }: { readonly limit: number; readonly cursor: string | null },
 ): Promise<ReadResult<Rollout>> {
   const { namespace, number } = name;
-  if (cursor !== null && !/^\d{1,5}$/.test(cursor)) throw new ServiceError('invalid-cursor', 'this cursor does not belong to this list');
+  if (!isCursor(cursor)) throw new ServiceError('invalid-cursor', 'this cursor does not belong to this list');
   const { data: request } = await findRequest(services, call, name, 'head');
   const read = await services.reads.scan(namespace, { type: 'rollout', namespace, number, known: null }, withRestricted(call, 'omit'));
   const row = read.data?.rollout ?? null;

@@ -48,7 +48,7 @@ test('any other change is refused while the health URL fails', async () => {
   const r = await undoOf([put('a', 'bad')], put('a', '0'), CHECKS);
   world.isUp = false;
   const { json } = await r.ns.fixture.api.post(`${r.ns.path}/change-requests/1/publish`, { iteration: 2, rollout: {} });
-  expect(json).toMatchObject({ code: 'unhealthy', detail: expect.stringMatching(/confman revert .* --emergency/) });
+  expect(json).toMatchObject({ code: 'unhealthy', detail: expect.stringMatching(/confman revert .* --emergency/) as unknown });
 });
 
 test('a metric that fails at the start does not roll an undo back, which still bakes', async () => {

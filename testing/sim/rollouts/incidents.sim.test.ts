@@ -11,7 +11,7 @@ describe.each([
 ])('%s', (_, draw) => {
   for (const seed of modelSeeds(16, 60)) {
     const { text, play } = draw(seed);
-    test(`seed ${seed}: ${text}`, play);
+    test(`seed ${seed}: ${text}`, async () => expect(play()).resolves.toBeUndefined());
   }
 });
 

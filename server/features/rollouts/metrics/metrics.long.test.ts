@@ -356,7 +356,7 @@ test.each([
 test('a metric that leaves out every affected service is skipped', async () => {
   const env = await withUnmeasuredService({ metrics: [{ ...METRIC, except: ['cron', 'web'] }] });
   respond = () => vector('1');
-  await env.until({ state: 'published' }, 'accepted');
+  expect(await env.until({ state: 'published' }, 'accepted')).toMatchObject({ cause: null });
 });
 
 test('leaving out another service weakens a policy', async () => {
