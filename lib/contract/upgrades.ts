@@ -10,7 +10,11 @@ export const PREVIOUS_RELEASE = '0.10.0';
 
 /** The main features that each level above the floor enables. */
 export const LEVEL_FEATURES: Readonly<Record<number, readonly string[]>> = {
-  14: ['stops after edits by hand', 'undos for a service that is down', 'first values without a rollout'],
+  14: [
+    'the marks of apply, which make edits by hand stop their keys',
+    'undos for a service that is down',
+    'first values without a rollout',
+  ],
 };
 
 /**

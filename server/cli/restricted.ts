@@ -12,6 +12,9 @@ export function skipRestricted(run: Run): Pick<ReadOptions, 'restricted'> {
 }
 
 /** Names the entries that an export has left out. */
-export function skippedLines(skipped: readonly { readonly namespace: string; readonly key: string }[]): string {
-  return skipped.map(({ namespace, key }) => `skipped  ${namespace}  ${key}: its value is restricted\n`).join('');
+export function skippedLines(
+  skipped: readonly { readonly namespace: string; readonly key: string }[],
+  reason = 'its value is restricted',
+): string {
+  return skipped.map(({ namespace, key }) => `skipped  ${namespace}  ${key}: ${reason}\n`).join('');
 }

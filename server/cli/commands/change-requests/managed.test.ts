@@ -109,11 +109,18 @@ test('recovering a namespace from an export without secrets keeps the current on
   const { p } = await managed();
   await p.r.ns.setPolicy({ restricted: ['token', 'later'] });
   const admin = { user: 'ada' };
-  await p.ok('put NS token leaked');
-  await p.ok('export backup.json -n NS --format json --skip-restricted', admin);
-  await p.ok('set NS token=rotated later=secret a=bad extra=1');
+  await p.ok('set NS token=leaked db/password=leaked conn={"password":"leaked"}');
+  await p.ok('export backup.json -n NS --format json --skip-secrets');
+  await p.ok('set NS token=rotated db/password=rotated conn={"password":"rotated"} later=secret a=bad extra=1');
   await p.ok('import backup.json -n NS --yes', admin);
-  expect(await p.r.ns.entries()).toEqual(['a=0@3', 'extra=1@1', 'later=secret@1', 'token=rotated@2']);
+  expect(await p.r.ns.entries()).toEqual([
+    'a=0@3',
+    'conn={"password":"rotated"}@2',
+    'db/password=rotated@2',
+    'extra=1@1',
+    'later=secret@1',
+    'token=rotated@2',
+  ]);
 });
 
 const cluster = publishingFixture();

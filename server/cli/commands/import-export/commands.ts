@@ -99,6 +99,7 @@ export const importExportCommands: readonly Declaration[] = [
         'with --format: include inherited values. Unlike run, env adds no LOG_LEVEL to log_level, and adds _2 to a taken name',
       ],
       ['--skip-restricted', 'leave out entries with restricted values, which need the reveal permission'],
+      ['--skip-secrets', 'with --format or --documents: leave out restricted and masked entries, also documents with a secret field'],
       ['--plain', 'with --format json or yaml: a map of keys to values, without types'],
       ['--structured', 'like --plain, but JSON and YAML values stay maps and lists'],
       ['--unflatten', 'like --structured, and nest the keys: the inverse of import --flatten'],

@@ -65,15 +65,17 @@ export async function writeDocuments(
   const { isSecret, withMask } = await readExportSecrecy(connection);
   const documents: { readonly file: string; readonly text: string; readonly secret: boolean }[] = [];
   const skipped: Pick<Entry, 'namespace' | 'key'>[] = [];
+  const skipsSecrets = flagOption(run, 'skipSecrets');
+  const listSkipped = (): string => skippedLines(skipped, skipsSecrets ? 'it holds a secret' : undefined);
   let written = 0;
   let lacksKeptKeys = false;
   for (const [namespace, path] of paths) {
     const file = resolve(root ?? '-', path);
     const allEntries = await readEntries(run, connection, format, namespace, file);
-    const entries = allEntries
-      .filter(({ restricted }) => restricted !== true)
-      .map((entry) => withMask({ ...entry, namespace, value: entry.value ?? '' }));
-    const skippedKeys = allEntries.filter(({ restricted }) => restricted === true).map(({ key }) => key);
+    const marked = allEntries.map((entry) => withMask({ ...entry, namespace, value: entry.value ?? '' }));
+    const leftOut = new Set(marked.filter((entry) => entry.restricted === true || (skipsSecrets && isSecret(entry))));
+    const entries = marked.filter((entry) => !leftOut.has(entry));
+    const skippedKeys = [...leftOut].map(({ key }) => key);
     const text = await writerOf(run, format, namespace, file)(entries);
     const annotatedText = withKeptKeys(format, text, skippedKeys);
     lacksKeptKeys ||= annotatedText === null;
@@ -83,7 +85,7 @@ export async function writeDocuments(
   }
   const namespaces = paths.map(([namespace]) => namespace);
   if (!flagOption(run, 'resolved')) await noteInherited(run, connection, namespaces);
-  if (root === null) await run.io.stderr.write(skippedLines(skipped));
+  if (root === null) await run.io.stderr.write(listSkipped());
   if (lacksKeptKeys) await run.io.stderr.write('warning: plain JSON cannot record skipped keys: name them with --keep when you prune\n');
   if (root === null) {
     await run.io.stdout.writeExact(documents.map(({ text }) => text).join(''));
@@ -97,7 +99,7 @@ export async function writeDocuments(
   await warnOfSecretFiles(run, secretFiles);
   const summary = `${written} written to ${root}${skipped.length === 0 ? '' : `, ${skipped.length} skipped`}\n`;
   const data = { written, skipped, [flagOption(run, 'documents') ? 'directory' : 'file']: root };
-  await connection.print(data, () => skippedLines(skipped) + summary);
+  await connection.print(data, () => listSkipped() + summary);
 }
 
 /** Chooses the form of the document, and refuses options that do not apply to it. */

@@ -27,7 +27,12 @@ export async function exportTree(run: Run, [directory]: readonly string[]): Prom
   if (directory === undefined || directory === '-')
     throw new UsageError('name a folder, or print a document with --namespace and --format');
   if (asDocuments) refuseOptions(run, ['namespace', 'resolved'], 'works only for a single document, without --documents');
-  else refuseOptions(run, ['resolved', 'plain', 'structured', 'unflatten', 'separator', 'lists', 'dialect'], 'works only with --format');
+  else
+    refuseOptions(
+      run,
+      ['resolved', 'skipSecrets', 'plain', 'structured', 'unflatten', 'separator', 'lists', 'dialect'],
+      'works only with --format',
+    );
   const root = resolve(run.io.cwd, directory);
   const force = flagOption(run, 'force');
   if (!force && existsSync(root) && readdirSync(root).length > 0)

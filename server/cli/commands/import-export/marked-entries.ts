@@ -17,7 +17,7 @@ export async function readMarked<T extends { readonly entries: readonly Entry[] 
   run: Run,
   read: (restricted?: 'omit') => Promise<T>,
 ): Promise<T & { readonly entries: readonly MarkedEntry[] }> {
-  if (flagOption(run, 'skipRestricted')) return read('omit');
+  if (flagOption(run, 'skipRestricted') || flagOption(run, 'skipSecrets')) return read('omit');
   const omitting = await read('omit').catch((error: unknown) => {
     // An agent omits nothing on request, and knows no restrictions.
     if (isConfmanError(error, 'invalid-parameter')) return null;

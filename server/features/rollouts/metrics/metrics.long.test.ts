@@ -112,11 +112,12 @@ test('saving refuses a new mistake, and warns of what would pause or has no effe
   });
 });
 
-test('removing a metric weakens a policy, and adding one does not', async () => {
+test('removing a metric or leaving out a service weakens a policy, and adding a metric does not', async () => {
   const env = await prepared({ rollout: RULE });
   expect((await save(env, { rollout: { ...RULE, metrics: [] } })).json['weaker']).toEqual([expect.stringContaining('a metric')]);
   expect((await save(env, { rollout: RULE })).json['weaker']).toEqual([]);
   expect((await save(env, { rollout: { ...RULE, metrics: [{ ...METRIC, max: 0 }] } })).json['weaker']).toEqual([]);
+  expect((await save(env, { rollout: { ...RULE, metrics: [{ ...METRIC, except: ['cron'] }] } })).text).toContain('is removed or changed');
 });
 
 test('a source is at least as strict as its consumer', async () => {
@@ -357,12 +358,6 @@ test('a metric that leaves out every affected service is skipped', async () => {
   const env = await withUnmeasuredService({ metrics: [{ ...METRIC, except: ['cron', 'web'] }] });
   respond = () => vector('1');
   expect(await env.until({ state: 'published' }, 'accepted')).toMatchObject({ cause: null });
-});
-
-test('leaving out another service weakens a policy', async () => {
-  const env = await prepared({ rollout: RULE });
-  const { text: saved } = await save(env, { rollout: { ...RULE, metrics: [{ ...METRIC, except: ['cron'] }] } });
-  expect(saved).toContain('is removed or changed');
 });
 
 test('a timed bake lasts for the longest window', () => {
