@@ -1,4 +1,5 @@
 /** Reads and lists change requests. */
+import { isActive } from '../../../lib/contract/rollouts.ts';
 import { reachedOf } from '../../../lib/contract/text-v06.ts';
 import type { StepKind } from '../../../lib/contract/change-requests.ts';
 import type { ChangeRequest, RequestList, RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
@@ -15,6 +16,7 @@ import { timeOf } from '../../services/rows.ts';
 import { requireRestricted } from '../restricted/writes.ts';
 import { checkRequiredKeys } from '../schemas/required-keys.ts';
 import { pendingDependencies } from './dependencies.ts';
+import { skipsBake } from '../undo/skips-bake.ts';
 import { Approvals, isApprover } from './approvals.ts';
 import { type RequestName, notFound } from './errors.ts';
 import { summaryOf, toActor } from './summary.ts';
@@ -114,6 +116,11 @@ async function withEligible(
   return requirements.map((one) => ({ ...one, eligible: others.filter((user) => isApprover(user, one.approvers, row.namespace)).length }));
 }
 
+async function hasNoBake(services: Services, call: Call, { namespace, number, state, isUndo, rollout }: RequestRow): Promise<boolean> {
+  if (state !== 'open' || isUndo !== true) return false;
+  return isActive(rollout?.state) ? rollout?.skipsBake === true : skipsBake(services, call, namespace, number);
+}
+
 /** @param asOf the iteration whose changes are wanted; by default the current one */
 export async function getRequest(services: Services, call: Call, name: RequestName, asOf?: number): Promise<ReadResult<ChangeRequest>> {
   // The first read reveals nothing, so a refusal leaves no event about restricted values.
@@ -145,6 +152,7 @@ export async function getRequest(services: Services, call: Call, name: RequestNa
       description: row.description,
       changes: changesWithFacts(row),
       changedIn: row.changedIn,
+      skipsBake: (await hasNoBake(services, call, row)) || undefined,
       steps,
       schemaErrors,
     },

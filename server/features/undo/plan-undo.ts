@@ -17,6 +17,7 @@ import { type Goal, type Planner, type Step, type WaitingCheck, entryId } from '
 import { protectConsumers } from './protect-consumers.ts';
 import { type RestoreTarget, restoreGoals, restorePoint, summarizeRestore } from './restore-goals.ts';
 import { type RevertTarget, findReverted, pathsOf, requireKeysInChange, revertGoals, writesEntries } from './revert-goals.ts';
+import { withSkippedBakes } from './skips-bake.ts';
 import { planSteps } from './steps.ts';
 import { findUnpublished, planStops } from './unpublished.ts';
 
@@ -34,7 +35,7 @@ function isObstacle(entry: KeptEntry): entry is KeptEntry & UndoPlan['obstacles'
 async function stepsFor(planner: Planner, goals: readonly Goal[], requests: readonly UndoRequest[]): Promise<readonly Step[]> {
   const steps = await planSteps(planner, goals);
   const added = await protectConsumers(planner, steps, planner.endsRequests ? requests : []);
-  return [...steps.filter((step) => step.state !== 'ready' || !planner.kept.has(entryId(step))), ...added];
+  return withSkippedBakes(planner, [...steps.filter((step) => step.state !== 'ready' || !planner.kept.has(entryId(step))), ...added]);
 }
 
 async function planRevert(planner: Planner, target: RevertTarget): Promise<Actions> {

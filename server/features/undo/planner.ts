@@ -30,7 +30,9 @@ export interface Goal extends EntryName {
 }
 
 export interface Step
-  extends Goal, Pick<UndoPlan['edits'][number], 'description' | 'keepResolvedAt' | 'revertsTo' | 'returnsSecret' | 'wasRestricted'> {
+  extends
+    Goal,
+    Pick<UndoPlan['edits'][number], 'description' | 'keepResolvedAt' | 'revertsTo' | 'skipsBake' | 'returnsSecret' | 'wasRestricted'> {
   readonly before: Value | null;
   readonly after: Value | null;
   readonly state: 'ready' | 'changed' | 'done';

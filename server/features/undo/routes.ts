@@ -31,18 +31,33 @@ export const undoRoute = (waitingCheck: WaitingCheck) =>
       const { steps, ...rest } = read.data;
       const edits = steps
         .filter(({ state }) => state === 'ready')
-        .map(({ namespace, key, before, after, warning, description, keepResolvedAt, revertsTo, returnsSecret, wasRestricted }) => ({
-          namespace,
-          key,
-          before: contentOf(before),
-          after: contentOf(after),
-          warning,
-          description,
-          keepResolvedAt,
-          revertsTo,
-          returnsSecret,
-          wasRestricted,
-        }));
+        .map(
+          ({
+            namespace,
+            key,
+            before,
+            after,
+            warning,
+            description,
+            keepResolvedAt,
+            revertsTo,
+            skipsBake,
+            returnsSecret,
+            wasRestricted,
+          }) => ({
+            namespace,
+            key,
+            before: contentOf(before),
+            after: contentOf(after),
+            warning,
+            description,
+            keepResolvedAt,
+            revertsTo,
+            skipsBake,
+            returnsSecret,
+            wasRestricted,
+          }),
+        );
       return readResponse({ ...read, data: { edits, ...rest } satisfies UndoPlan });
     },
   });

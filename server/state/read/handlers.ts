@@ -40,6 +40,7 @@ import { prepareTouched } from './touched.ts';
 import { prepareEventPages, prepareWebhookProgress, prepareWebhooksToEncrypt } from '../webhooks/read.ts';
 import { userStatements } from '../identity/users/statements.ts';
 import { prepareNewNamespaceRead } from '../new-namespaces/read.ts';
+import { prepareRecentUndoRead } from '../rollouts/recent-undo.ts';
 import { prepareRolloutReads } from '../rollouts/read.ts';
 import type { Keyring } from '../../libraries/encryption/keyring.ts';
 import { prepareEncryptionReads } from '../encryption/read.ts';
@@ -157,6 +158,7 @@ export function prepareHandlers({ connection, group, terms, ownedRanges, searchI
     changeRequests: () => featureReads.requests.changeRequests,
     rollout: () => featureReads.rollouts.rollout,
     newNamespace: () => prepareNewNamespaceRead(db),
+    recentUndo: () => prepareRecentUndoRead(db, histories.history),
     activeRollouts: () => featureReads.rollouts.activeRollouts,
     stops: () => featureReads.stops,
     descriptionHistory: () => prepareDescriptionHistory(connection.sqlite, 'fromMs'),

@@ -11,7 +11,7 @@ import { prepareRolloutStore } from './store.ts';
 import type { InstanceRow, RolloutQueries } from './types.ts';
 import type { Keyring } from '../../libraries/encryption/keyring.ts';
 
-type QueryHandlers = { readonly [N in keyof RolloutQueries]: (query: Query<N>, point: ReadPoint) => QueryResult<N> };
+type QueryHandlers = { readonly [N in Exclude<keyof RolloutQueries, 'recentUndo'>]: (query: Query<N>, point: ReadPoint) => QueryResult<N> };
 
 type StoredInstance = Omit<typeof rolloutInstances.$inferSelect, 'id' | 'namespace' | 'number'>;
 

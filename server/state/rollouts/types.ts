@@ -256,7 +256,18 @@ export interface RolloutRow {
   readonly instances: readonly InstanceRow[];
 }
 
+/** A key of an undo, with the first revisions that it takes back. */
+export interface UndoneKey {
+  readonly key: string;
+  readonly undoes: readonly number[];
+}
+
 export interface RolloutQueries {
+  /** Whether the rollout of an undo, given as its keys or as a request, would skip its bake times. From command level 14 on. */
+  recentUndo: {
+    readonly q: { readonly namespace: string; readonly nowMs: number; readonly undo: number | readonly UndoneKey[] };
+    readonly a: boolean;
+  };
   /**
    * The rollout of a request or, without `number`, the latest of the namespace, which has instances only while it is active. If it is the
    * `known` one, the result has no changes, and only the instances that differ. The result is null if the namespace has moved.

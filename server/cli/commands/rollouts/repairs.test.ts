@@ -85,3 +85,19 @@ test('a failing health URL is reported with the ways to end the outage, also for
   await p.until(1, 'waiting');
   expect(await p.ok('rollout status NS')).toMatch(advice);
 });
+
+test('the estimate of an undo has bake times only if its rollout has them', async () => {
+  const p = await prepared({});
+  const versionOf = async (key: string) => (JSON.parse(await p.ok(`get NS ${key} -o json`)) as { version: string }).version;
+  await batch(p.r.ns, [put('a', 'bad'), put('b', 'added')]);
+  await p.r.ns.setPolicy(REQUIRED);
+  await p.r.connect();
+  const revert = async () => (await p.run(`revert NS ${await versionOf('a')} --yes --rollout --detach`)).stderr;
+  expect(await revert()).toContain('It undoes a recent change');
+  expect((await p.run('rollout start NS 2 --detach')).stderr).toContain('It undoes a recent change');
+  await p.accept(2);
+  expect(await p.ok('requests show NS 2')).toContain('without bake times');
+  expect(await revert()).toContain('It takes at least');
+  await p.accept(3);
+  expect(await p.ok('requests show NS 3')).not.toContain('without bake times');
+});

@@ -66,6 +66,7 @@ const EMPTY_RESULTS: { readonly [N in QueryName]?: QueryResult<N> } & Readonly<R
   changeRequests: { rows: [], more: false },
   entryHeads: [],
   newNamespace: null,
+  recentUndo: false,
   stops: { rows: [], more: false },
   rollout: null,
   purgeFacts: null,
