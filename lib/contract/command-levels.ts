@@ -15,5 +15,10 @@ export const COMMAND_LEVEL_MAX = 14;
 /** Level at which a new cluster begins. */
 export const FIRST_LEVEL = 1;
 
+/** `apply` marks its namespaces, and every other write there stops its keys. */
+export const MANAGED_LEVEL = 14;
+/** An undo takes the turn of other rollouts, and needs no working service. Nor does a new namespace. A metric can leave out services. */
+export const REPAIRS_LEVEL = 14;
+
 /** Replaced descriptions that are kept of a key. Replicas must agree on it, so another number needs another level. */
 export const REPLACED_MAX = 20;

@@ -1,6 +1,6 @@
 /** What the command levels of the members say about an upgrade. Finalizing one raises the cluster's level, which ends the way back. */
 import type { NodeRow } from './cluster.ts';
-import { COMMAND_LEVEL_FLOOR, COMMAND_LEVEL_MAX } from './command-levels.ts';
+import { COMMAND_LEVEL_FLOOR, COMMAND_LEVEL_MAX, REPAIRS_LEVEL } from './command-levels.ts';
 import { type Sentence, cliCommand, sentence } from './sentence.ts';
 
 export const FINALIZE_COMMAND = cliCommand('finalize-upgrade');
@@ -10,7 +10,7 @@ export const PREVIOUS_RELEASE = '0.10.0';
 
 /** The main features that each level above the floor enables. */
 export const LEVEL_FEATURES: Readonly<Record<number, readonly string[]>> = {
-  14: [
+  [REPAIRS_LEVEL]: [
     'the marks of apply, which make edits by hand stop their keys',
     'undos for a service that is down',
     'first values without a rollout',

@@ -69,11 +69,6 @@ export const SUCCESSION_LEVEL = 13;
 /** The event of a change of routes names them. */
 export const ROUTE_SUBJECT_LEVEL = 13;
 
-/** `apply` marks its namespaces, and every other write there stops its keys. */
-export const MANAGED_LEVEL = 14;
-/** An undo takes the turn of other rollouts, and needs no working service. Nor does a new namespace. A metric can leave out services. */
-export const REPAIRS_LEVEL = 14;
-
 /** Maximum number of operations of a batch in a group at this level. */
 export function batchOperationsMaxAt(level: number): number {
   return level < CHANGES_LEVEL ? BATCH_OPERATIONS_MAX_V06 : BATCH_OPERATIONS_MAX;

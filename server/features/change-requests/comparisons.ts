@@ -10,7 +10,7 @@ import type { Services } from '../../services/context.ts';
 import { canReveal, withRestricted } from '../../services/reveal-permission.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import { hasLevel } from '../../services/levels.ts';
-import { MANAGED_LEVEL } from '../../state/levels.ts';
+import { MANAGED_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { Compatible, PublishBody, StepBody, Terms } from '../../state/types.ts';
 import { requestsUnderWay } from '../stops/under-way.ts';
 import { checkStops } from './check-stops.ts';

@@ -112,7 +112,7 @@ export class AutoPublishJob {
       try {
         const plan = scheduledPlan(services, row);
         const repairs = plan !== undefined && isRepair(services, row);
-        if (repairs) this.#watchOutage(group, row);
+        if (repairs && conflictsOf(services, row).length === 0) this.#watchOutage(group, row);
         if (await approvals.mustWait(call, row)) {
           await this.#storeWait(row, null);
           continue;

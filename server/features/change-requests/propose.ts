@@ -29,7 +29,7 @@ import { findRequest } from './read.ts';
 import { type SubmitResult, stepBody, submit } from './submit.ts';
 import { canReveal, withRestricted } from '../../services/reveal-permission.ts';
 import { hasLevel } from '../../services/levels.ts';
-import { MANAGED_LEVEL } from '../../state/levels.ts';
+import { MANAGED_LEVEL } from '../../../lib/contract/command-levels.ts';
 
 type LiveEntry = QueryResult<'entryHeads'>[number];
 

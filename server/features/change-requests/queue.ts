@@ -6,7 +6,7 @@ import { sentence } from '../../../lib/contract/sentence.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { hasLevel } from '../../services/levels.ts';
-import { REPAIRS_LEVEL } from '../../state/levels.ts';
+import { REPAIRS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { fanOut } from '../../services/lists/fan-out.ts';
 import { GroupsOfNamespaces } from '../../services/lists/needed-groups.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';

@@ -15,7 +15,7 @@ import { asServiceError } from '../../services/errors.ts';
 import { hasLevel } from '../../services/levels.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
-import { MANAGED_LEVEL } from '../../state/levels.ts';
+import { MANAGED_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { Query, RequestRow, RequestSortKey, StopRow } from '../../state/types.ts';
 import { stopsOfKeys } from '../stops/read.ts';
 import { endStops } from '../stops/service.ts';

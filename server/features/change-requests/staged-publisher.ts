@@ -12,7 +12,7 @@ export interface StagedPublisher {
   startBody(call: WriteCall, request: RequestRow, iteration: number, plan: Plan): Promise<StepBody | PublishBody>;
   /** Why a request needs no rollout now. */
   reasonToSkip(call: WriteCall, request: RequestRow): Promise<NotTestedReason | undefined>;
-  /** Lets the leader look at the instances of a namespace. `isDown` needs that about once a second. */
+  /** Lets the leader look at the instances of a namespace. `isDown` needs that every few seconds. */
   watchOutage(call: Call, namespace: string): Promise<void>;
   /** Whether no instance has worked for so long that an undo needs no rollout. */
   isDown(namespace: string): boolean;

@@ -71,7 +71,7 @@ function visibleService(principal: Principal, service: string): string {
 export function gapsOf(principal: Principal, { rollout, published }: Pick<RequestHead, 'rollout' | 'published'>): string[] | undefined {
   if (published?.notTested !== undefined) return [NOT_TESTED_TEXTS[published.notTested]];
   if (rollout?.state !== 'published') return undefined;
-  const { untested, metricWarning, unaffected, excused, skipsBake, downServices } = rollout;
+  const { plan, untested, metricWarning, unaffected, excused, skipsBake, downServices } = rollout;
   const failing = [
     ...(excused?.healthUrl === true ? ['the health URL'] : []),
     ...(excused?.metrics ?? []).map((name) => `the metric ${name}`),
@@ -80,6 +80,7 @@ export function gapsOf(principal: Principal, { rollout, published }: Pick<Reques
     unaffected && NOT_TESTED_TEXTS.unaffected,
     downServices &&
       `not tested on ${downServices.map((one) => visibleService(principal, one)).join(', ')}, where no instance had worked for 60 s`,
+    downServices && plan.healthUrl && excused?.healthUrl !== true ? 'the health URL did not count' : undefined,
     skipsBake && 'without bake times, as the undo of a recent change',
     ...failing.map((check) => `${check} was failing before, and did not count`),
     metricWarning,

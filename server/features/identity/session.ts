@@ -16,7 +16,7 @@ import { timeOf } from '../../services/rows.ts';
 import { mutableGrant } from './access-rules.ts';
 import type { SignInLinks } from '../../auth/sign-in-links.ts';
 import { BATCH_OPERATIONS_MAX } from '../../../lib/contract/batch-limits.ts';
-import { MANAGED_LEVEL } from '../../state/levels.ts';
+import { MANAGED_LEVEL } from '../../../lib/contract/command-levels.ts';
 
 export interface SessionTools {
   readonly authenticator: Authenticator;

@@ -111,7 +111,7 @@ async function reasonToSkip(
 
 function unhealthyError(services: RolloutServices, request: RequestRow, healthError: string): WaitError {
   const { namespace } = request;
-  const undo = sentence`If a change has caused that, undo it with "${cliCommand(`revert ${namespace} --when-approved`)}", which needs no healthy service`;
+  const undo = sentence`If a change has caused that, find its version with "${cliCommand(`history ${namespace}`)}", and undo it with "${cliCommand(`revert ${namespace} VERSION --when-approved`)}", which needs no healthy service`;
   const emergency = services.rules.review(namespace, request.keys).emergency
     ? '. For a new value, an administrator can write with --emergency REASON'
     : '';

@@ -170,9 +170,10 @@ export class RolloutJob {
   }
 
   #noteUndo(namespace: string, observation: Observation, { worked }: Census): Outages {
-    const { restarts, outages } = this.#services;
+    const { restarts, outages, instances } = this.#services;
+    const isBaking = observation.nowMs < (instances.timers.get(namespace)?.bakeEndMs ?? -Infinity);
     restarts.job.coordinator?.noteUndo(namespace);
-    return outages.observe({ ...observation, namespace, worked }, observation.overloaded.length > 0);
+    return outages.observe({ ...observation, namespace, worked, isBaking }, observation.overloaded.length > 0);
   }
 
   /** What a publication has not been tested on. */

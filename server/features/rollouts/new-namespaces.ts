@@ -6,7 +6,7 @@ import { ServiceError } from '../../services/errors.ts';
 import { hasLevel } from '../../services/levels.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import { writeCommand } from '../../services/write/write-command.ts';
-import { REPAIRS_LEVEL } from '../../state/levels.ts';
+import { REPAIRS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { driverCall } from '../change-requests/submit.ts';
 import type { Census } from './instances.ts';
 import type { RolloutServices } from './runtime.ts';

@@ -10,7 +10,7 @@ import { findOverloaded } from './overload.ts';
 import { recent } from './recent.ts';
 import type { Selections } from './selections.ts';
 
-const POLL_MS = 500;
+const POLL_MS = 2000;
 /** An older observation proves nothing about the present. */
 const FRESH_MS = 10_000;
 
@@ -48,7 +48,10 @@ export class OutageWatch {
     ]).finally(() => this.#polling.delete(namespace));
     if (selection === null) return;
     const selected = isActive(selection.rollout?.head.state) ? selection.rollout?.instances : undefined;
-    this.observe({ ...census, namespace, instances: selected ?? new Map(), nowMs: sources.monotonicMs() }, overloaded.length > 0);
+    this.observe(
+      { ...census, namespace, instances: selected ?? new Map(), isBaking: true, nowMs: sources.monotonicMs() },
+      overloaded.length > 0,
+    );
   }
 
   /** Only the leader knows. */

@@ -10,6 +10,8 @@ interface Second {
   conditions?: Condition[];
   worked?: string[];
   selected?: string[];
+  departed?: string[];
+  isBaking?: boolean;
 }
 
 const process = (id: string, service = 'web') => ({ ...connect(id), service, process: id });
@@ -30,11 +32,13 @@ function firstSecond(world: (second: number) => Second | null, found: (outages: 
   for (let second = 0; second <= 300; second++) {
     const now = world(second);
     if (now === null) continue;
-    const { connected = [], conditions = [], worked, selected = [] } = now;
+    const { connected = [], conditions = [], worked, selected = [], departed, isBaking = false } = now;
     outages = trackOutages(outages, {
       namespace: 'shop',
       connected: withConditions(connected, conditions, 'shop'),
       conditions,
+      departed,
+      isBaking,
       worked: new Set(worked),
       instances: new Map(selected.map((id) => [id, { status: null } as InstanceRow])),
       nowMs: second * 1000,
@@ -79,6 +83,25 @@ test.each<[string, (second: number) => Second | null, number | null]>([
     null,
   ],
   ['only the canary works, and its peer has exited', () => ({ ...healthy, selected: ['a'], conditions: [condition('b', 'unready')] }), 60],
+  [
+    'the canary bakes, and its peer has exited',
+    () => ({ ...healthy, selected: ['a'], conditions: [condition('b', 'unready')], isBaking: true }),
+    null,
+  ],
+  [
+    'the canary fails with the candidate, and its peer without',
+    () => ({ ...healthy, selected: ['a'], conditions: [condition('a', 'unready'), condition('b', 'failing')] }),
+    null,
+  ],
+  [
+    'an instance reconnects beside a failing one, and its proof is old',
+    (second) => ({
+      connected: second < 20 ? [] : [process('a')],
+      worked: second < 80 ? [] : ['a'],
+      conditions: [condition('b', 'failing')],
+    }),
+    null,
+  ],
   ['a selected instance goes on failing', () => ({ ...healthy, selected: ['a'], conditions: [condition('a', 'failing')] }), 60],
 ])('when all services count as down if %s', (_, world, expected) => {
   expect(firstSecond(world)).toBe(expected);
@@ -91,4 +114,10 @@ test('a service is down on its own, under the name that its source knows', () =>
   expect(firstSecond(() => ({ ...healthy, conditions }), hasDown)).toBe(60);
   expect(names).toEqual(['web@pay']);
   expect(firstSecond(() => ({ ...healthy, conditions }))).toBeNull();
+});
+
+test('a job that has shut down is no service that is down', () => {
+  const world = (second: number) =>
+    second < 3 ? { ...healthy, connected: [process('a'), process('j', 'job')] } : { ...healthy, departed: ['j'] };
+  expect(firstSecond(world, (outages) => downServices(outages).length > 0)).toBeNull();
 });

@@ -4,6 +4,7 @@
  * A process that has just started looks like one that works, also in a crash loop. So it counts only once it is known to have worked.
  */
 import { groupBy } from '../../../lib/kernel/group-by.ts';
+import { SILENT_MS } from '../../../lib/contract/rollouts.ts';
 import { isDown } from './conditions.ts';
 import type { Condition, ConnectedInstance, Observation } from './observation.ts';
 
@@ -12,7 +13,9 @@ export const DOWN_MS = 60_000;
 /** After a longer gap between two observations, the time starts over. */
 const GAP_MS = 10_000;
 
-export interface Sighting extends Pick<Observation, 'connected' | 'conditions' | 'instances' | 'nowMs'> {
+export interface Sighting extends Pick<Observation, 'connected' | 'conditions' | 'departed' | 'instances' | 'nowMs'> {
+  /** Whether instances that work with a candidate are still being tested. */
+  readonly isBaking: boolean;
   readonly namespace: string;
   /** The processes that have lately passed their minimum uptime and their check, or have been connected for `DOWN_MS`. */
   readonly worked: ReadonlySet<string>;
@@ -27,8 +30,8 @@ export interface Outages {
   readonly crashing: ReadonlySet<string>;
   /** The instances that are known to have worked. */
   readonly proven: ReadonlySet<string>;
-  /** The other connected instances, apart from those that are down. */
-  readonly unproven: readonly ConnectedInstance[];
+  /** The other connected instances that are not down, each with the time since which that has been so. */
+  readonly unproven: ReadonlyMap<string, { readonly service: string; readonly sinceMs: number }>;
 }
 
 /** The services with a process that is down, other than those in `trying`. A consumer's process has a condition in its sources too. */
@@ -53,21 +56,24 @@ function tryingInstances({ connected, conditions = [], instances }: Sighting): R
 }
 
 export function trackOutages(before: Outages | undefined, sighting: Sighting): Outages {
-  const { connected, worked, nowMs } = sighting;
+  const { connected, departed = [], worked, isBaking, nowMs } = sighting;
   const last = before !== undefined && nowMs - before.observedMs <= GAP_MS ? before : undefined;
   const sinceMs = last?.sinceMs ?? nowMs;
   // A client that names no process does not report its start.
   const provenNow = connected.filter(({ process }) => process === undefined || worked.has(process)).map(({ instance }) => instance);
   const proven = new Set([...(last?.proven ?? []), ...provenNow]);
   const trying = tryingInstances(sighting);
-  const present = new Set(connected.map(({ instance }) => instance));
-  const vanished = (last?.unproven ?? []).filter(({ instance }) => !present.has(instance)).map(({ service }) => service);
+  const accountedFor = new Set([...connected.map(({ instance }) => instance), ...departed]);
+  const vanished = [...(last?.unproven ?? [])].flatMap(([instance, { service }]) => (accountedFor.has(instance) ? [] : service));
   const failing = new Set([...vanished, ...servicesWithDown(sighting, new Set([...trying].map(({ process }) => process)))]);
   const working = new Set(
     connected.filter((one) => proven.has(one.instance) && !isDown(one) && !trying.has(one)).map(({ service }) => service),
   );
-  // An instance that tries a candidate says nothing about the published values, so only a failing peer lets the time run.
-  const undecided = [...trying].map(({ service }) => service).filter((service) => !failing.has(service));
+  // An instance that tries a candidate says nothing about the published values, so it stops the time. Once it has passed its test,
+  // a failing peer lets the time run, because the rollout may get no further.
+  const undecided = [...trying]
+    .filter((one) => isBaking || one.condition !== undefined || !failing.has(one.service))
+    .map(({ service }) => service);
   const known = [...failing, ...connected.map(({ service }) => service)];
   return {
     sinceMs,
@@ -79,17 +85,29 @@ export function trackOutages(before: Outages | undefined, sighting: Sighting): O
     ]),
     crashing: new Set([...(last?.crashing ?? []), ...failing].filter((service) => !working.has(service))),
     proven,
-    unproven: connected.filter((one) => !proven.has(one.instance) && !isDown(one)),
+    unproven: new Map(
+      connected
+        .filter((one) => !proven.has(one.instance) && !isDown(one))
+        .map(({ instance, service }) => [instance, last?.unproven.get(instance) ?? { service, sinceMs: nowMs }]),
+    ),
   };
 }
 
-/** An unproven instance may only have reconnected, unless others of its service are failing. */
-export function downServices({ observedMs, upMs, crashing, unproven }: Outages): readonly string[] {
-  const mayWork = new Set(unproven.map(({ service }) => service).filter((service) => !crashing.has(service)));
-  return [...upMs].flatMap(([service, atMs]) => (observedMs - atMs >= DOWN_MS && !mayWork.has(service) ? service : [])).toSorted();
+/** An unproven instance may only have reconnected. Where others are failing, it has to last for a while to delay the verdict. */
+function servicesWithoutWork({ observedMs, upMs, crashing, unproven }: Outages): readonly string[] {
+  const lasting = [...unproven.values()].filter(({ service, sinceMs }) => !crashing.has(service) || observedMs - sinceMs >= SILENT_MS);
+  const mayWork = new Set(lasting.map(({ service }) => service));
+  return [...upMs].flatMap(([service, atMs]) => (observedMs - atMs >= DOWN_MS && !mayWork.has(service) ? service : []));
+}
+
+/** A service that has only shut down, such as a job, is not among them. */
+export function downServices(outages: Outages): readonly string[] {
+  return servicesWithoutWork(outages)
+    .filter((service) => outages.crashing.has(service))
+    .toSorted();
 }
 
 /** Also true if no instance was connected. */
 export function areAllDown(outages: Outages): boolean {
-  return outages.observedMs - outages.sinceMs >= DOWN_MS && downServices(outages).length === outages.upMs.size;
+  return outages.observedMs - outages.sinceMs >= DOWN_MS && servicesWithoutWork(outages).length === outages.upMs.size;
 }

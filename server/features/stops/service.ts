@@ -12,7 +12,7 @@ import { writeOrThrow } from '../../services/write/refusals.ts';
 import type { AgreeBody, LiftBody, Query, StopSortKey } from '../../state/types.ts';
 import { describeStops, sortKeyOf, stopsOfKeys } from './read.ts';
 import { requireCommandLevel } from '../../services/levels.ts';
-import { MANAGED_LEVEL } from '../../state/levels.ts';
+import { MANAGED_LEVEL } from '../../../lib/contract/command-levels.ts';
 
 function isSortKey(value: unknown): value is StopSortKey {
   return Array.isArray(value) && value.length === 5 && value.every((one, at) => (at < 2 ? isText(one) : isRevision(one)));

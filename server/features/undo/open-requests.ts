@@ -5,7 +5,7 @@ import type { UndoRequest } from '../../../lib/contract/schemas/undo.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import { hasLevel } from '../../services/levels.ts';
-import { REPAIRS_LEVEL } from '../../state/levels.ts';
+import { REPAIRS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { RequestRow } from '../../state/types.ts';
 import { NOW } from './past.ts';
 import { type Planner, type Step, entryId, isKeepRequested, isKeyWanted, may } from './planner.ts';

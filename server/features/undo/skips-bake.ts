@@ -4,7 +4,7 @@ import { groupBy } from '../../../lib/kernel/group-by.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { hasLevel } from '../../services/levels.ts';
-import { REPAIRS_LEVEL } from '../../state/levels.ts';
+import { REPAIRS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { UndoneKey } from '../../state/rollouts/types.ts';
 import { NOW, type Past, type Point } from './past.ts';
 import { CONCURRENT_READS, type Planner, type Step } from './planner.ts';

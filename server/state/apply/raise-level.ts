@@ -1,6 +1,6 @@
 /** Raises the command level at which leaders may propose. It never falls. */
-import { COMMAND_LEVEL_MAX } from '../../../lib/contract/command-levels.ts';
-import { IDENTITY_LEVEL, MANAGED_LEVEL, PEOPLE_LEVEL, REPAIRS_LEVEL, STOPS_LEVEL } from '../levels.ts';
+import { COMMAND_LEVEL_MAX, MANAGED_LEVEL, REPAIRS_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { IDENTITY_LEVEL, PEOPLE_LEVEL, STOPS_LEVEL } from '../levels.ts';
 import { UnknownCommandError } from '../errors.ts';
 import { FIRST_CHANGE } from '../genesis.ts';
 import { markEmptyAsNew } from '../new-namespaces/record.ts';

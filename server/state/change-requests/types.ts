@@ -32,7 +32,8 @@ import type { Authorship, Participant } from './authorship.ts';
 import { ENDS_STOPS, OWN_EMERGENCIES, TERMS, type Terms, UNDOES } from '../stops/types.ts';
 import { BASIS, COMPATIBLE, PLAN, ROLLOUT_STEPS, type RolloutHead, SETTLED, UNTESTED, WAIT, WAIT_STEP } from '../rollouts/types.ts';
 import type { Plan, RolloutCause, Wait } from '../../../lib/contract/rollouts.ts';
-import { CHANGES_LEVEL, KEY_STOPS_LEVEL, MANAGED_LEVEL, QUEUE_LEVEL, REPAIRS_LEVEL } from '../levels.ts';
+import { MANAGED_LEVEL, REPAIRS_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { CHANGES_LEVEL, KEY_STOPS_LEVEL, QUEUE_LEVEL } from '../levels.ts';
 
 export const PUT_CONDITIONS = {
   /** The key must be restricted. The proposer checks that, under the epoch of the command. */

@@ -1,6 +1,6 @@
 /** The command that ends a namespace's time as a new one. */
 import type { Commands } from '../commands/declaration.ts';
-import { REPAIRS_LEVEL } from '../levels.ts';
+import { REPAIRS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { noteInstance } from './record.ts';
 import { NOTE_INSTANCE_FIELDS } from './types.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { REPAIRS_LEVEL } from '../levels.ts';
+import { REPAIRS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { Harness, del, put, write } from '../testing/harness.ts';
 import type { CommandBody } from '../types.ts';
 

@@ -1,6 +1,6 @@
 /** Records the early life of a namespace: its creation, its first entry and its first working instance. */
 import type { ApplyContext } from '../apply/context.ts';
-import { REPAIRS_LEVEL } from '../levels.ts';
+import { REPAIRS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { newNamespaces } from './schema.ts';
 
 export function markNew(context: ApplyContext, namespace: string): void {

@@ -3,7 +3,7 @@ import { integer, sqliteTable, text, uniqueIndex } from 'drizzle-orm/sqlite-core
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { eq } from 'drizzle-orm';
 import { namespaces } from '../entries/schema.ts';
-import { REPAIRS_LEVEL } from '../levels.ts';
+import { REPAIRS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { prepareBy } from '../lookups.ts';
 import type { TableDeclaration } from '../tables/declaration.ts';
 

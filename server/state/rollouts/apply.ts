@@ -1,5 +1,6 @@
 /** Applies the steps of a rollout, and rolls one back when another command invalidates its candidate. */
-import { REPAIRS_LEVEL, SERVICES_LEVEL } from '../levels.ts';
+import { REPAIRS_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { SERVICES_LEVEL } from '../levels.ts';
 import { must } from '../../../lib/kernel/assert.ts';
 import { failureText } from '../../../lib/contract/instances.ts';
 import { ACTIVE_MAX, type RejectionReason, SELECTED_MAX, isActive, waivesMetrics } from '../../../lib/contract/rollouts.ts';

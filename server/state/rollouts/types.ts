@@ -15,7 +15,8 @@ import {
   WAIT_KINDS,
   type Wait,
 } from '../../../lib/contract/rollouts.ts';
-import { KEY_STOPS_LEVEL, QUEUE_LEVEL, REPAIRS_LEVEL, STOPS_LEVEL } from '../levels.ts';
+import { REPAIRS_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { KEY_STOPS_LEVEL, QUEUE_LEVEL, STOPS_LEVEL } from '../levels.ts';
 import { FAILURE_SOURCES, type Failure } from '../../../lib/contract/instances.ts';
 import type { CandidateChange } from '../../../lib/contract/schemas/rollouts.ts';
 import {

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { KEY_STOPS_LEVEL, MANAGED_LEVEL, STOPS_LEVEL } from '../levels.ts';
+import { MANAGED_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { KEY_STOPS_LEVEL, STOPS_LEVEL } from '../levels.ts';
 import { connectMemory } from '../database.ts';
 import { Harness, del, put, write } from '../testing/harness.ts';
 

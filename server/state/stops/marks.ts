@@ -2,7 +2,7 @@
 import type { ApplyContext } from '../apply/context.ts';
 import type { DeletionRow } from '../entries/deletions.ts';
 import { entryIdsAtLevel } from '../audit-ids.ts';
-import { MANAGED_LEVEL } from '../levels.ts';
+import { MANAGED_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { managedNamespaces, stops } from './schema.ts';
 import type { StoredStop } from './store.ts';
 

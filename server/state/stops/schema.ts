@@ -1,7 +1,8 @@
 /** The tables of stops. A key has a row for each request that stops it, one for its last undo, and one for its last ordinary write. */
 import { sql } from 'drizzle-orm';
 import { index, integer, sqliteTable, text, uniqueIndex } from 'drizzle-orm/sqlite-core';
-import { MANAGED_LEVEL, STOPS_LEVEL } from '../levels.ts';
+import { MANAGED_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { STOPS_LEVEL } from '../levels.ts';
 import type { StopCause } from '../../../lib/contract/stops.ts';
 import type { TableDeclaration } from '../tables/declaration.ts';
 

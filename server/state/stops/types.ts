@@ -1,5 +1,6 @@
 /** Commands and queries of stops, from command level 12 on. They are part of the contract in `../types.ts`. */
-import { KEY_STOPS_LEVEL, MANAGED_LEVEL, STOPS_LEVEL } from '../levels.ts';
+import { MANAGED_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { KEY_STOPS_LEVEL, STOPS_LEVEL } from '../levels.ts';
 import type { StopCause } from '../../../lib/contract/stops.ts';
 import type { Authorship } from '../change-requests/authorship.ts';
 import { type Infer, type InferShape, addedAtLevel, count, flag, list, nullable, object, setFlag, text } from '../commands/fields.ts';

@@ -74,7 +74,7 @@ export function isUnchanged({ changes, unchanged }: ChangeRequest): boolean {
 /** How to get past a failing health URL, as a further sentence; empty for any other wait. */
 export function outageAdvice({ namespace, waiting }: RequestSummary): string {
   if (waiting?.cause !== 'unhealthy') return '';
-  const undo = `If a change has made it fail, undo that with "${hint('revert', namespace, '--when-approved')}"`;
+  const undo = `If a change has made it fail, find its version with "${hint('history', namespace)}", and undo it with "${hint('revert', namespace, 'VERSION', '--when-approved')}"`;
   return `. ${undo}. For a new value, an administrator can write with --emergency REASON, unless a policy forbids that`;
 }
 

@@ -76,7 +76,7 @@ test('a failing health URL is reported with the ways to end the outage, also for
   const rollout = { ...REQUIRED.rollout, healthUrl: `http://127.0.0.1:${(server.address() as AddressInfo).port}/` };
   const p = await prepared({ rollout });
   await p.r.connect();
-  const advice = /confman revert \S+ --when-approved.*--emergency REASON/;
+  const advice = /confman revert \S+ VERSION --when-approved.*--emergency REASON/;
   for (const line of ['put NS b 1 --when-approved', `${p.apply({ [p.name]: 'c: 1' })} --when-approved`])
     expect((await p.run(line)).stderr, line).toMatch(advice);
   await p.r.ns.setPolicy({ rollout, review: { approvals: 1 } });

@@ -7,7 +7,7 @@ import type { PolicyFinding } from '../../../../lib/contract/schemas/policies.ts
 import type { Call } from '../../../services/call.ts';
 import { ServiceError } from '../../../services/errors.ts';
 import { requireCommandLevel } from '../../../services/levels.ts';
-import { REPAIRS_LEVEL } from '../../../state/levels.ts';
+import { REPAIRS_LEVEL } from '../../../../lib/contract/command-levels.ts';
 import { policyName } from '../../../services/rules/policy-names.ts';
 import { lostMetrics } from '../policy.ts';
 import type { RolloutServices } from '../runtime.ts';
