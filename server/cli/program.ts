@@ -79,13 +79,13 @@ export function createProgram(io: Io, outcome: Outcome, words?: readonly string[
         throw new UsageError('too many arguments');
       const action = await load(() => program.complete());
       const connections: Connection[] = [];
-      const options = unhideOptions(subcommand.opts());
+      const given = unhideOptions(subcommand.opts());
       const run: Run = {
         io,
         flags: flagsOf(program),
         kind,
-        options,
-        publishing: parsePublishing(options),
+        options: given,
+        publishing: parsePublishing(given),
         explicit: (option) => subcommand.getOptionValueSource(option) === 'cli',
         async connect() {
           const connection = await connect(this);

@@ -4,7 +4,7 @@ import { type Health, afterCheck, beginHealth } from '../instance/health.ts';
 import { isLive } from '../instance/program.ts';
 import { begin, dueAtMs, step } from '../instance/machine.ts';
 import type { Failure } from '../../contract/instances.ts';
-import type { Instance, InstanceEvent, InstanceOptions, Values } from '../instance/types.ts';
+import type { Instance, InstanceEffect, InstanceEvent, InstanceOptions, Values } from '../instance/types.ts';
 
 const options: InstanceOptions = {
   settleMs: 250,
@@ -33,6 +33,19 @@ interface Setup extends Partial<InstanceOptions> {
   readonly good?: Values;
   /** Why the first values failed in an earlier process. */
   readonly failure?: Failure;
+}
+
+function detailsOf(effect: InstanceEffect<Values>): readonly (string | number)[] {
+  const values = 'values' in effect && effect.type !== 'failed' ? effect.values : 'to' in effect ? effect.to : null;
+  const details = [
+    values === null ? null : `${values.environment}${values.files}`.trim(),
+    'outage' in effect ? (effect.outage?.status ?? 'ready') : null,
+    'status' in effect ? effect.status : null,
+    'failure' in effect ? (effect.failure?.source ?? null) : null,
+    'failing' in effect && effect.failing ? 'at once' : null,
+    'fallback' in effect && effect.fallback !== null ? 'as fallback' : null,
+  ];
+  return details.filter((detail) => detail !== null);
 }
 
 /** Runs a program on virtual time, and records what happens to it. */
@@ -71,16 +84,7 @@ export class World {
         ].includes(effect.type)
       )
         continue;
-      const values = 'values' in effect && effect.type !== 'failed' ? effect.values : 'to' in effect ? effect.to : null;
-      const details = [
-        values === null ? null : `${values.environment}${values.files}`.trim(),
-        'outage' in effect ? (effect.outage?.status ?? 'ready') : null,
-        'status' in effect ? effect.status : null,
-        'failure' in effect ? (effect.failure?.source ?? null) : null,
-        'failing' in effect && effect.failing ? 'at once' : null,
-        'fallback' in effect && effect.fallback !== null ? 'as fallback' : null,
-      ];
-      this.log.push([this.now, effect.type, ...details.filter((detail) => detail !== null)].join(' '));
+      this.log.push([this.now, effect.type, ...detailsOf(effect)].join(' '));
     }
     if (effects.some(({ type }) => type === 'start' || type === 'reload')) this.event({ type: 'loaded' });
     if (!paced && effects.some(({ type }) => type === 'ask')) this.event({ type: 'permitted' });

@@ -166,6 +166,10 @@ function endRollout(
   return updateRollout(context, head, { state: 'published', cause: null, silent, metricWarning, untested, unaffected, downServices });
 }
 
+function auditNoteOf({ emergency, notTested }: PublishBody): string | undefined {
+  return emergency ?? (notTested && NOT_TESTED_TEXTS[notTested]);
+}
+
 export function applyPublish(context: ApplyContext, body: PublishBody): CommandResult {
   const { namespace, number, emergency, createNamespace } = body;
   const head = findRequest(context, body);
@@ -217,7 +221,7 @@ export function applyPublish(context: ApplyContext, body: PublishBody): CommandR
   const result = recordStep(
     context,
     { ...ended, ...terms, state: 'published', whenApproved: null, published },
-    { kind: 'publish', action, text: emergency ?? '', note: emergency ?? (body.notTested && NOT_TESTED_TEXTS[body.notTested]) },
+    { kind: 'publish', action, text: emergency ?? '', note: auditNoteOf(body) },
   );
   return withEnded(result, overruled);
 }

@@ -9,7 +9,7 @@ import {
   type StepKind,
 } from '../../../lib/contract/change-requests.ts';
 import { ENTRY_TYPES, type EntryType } from '../../../lib/contract/model.ts';
-import { NOT_TESTED_REASONS, type NotTestedReason } from '../../../lib/contract/rollouts.ts';
+import { NOT_TESTED_REASONS, type NotTestedReason, type Plan, type RolloutCause, type Wait } from '../../../lib/contract/rollouts.ts';
 import type { Origin } from '../../shards/import.ts';
 import {
   type Infer,
@@ -31,7 +31,6 @@ import {
 import type { Authorship, Participant } from './authorship.ts';
 import { ENDS_STOPS, OWN_EMERGENCIES, TERMS, type Terms, UNDOES } from '../stops/types.ts';
 import { BASIS, COMPATIBLE, PLAN, ROLLOUT_STEPS, type RolloutHead, SETTLED, UNTESTED, WAIT, WAIT_STEP } from '../rollouts/types.ts';
-import type { Plan, RolloutCause, Wait } from '../../../lib/contract/rollouts.ts';
 import { MANAGED_LEVEL, REPAIRS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { CHANGES_LEVEL, KEY_STOPS_LEVEL, QUEUE_LEVEL } from '../levels.ts';
 
