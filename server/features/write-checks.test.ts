@@ -131,6 +131,7 @@ test('the deletion of a namespace', async () => {
 
 test('the publication of a change request', async () => {
   const n = await filled();
+  await n.endFirstValues();
   const proposed = await n.propose(
     'ann',
     operations.map((operation) => ({ ...operation, revision: 1 })),

@@ -32,8 +32,9 @@ const SCANS: readonly (readonly [detail: RegExp, statement: RegExp])[] = [
   // These run once, when the level rises to 6.
   [/^SCAN audit$/, /'user.removed'/],
   [/^SCAN people USING INDEX/, /"sessions_since" > \?/],
-  // This runs at most once, when the level rises to 14.
+  // These run at most once, when the level rises to 14.
   [/^SCAN audit$/, /'cluster.level-raised'/],
+  [/^SCAN namespaces USING INDEX/, /where "namespaces"."entries" = \?/],
   // The writer reads the marks once after its start.
   [/^SCAN managed_namespaces/, /./],
   // There are at most LOCAL_USERS_MAX.

@@ -25,8 +25,8 @@ function tablesOf(sqlite: Database): readonly { readonly name: string; readonly 
 /** A state of the newest level with rows in every table. Tables that the log leaves empty get made-up rows. */
 function filled(): Connection {
   const h = replayLevel3();
-  h.run({ type: 'raise-level', level: COMMAND_LEVEL_MAX });
   h.run(write('stays', [put('k', 'v')]), { epoch: h.query('guard', {}), idempotency: { scope: 'stays', request: 'q' } });
+  h.run({ type: 'raise-level', level: COMMAND_LEVEL_MAX });
   const connection = connectMemory(h.machine.serialize());
   const { sqlite } = connection;
   for (const { name, columns } of tablesOf(sqlite)) {
