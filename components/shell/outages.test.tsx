@@ -1,4 +1,5 @@
 import { expect, onTestFinished, vi } from 'vitest';
+import { noteInstance } from '../../server/features/testing/note-instance.ts';
 import { paths } from './paths.ts';
 import { consoleTest } from '../testing/console-test.ts';
 import { amendStatus, refusal, respond, THREE_NODES } from '../testing/faults.ts';
@@ -109,6 +110,7 @@ test('a page on a read replica says that it is cut off', async ({ as, api, names
 test('offers production a rollout while the nodes of its instances are unreachable', async ({ as, api, namespace }) => {
   const prod = `${namespace}/prod`;
   await api.fill(prod, { pool: 5 });
+  noteInstance(api.cluster, prod);
   const { data } = await api.client.changeRequests.create(prod, { title: 'Idle', operations: [{ op: 'put', key: 'idle', value: '1' }] });
   const { partitioned } = api.cluster;
   partitioned.add('n2');

@@ -106,7 +106,7 @@ async function reasonToSkip(
 ): Promise<NotTestedReason | undefined> {
   if (request.state !== 'open') return undefined;
   if (isRepair(services, request) && services.outages.areAllDown(request.namespace)) return 'down';
-  return (await isNew(services, call, request.namespace, census)) ? 'new-namespace' : undefined;
+  return (await isNew(services, linearizable(call), request.namespace, census)) ? 'new-namespace' : undefined;
 }
 
 function unhealthyError(services: RolloutServices, request: RequestRow, healthError: string): WaitError {

@@ -6,6 +6,7 @@ import type { ProblemCode } from '../../../lib/contract/problems.ts';
 import { type NotTestedReason, REPORT_MS, isActive } from '../../../lib/contract/rollouts.ts';
 import { truncateList } from '../../../lib/kernel/truncate.ts';
 import { historyOf } from '../../consistency/token-check.ts';
+import { linearizable } from '../../services/routing/linearizable.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { driverCall, publishBody, stepBody, submit } from '../change-requests/submit.ts';
 import { isRepair, linkedNamespaces } from '../change-requests/queue.ts';
@@ -211,7 +212,7 @@ export class RolloutJob {
   ): Promise<NotTestedReason | undefined> {
     if (cause?.code === 'manual') return undefined;
     if (outages !== null && areAllDown(outages)) return 'down';
-    return state === 'paused' && (await isNew(this.#services, systemCall(this.#stopSignal), namespace, census))
+    return state === 'paused' && (await isNew(this.#services, linearizable(systemCall(this.#stopSignal)), namespace, census))
       ? 'new-namespace'
       : undefined;
   }

@@ -15,11 +15,12 @@ import type { RolloutServices } from './runtime.ts';
 const NEW_MS = 7 * 86_400_000;
 const RECORDS_AT_ONCE = 16;
 
+/** @param call linearizable, if the result decides a publication */
 export async function isNew(services: RolloutServices, call: Call, namespace: string, census: Census): Promise<boolean> {
   const { rules, reads, sources } = services;
   if (census.connected.length > 0 || census.hasUnrecorded || rules.consumers(namespace).length > 0) return false;
   if (!hasLevel(services, namespace, REPAIRS_LEVEL)) return false;
-  const { data } = await reads.read(namespace, { type: 'newNamespace', namespace }, linearizable(call));
+  const { data } = await reads.read(namespace, { type: 'newNamespace', namespace }, call);
   return data !== null && sources.wallMs() - (data.firstEntryMs ?? Infinity) < NEW_MS;
 }
 
