@@ -43,6 +43,7 @@ async function observe(
 ): Promise<readonly string[]> {
   const { api } = ns.fixture;
   const { version } = (await api.post(`${ns.path}/batch`, { operations: [put('pin', stored), put('free/a', '1')] })).json;
+  await ns.endFirstValues();
   await ns.setPolicy({ restricted: ['pin'], ...POLICIES[policy](ns.name) });
   const seen: string[] = [];
   const editor = { key, headers: { 'x-confman-restricted': 'omit' } };

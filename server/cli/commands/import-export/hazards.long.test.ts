@@ -116,7 +116,7 @@ test('changes that expose nothing new pass', async () => {
   await ok('apply a.yaml -n shop -y');
   await ok('put shop URL known@old');
   write({ 'a.env': 'PASSWORD=known\nURL=$PASSWORD@new' });
-  expect(await ok('apply a.env -n shop -y')).toContain('1 added, 1 changed');
+  expect(await ok('apply a.env -n shop -y --overwrite shop')).toContain('1 added, 1 changed');
 });
 
 test.for([

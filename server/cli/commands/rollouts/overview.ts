@@ -28,8 +28,6 @@ export interface Counts {
 export async function readCounts({ client, read }: Connection): Promise<Counts | null> {
   const options = {
     ...read,
-    consistency: 'eventual',
-    session: false,
     retry: false,
     timeoutMs: COUNT_TIMEOUT_MS,
     limit: PAGE_ROWS,
@@ -38,7 +36,7 @@ export async function readCounts({ client, read }: Connection): Promise<Counts |
     const [{ data: stops }, { data: open }, { data: caller }] = await Promise.all([
       client.stops.list(options).page(),
       client.changeRequests.list({ ...options, state: 'open' }).page(),
-      client.signIn.whoAmI(options),
+      client.signIn.whoAmI({ ...options, session: false }),
     ]);
     return {
       stops: new Set(stops.items.map(({ namespace, key }) => `${namespace} ${key}`)).size,

@@ -8,7 +8,17 @@ import type { RequestReceipt } from '../../../../../lib/contract/schemas/change-
 import type { CliResult } from '../../../testing/test-io.ts';
 import { BASE, KEYS, NAMESPACES, PROD, type Reference, SECRET, SHARED, STAGING } from './reference.ts';
 
-const FILES = ['config', '--documents', '--prefix', 'm', '--prune', '--allow-unrestricted', '-o', 'json'];
+const FILES = [
+  'config',
+  '--documents',
+  '--prefix',
+  'm',
+  '--prune',
+  '--allow-unrestricted',
+  '-o',
+  'json',
+  ...NAMESPACES.map((one) => `--overwrite=${one}`),
+];
 
 export interface World {
   readonly random: SeededRandom;
