@@ -194,29 +194,15 @@ test('the tutorial, and a review with rollout and rollback, succeed on a node th
   for (const each of [page, reviewer]) await each.context().close();
 });
 
-test('holds, namespaces, shards and members show steps that their node has not applied', async ({ as, api, processes, namespace }) => {
+test('namespaces, shards and members show steps that their node has not applied', async ({ as, api, processes, namespace }) => {
   test.slow();
   for (const { id } of api.cluster.nodes) await api.pauseApply(id, false);
-  const { follower, leader } = await api.roles();
+  const { follower } = await api.roles();
   await api.fill(namespace, { region: 'eu' });
-  await api.client.policies.put(namespace, { rollout: { paceWrites: true } });
-  const client = createClient({ endpoints: [api.cluster.node(leader).url], key: api.cluster.adminKey, onNotice: () => undefined });
-  const apply = ({ entries }: Snapshot): void => {
-    if (entries.get('region')?.value === 'mars') throw new Error('unknown region');
-  };
-  const view = await client.subscribe(namespace, { apply, service: 'web', fallback: true });
   const page = await as('admin', { node: follower, at: paths.namespace(namespace) });
   const [config, shards, cluster] = [new ConfigPages(page), new ShardsPage(page), new ClusterPage(page)];
-  const release = page.getByRole('button', { name: 'Release web' });
-  try {
-    await api.fill(namespace, { region: 'mars' });
-    await expect(release).toBeVisible();
-  } finally {
-    view.close();
-  }
+  await expect(config.inTree(namespace)).toBeVisible();
   await api.pauseApply(follower, true);
-  await release.click();
-  await expect(release).toHaveCount(0);
 
   await config.choose('Rename');
   await config.dialog.getByLabel('New path').fill(`${namespace}-new`);

@@ -178,17 +178,19 @@ export function inheritanceTests({ title, isInstalled, startStore }: LogKind): v
       const view = await clientOf(viewerKey).subscribe(WEB, { apply: () => undefined });
       onTestFinished(() => view.close());
       await until('it is connected', async () => (await changeRequests.previewRollout(WEB)).data.instances === 1);
-      const { data } = await changeRequests.create(WEB, { title: 'Reset', operations: [{ op: 'delete', key: 'v' }] });
-      await changeRequests.publish(data, { iteration: 1, rollout: { bake: '1s' } });
+      // The reset alone affects no instance, and would be published at once.
+      const operations = [{ op: 'delete', key: 'v' } as const, { op: 'put', key: 'added', value: '1' } as const];
+      const { data } = await changeRequests.create(WEB, { title: 'Reset', operations });
+      await changeRequests.publish(data, { iteration: 1, rollout: { bake: 'manual' } });
       const stopped = async (text: string) =>
         until(text, async () => {
           const { data: now } = await changeRequests.rollout(data);
           return (now.state === 'published' || now.status.includes(text)) && now;
         });
-      const { id } = await stopped('advance publishes');
+      const { id } = await stopped('until somebody advances');
       await config.put(SOURCE, 'v', { value: 'bad' });
       await changeRequests.controlRollout(data, { id, action: 'advance' });
-      expect([(await stopped('is untested')).state, view.get('v')]).toEqual(['paused', 'better']);
+      expect([(await stopped('is untested')).state, (await config.get(WEB, 'v')).data.value]).toEqual(['paused', 'better']);
       await changeRequests.close(data, { iteration: 1 });
       await config.put(SOURCE, 'v', { value: 'better' });
     });
