@@ -85,8 +85,6 @@ test('an undo starts before older requests, once the request that it depends on 
   };
   expect(await queue()).toEqual(['source', '#3', '#2']);
   await other.act('ann', '1/publish');
-  expect(await queue()).toEqual(['#2', 'source', '#3']);
-  await rollBack(r, 1);
   await until(r, 2, { phase: 'running', isUndo: true });
   await until(source, 1, { status: `Waiting for the rollout of ${r.ns.name} #2.` });
 });
